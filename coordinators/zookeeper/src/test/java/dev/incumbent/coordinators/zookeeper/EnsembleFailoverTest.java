@@ -65,7 +65,8 @@ final class EnsembleFailoverTest {
         for (Future<?> writer : writers) {
           writer.get(60, TimeUnit.SECONDS);
         }
-        assertThat(store.read(COUNTED).orElseThrow().version())
+        // An idle client of the stopped server may still be on its way to another one.
+        assertThat(Waiting.awaitSome("the record is read", () -> store.read(COUNTED)).version())
             .isBetween(done.get(), done.get() + unknown.get());
         assertThat(leadership.remaining()).isPositive();
         assertThat(next).isNotDone();

@@ -82,8 +82,7 @@ final class ZooKeeperEnsemble implements StoreServer, AutoCloseable {
 
   /** The server that leads the others, once there is one. */
   TestingZooKeeperServer leader() {
-    Waiting.awaitThat("a server leads", () -> leading().isPresent());
-    return leading().orElseThrow();
+    return Waiting.awaitSome("a server leads", this::leading);
   }
 
   private Optional<TestingZooKeeperServer> leading() {
