@@ -7,8 +7,8 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
-import java.util.stream.Collectors;
-import java.util.stream.IntStream;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 
@@ -68,18 +68,38 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
     assertThat(scene.fenceToken()).isEqualTo(6);
   }
 
+  /** Other tests rely on this answer, and their pages are split by whoever runs beside them. */
+  @Test
+  final void seesWhoWaitsForAHolderWhosePageWasSplit() throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    FutureTask<Set<String>> claim =
+        new FutureTask<>(
+            () ->
+                NewLeaders.WAITING_CLAIM.claimAndRead(
+                    scene, Connection.TRANSACTION_READ_COMMITTED));
+    try (Connection holder = scene.openTransactionOfToken5();
+        Connection other = database().dataSource().getConnection()) {
+      int session = database().sessionId(holder);
+      splitThePageOf(scene.scope(), other);
+      new Thread(claim, "claim").start();
+      Waiting.until("the claim waits", () -> database().isAnybodyWaitingFor(session));
+      holder.commit();
+    }
+    claim.get();
+    assertThat(scene.fenceToken()).isEqualTo(6);
+  }
+
   /** By more rows right before it than a page takes. */
   private static void splitThePageOf(String scope, Connection connection) throws SQLException {
     String before = scope.substring(0, scope.length() - 1) + "!";
-    String rows =
-        IntStream.range(0, 300)
-            .mapToObj(i -> "('%s%d', REPEAT('c', 200), 'e', 0, '')".formatted(before, i))
-            .collect(Collectors.joining(", "));
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET innodb_lock_wait_timeout = 1");
-      statement.execute(
-          "INSERT INTO incumbent_fence (scope, cluster_id, election, token, grant_id) VALUES "
-              + rows);
+      // Each by itself: to roll all back would join the pages again.
+      for (int i = 0; i < 300; i++) {
+        statement.execute(
+            "INSERT INTO incumbent_fence (scope, cluster_id, election, token, grant_id) VALUES "
+                + "('%s%d', REPEAT('c', 200), 'e', 0, '')".formatted(before, i));
+      }
     } catch (SQLException e) {
       // Once the page is split, the holder may also lock the gap that the next row belongs into.
       if (e.getErrorCode() != LOCK_WAIT_TIMEOUT) {

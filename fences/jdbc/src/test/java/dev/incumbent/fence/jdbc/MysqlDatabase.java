@@ -113,7 +113,10 @@ final class MysqlDatabase implements Database {
         Connection.TRANSACTION_SERIALIZABLE);
   }
 
-  /** MariaDB tells nothing new to those who ask more often than every 100 ms. */
+  /**
+   * MariaDB tells nothing new to those who ask more often than every 100 ms. In MySQL only a
+   * transaction's lock of the table surely names its session.
+   */
   @Override
   public boolean isAnybodyWaitingFor(int holder) throws SQLException {
     String waits =
@@ -121,8 +124,10 @@ final class MysqlDatabase implements Database {
             ? "SELECT 1 FROM information_schema.INNODB_LOCK_WAITS JOIN"
                 + " information_schema.INNODB_TRX ON trx_id = blocking_trx_id WHERE"
                 + " trx_mysql_thread_id = ?"
-            : "SELECT 1 FROM performance_schema.data_lock_waits JOIN performance_schema.threads ON"
-                + " THREAD_ID = BLOCKING_THREAD_ID WHERE PROCESSLIST_ID = ?";
+            : "SELECT 1 FROM performance_schema.data_lock_waits JOIN performance_schema.data_locks"
+                + " ON ENGINE_TRANSACTION_ID = BLOCKING_ENGINE_TRANSACTION_ID"
+                + " JOIN performance_schema.threads USING (THREAD_ID)"
+                + " WHERE LOCK_TYPE = 'TABLE' AND PROCESSLIST_ID = ?";
     try (Connection connection = dataSource().getConnection();
         PreparedStatement statement = connection.prepareStatement(waits)) {
       TimeUnit.MILLISECONDS.sleep(
