@@ -35,3 +35,5 @@ if [ -f "$folder/resources" ]; then
   done <"$folder/resources"
 fi
 rm -rf "$folder"
+# A run that was killed cannot delete its copy of this script.
+[ "${2:-}" != watch ] || rm -f "$0"
