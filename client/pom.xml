@@ -44,8 +44,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
-          <!-- Lincheck loads its agent into the running JVM. -->
-          <argLine>${test.jvm.options} ${test.jvm.quick} -XX:+EnableDynamicAgentLoading</argLine>
+          <!-- Lincheck loads its agent into the running JVM, from a temporary file that it leaves. -->
+          <argLine>${test.jvm.options} ${test.jvm.quick} -XX:+EnableDynamicAgentLoading "-Djava.io.tmpdir=${project.build.directory}"</argLine>
           <systemPropertyVariables>
             <lincheck.logLevel>ERROR</lincheck.logLevel>
           </systemPropertyVariables>

@@ -65,6 +65,8 @@ final class FaultyReplicasTest {
     File log = folder.resolve(name + ".log").toFile();
     return new ProcessBuilder(
             java,
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
             "-cp",
             System.getProperty("java.class.path"),
             FaultyMailer.class.getName(),

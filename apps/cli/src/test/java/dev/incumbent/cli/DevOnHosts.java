@@ -10,6 +10,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Lab;
 import dev.incumbent.hosts.LabUnavailableException;
 import dev.incumbent.hosts.Shell;
+import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -33,14 +34,18 @@ public final class DevOnHosts {
     this.said = said;
   }
 
-  /** Starts it and waits until its cluster serves. */
-  public static DevOnHosts start(ChildProcesses children) throws InterruptedException {
+  /** Starts it with that folder for temporary files, and waits until its cluster serves. */
+  public static DevOnHosts start(ChildProcesses children, Path temporary)
+      throws InterruptedException {
     requireLab();
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess process =
         children.java(
             "dev",
-            List.of(),
+            List.of(
+                "-XX:TieredStopAtLevel=1",
+                "-Dincumbent.archive=" + ClassArchive.option(),
+                "-Djava.io.tmpdir=" + temporary),
             List.of("dev.incumbent.cli.Main", "dev", "--hosts", "--json"),
             lines::add);
     await(() -> !lines.isEmpty());

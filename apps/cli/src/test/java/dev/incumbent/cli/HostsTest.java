@@ -10,17 +10,19 @@ import java.nio.file.Path;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code dev --hosts}: a network namespace a node, and nothing of it is left. */
 @Timeout(240)
+@ExtendWith(ClassArchive.class)
 class HostsTest {
   @TempDir Path folder;
 
   @Test
   void givesEachNodeANetworkOfItsOwnAndLeavesNothingWhenKilled() throws Exception {
     try (ChildProcesses children = new ChildProcesses(folder)) {
-      DevOnHosts dev = DevOnHosts.start(children);
+      DevOnHosts dev = DevOnHosts.start(children, folder);
 
       CommandLineRun status = CommandLineRun.at(dev.uri(), "status", "--wait=60s");
       assertThat(status.exitCode()).as(status.out() + status.err()).isZero();
@@ -32,6 +34,7 @@ class HostsTest {
 
       DevOnHosts.await(() -> dev.networkParts().isEmpty());
       DevOnHosts.await(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
+      DevOnHosts.await(() -> folder.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
     }
   }
 

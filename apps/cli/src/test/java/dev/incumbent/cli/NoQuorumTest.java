@@ -15,12 +15,14 @@ import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exit code 3 on real processes: two of three nodes are down. */
 @Timeout(240)
+@ExtendWith(ClassArchive.class)
 class NoQuorumTest {
   @TempDir Path folder;
   private ChildProcesses nodes;
@@ -34,7 +36,7 @@ class NoQuorumTest {
     List<Integer> ports = Ports.free(6);
     cluster =
         new LocalCluster(
-            nodes, List.of("-Xmx256m"), ports.subList(0, 3), ports.subList(3, 6), folder);
+            nodes, CommandProcesses.SMALL, ports.subList(0, 3), ports.subList(3, 6), folder);
     cluster.startAll();
     commands = new CommandProcesses(folder, cluster.uri());
     String script = "echo $INCUMBENT_TOKEN $INCUMBENT_GRANT; exec sleep 600";

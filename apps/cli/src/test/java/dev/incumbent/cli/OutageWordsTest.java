@@ -16,10 +16,12 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What {@code run} says while servers are stopped and started: schedulers mail each line. */
 @Timeout(400)
+@ExtendWith(ClassArchive.class)
 class OutageWordsTest {
   private static final String SERVES_NOT = "incumbent: no coordinator serves: ";
   private static final String SERVES = "incumbent: the coordinator answers again";
@@ -35,7 +37,7 @@ class OutageWordsTest {
     List<Integer> ports = Ports.free(6);
     cluster =
         new LocalCluster(
-            nodes, List.of("-Xmx256m"), ports.subList(0, 3), ports.subList(3, 6), folder);
+            nodes, CommandProcesses.SMALL, ports.subList(0, 3), ports.subList(3, 6), folder);
     cluster.startAll();
     commands = new CommandProcesses(folder, cluster.uri());
   }

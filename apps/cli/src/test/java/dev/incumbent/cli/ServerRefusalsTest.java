@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -25,6 +26,7 @@ import org.junit.jupiter.api.parallel.ExecutionMode;
 /** A node as a process that must not start: code 2, one object that says why, no stack trace. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(ClassArchive.class)
 class ServerRefusalsTest {
   /** Of a file of the log; its first entry begins there. */
   private static final int HEADER_BYTES = 8;

@@ -17,11 +17,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers and candidates as a service manager, a load balancer and Prometheus see them. */
 @Tag("long")
 @Timeout(240)
+@ExtendWith(ClassArchive.class)
 final class ServiceTest {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;

@@ -12,12 +12,14 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
@@ -27,6 +29,7 @@ import org.junit.jupiter.api.io.TempDir;
  * that means one loopback address to itself, and to a client that is to be watched another.
  */
 @Timeout(240)
+@ExtendWith(ClassArchive.class)
 class UnansweredChangeTest {
   private static final String HOST = "node.incumbent.test";
 
@@ -51,7 +54,8 @@ class UnansweredChangeTest {
     CompletableFuture<String> ready = new CompletableFuture<>();
     String listen = "server --bootstrap --listen " + address() + " --raft-port " + ports.get(1);
     String call = Main.class.getName() + " " + listen + " --data " + folder.resolve("data");
-    node = nodes.java("node", direct, List.of(call.split(" ", -1)), ready::complete);
+    List<String> options = Stream.concat(CommandProcesses.SMALL.stream(), direct.stream()).toList();
+    node = nodes.java("node", options, List.of(call.split(" ", -1)), ready::complete);
     assertThat(ready.get(90, TimeUnit.SECONDS)).startsWith("ready " + address());
   }
 

@@ -63,6 +63,7 @@ final class ChildCluster implements AutoCloseable {
   Child start(String id) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
     command.addAll(options);
     command.addAll(
         List.of("-cp", System.getProperty("java.class.path"), ChildNode.class.getName()));

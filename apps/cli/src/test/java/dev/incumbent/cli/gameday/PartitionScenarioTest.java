@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.DevOnHosts;
 import dev.incumbent.cli.dev.ChildProcesses;
@@ -19,11 +20,13 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Game days on the hosts of {@code dev --hosts}: the partition, and the crash of a node there. */
 @Timeout(300)
 @Tag("long")
+@ExtendWith(ClassArchive.class)
 class PartitionScenarioTest {
   private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
@@ -36,7 +39,7 @@ class PartitionScenarioTest {
   @BeforeEach
   void start() throws Exception {
     children = new ChildProcesses(folder);
-    dev = DevOnHosts.start(children);
+    dev = DevOnHosts.start(children, folder);
     for (String name : List.of("anna", "bert")) {
       call(name, new CopyOnWriteArrayList<>(), "run nightly --as", name, "--ttl 10s -- sleep 600");
       DevOnHosts.await(() -> show().contains(name));

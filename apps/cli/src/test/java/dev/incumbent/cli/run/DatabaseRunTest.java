@@ -2,9 +2,9 @@ package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
-import dev.incumbent.cli.Main;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -20,6 +20,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
@@ -29,6 +30,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** {@code run} in real processes that share one SQLite file, and the commands beside it. */
 @Timeout(240)
 @Execution(ExecutionMode.CONCURRENT)
+@ExtendWith(ClassArchive.class)
 final class DatabaseRunTest {
   private static final long PATIENCE_SECONDS = 90;
   private static final int SQLITE_BUSY = 5;
@@ -65,12 +67,7 @@ final class DatabaseRunTest {
   private void start(String candidate) throws IOException {
     String job = "while :; do echo $INCUMBENT_TOKEN >>" + candidate + "; sleep 0.05; done";
     String run = "run job --ttl 6s --grace 500ms --as " + candidate + " --coordinator " + uri;
-    String ownPath = System.getProperty("java.class.path");
-    List<String> line = new ArrayList<>();
-    line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    line.add("-XX:TieredStopAtLevel=1");
-    line.addAll(List.of("-cp", System.getProperty("surefire.test.class.path", ownPath)));
-    line.add(Main.class.getName());
+    List<String> line = new ArrayList<>(RunProcess.commandLine());
     line.addAll(List.of(run.split(" ")));
     line.addAll(List.of("--", "sh", "-c", job));
     started.add(

@@ -2,6 +2,7 @@ package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.Main;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,6 +32,9 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
         Path.of(System.getProperty("java.home"), "bin", "java").toString(),
         "-XX:TieredStopAtLevel=1",
         "-XX:+UseSerialGC",
+        ClassArchive.option(),
+        // A process that is killed leaves the library that SQLite's driver has unpacked.
+        "-Dorg.sqlite.tmpdir=" + Path.of("target").toAbsolutePath(),
         "-cp",
         System.getProperty("java.class.path"),
         Main.class.getName());

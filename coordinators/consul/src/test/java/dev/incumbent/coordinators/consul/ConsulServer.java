@@ -157,12 +157,10 @@ final class ConsulServer implements StoreServer {
             .formatted(port, folder.resolve("data"), ports, settings);
     Path file = Files.writeString(folder.resolve("config.json"), config);
     Redirect log = Redirect.appendTo(folder.resolve("log").toFile());
-    process =
-        Optional.of(
-            new ProcessBuilder(FOUND.orElseThrow(), "agent", "-config-file", file.toString())
-                .redirectOutput(log)
-                .redirectError(log)
-                .start());
+    ProcessBuilder agent =
+        new ProcessBuilder(FOUND.orElseThrow(), "agent", "-config-file", file.toString());
+    agent.environment().put("TMPDIR", folder.toAbsolutePath().toString());
+    process = Optional.of(agent.redirectOutput(log).redirectError(log).start());
   }
 
   void awaitLeader() throws Exception {
@@ -231,6 +229,7 @@ final class ConsulServer implements StoreServer {
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + port);
     builder.environment().put("CONSUL_HTTP_TOKEN", MASTER);
+    builder.environment().put("TMPDIR", folder.toAbsolutePath().toString());
     Process run = builder.redirectErrorStream(true).start();
     String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (run.waitFor() != 0) {

@@ -20,7 +20,15 @@ final class FileHolder implements AutoCloseable {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
     Process process =
-        new ProcessBuilder(java, "-cp", classPath, FileHolder.class.getName(), url)
+        new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-Dorg.sqlite.tmpdir=target",
+                "-cp",
+                classPath,
+                FileHolder.class.getName(),
+                url)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     FileHolder holder = new FileHolder(process);

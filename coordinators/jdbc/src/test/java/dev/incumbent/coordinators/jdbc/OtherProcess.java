@@ -13,7 +13,15 @@ final class OtherProcess {
     String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
     String classPath = System.getProperty("java.class.path");
     Process process =
-        new ProcessBuilder(java, "-cp", classPath, OtherProcess.class.getName(), url, sql)
+        new ProcessBuilder(
+                java,
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
+                "-cp",
+                classPath,
+                OtherProcess.class.getName(),
+                url,
+                sql)
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
     String rows = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -28,7 +28,14 @@ final class LibraryTest {
       String java = Path.of(System.getProperty("java.home"), "bin", "java").toString();
       String url = cluster.url(cluster.port(), cluster.newNamespace()) + "&pod=web-0";
       Process process =
-          new ProcessBuilder(java, "-cp", classPath(), LibraryTest.class.getName(), url)
+          new ProcessBuilder(
+                  java,
+                  "-XX:TieredStopAtLevel=1",
+                  "-XX:+UseSerialGC",
+                  "-cp",
+                  classPath(),
+                  LibraryTest.class.getName(),
+                  url)
               .redirectErrorStream(true)
               .start();
       String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

@@ -68,6 +68,9 @@ final class EncryptedServer implements AutoCloseable {
         folder,
         List.of(
             BIN.resolve("java").toString(),
+            "-XX:TieredStopAtLevel=1",
+            "-XX:+UseSerialGC",
+            "-Djava.io.tmpdir=" + folder.toAbsolutePath(),
             "-cp",
             System.getProperty("java.class.path"),
             ZooKeeperServerMain.class.getName(),

@@ -71,6 +71,8 @@ final class H2CrashTest {
         new ProcessBuilder(
                 java,
                 "-Dh2.bindAddress=127.0.0.1",
+                "-XX:TieredStopAtLevel=1",
+                "-XX:+UseSerialGC",
                 "-cp",
                 System.getProperty("java.class.path"),
                 "org.h2.tools.Server",

@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.cli.ClassArchive;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -29,6 +30,11 @@ public final class RunnableJar {
     line.addAll(List.of("-jar", JAR.normalize().toString()));
     line.addAll(arguments);
     return line;
+  }
+
+  /** The option that lets it start as the launcher does, from an archive of its classes. */
+  static String archived() throws Exception {
+    return ClassArchive.optionFor(List.of(JAR.normalize().toString()));
   }
 
   /** Runs a command to its end. */

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -30,7 +31,14 @@ final class TwentyHostsTest {
       List.of("incumbent: no coordinator serves: ", "incumbent: the coordinator answers again");
   private static final String JOB = "echo $INCUMBENT_CANDIDATE >>runs; sleep 15";
 
+  private static String archived;
+
   @TempDir Path folder;
+
+  @BeforeAll
+  static void archiveClasses() throws Exception {
+    archived = RunnableJar.archived();
+  }
 
   /** Where the election is held. */
   enum Place {
@@ -101,7 +109,7 @@ final class TwentyHostsTest {
   private Host start(String name, String uri) throws IOException {
     Path log = folder.resolve(name + ".log");
     List<String> run = List.of("run", "backup", "--every=1h", "--as=" + name, "--coordinator", uri);
-    List<String> line = new ArrayList<>(RunnableJar.line(List.of(), run));
+    List<String> line = new ArrayList<>(RunnableJar.line(List.of(archived), run));
     line.addAll(List.of("--", "sh", "-c", JOB));
     ProcessBuilder builder = new ProcessBuilder(line).directory(folder.toFile());
     return new Host(
