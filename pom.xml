@@ -85,9 +85,12 @@
     <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.quick>
     <!-- How many test classes run side by side in a module's JVM: more where tests wait, not compute. -->
     <tests.at.once>2</tests.at.once>
-    <!-- Tags: what is long by nature waits for ./verify, with its option all. -->
+    <!-- Tags: what is long by nature waits for the option all of ./verify, whole benchmarks for its option bench. -->
     <tests.only />
-    <tests.left.out>long</tests.left.out>
+    <tests.left.out>long,bench</tests.left.out>
+    <!-- For modules whose tests only compute, and wait for no clock: ./verify, which lists them, runs their long tests
+         beside the real faults, on the processor time that those leave. -->
+    <tests.that.compute.later>false</tests.that.compute.later>
     <!-- A module whose tests others use, such as its servers' starters, sets this to package. -->
     <tests.jar.phase>none</tests.jar.phase>
 

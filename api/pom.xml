@@ -17,5 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.api</module.name>
+    <skipTests>${tests.that.compute.later}</skipTests>
   </properties>
 </project>

@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>dev.incumbent.core</module.name>
+    <skipTests>${tests.that.compute.later}</skipTests>
   </properties>
 
   <dependencies>

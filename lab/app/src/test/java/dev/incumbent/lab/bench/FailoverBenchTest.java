@@ -8,11 +8,13 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What is measured when something fails: each once, on real processes, and judged. */
-@Tag("long")
+@Tag("bench")
+@Isolated("beside another benchmark its leader starves, and is replaced")
 class FailoverBenchTest {
   @ParameterizedTest
   @ValueSource(strings = {"crash-embedded", "crash-after-lease"})

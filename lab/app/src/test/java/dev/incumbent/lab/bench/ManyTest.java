@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -18,7 +19,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * What is measured of many, of few: on real servers, with real processes. Peers are met where their
  * servers and the jar with their clients are.
  */
-@Tag("long")
+@Tag("bench")
+@Isolated("beside another benchmark its leader starves, and is replaced")
 class ManyTest {
   private static final int FEW = 20;
 

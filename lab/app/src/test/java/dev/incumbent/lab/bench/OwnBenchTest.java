@@ -10,11 +10,14 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.hosts.Postgres;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** What ours alone is measured at, each once, on real processes, and judged. */
-@Tag("long")
+@Tag("bench")
+@Isolated("beside another benchmark its leader starves, and is replaced")
 class OwnBenchTest {
   @Test
+  @Tag("long")
   void measuresOneHandoverOfOursAndJudgesIt() {
     CommandLineRun run = CommandLineRun.of("bench", "handover", "--runs", "1", "--json");
 

@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -19,7 +20,8 @@ import org.junit.jupiter.params.provider.ValueSource;
  * The peers' real servers and clients through what fails, each once, at the settings at which they
  * notice it soonest. Skipped where the launcher has not built their clients, or there is no etcd.
  */
-@Tag("long")
+@Tag("bench")
+@Isolated("beside another benchmark its leader starves, and is replaced")
 class PeersBenchTest {
   @TempDir Path folder;
 
