@@ -66,9 +66,11 @@ final class KitContestant implements LeaderTask {
     }
   }
 
-  /** Has its work return, if that began before then. */
-  void giveUp(long begunNanos) {
-    givesUpNanos = begunNanos;
+  /** Has its work return, if that began before then. No call takes back what another has asked. */
+  synchronized void giveUp(long begunNanos) {
+    if (begunNanos - givesUpNanos > 0) {
+      givesUpNanos = begunNanos;
+    }
   }
 
   boolean leads(WitnessedLeadership which) {
