@@ -1,6 +1,10 @@
 package dev.incumbent.lab.bench;
 
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.dev.TemporaryFolder;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.Figure;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -72,9 +76,20 @@ final class Comparison implements AutoCloseable {
         new BenchmarkRun(one.side(), newFolder(), uncounted, runs, one.figure(), this::opened);
     try {
       one.violations().addAll(benchmark.workload().take(turn));
+    } catch (IllegalStateException e) {
+      throw unfinished(one.side(), e);
     } finally {
       open = Optional.empty();
     }
+  }
+
+  /** What a benchmark waits for may fail to happen: its leader is replaced when it starves, say. */
+  private static CommandFailedException unfinished(ComparedSystem side, IllegalStateException why) {
+    String message =
+        "%s could not be measured: %s. If the machine had other work, try again without it"
+            .formatted(side.name(), why.getMessage());
+    return new CommandFailedException(
+        ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
   }
 
   private void opened(Runnable closing) {

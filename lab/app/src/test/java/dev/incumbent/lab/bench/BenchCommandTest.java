@@ -39,6 +39,21 @@ class BenchCommandTest {
   }
 
   @Test
+  void saysWhichSideCouldNotBeMeasuredAndWhy() {
+    List<ComparedSystem> sides = List.of(new NamedSide("etcd"));
+    try (Comparison comparison = new Comparison(progress -> {})) {
+      assertThatThrownBy(() -> comparison.run(Benchmark.RESTART, sides, 1))
+          .isInstanceOfSatisfying(
+              CommandFailedException.class,
+              failed -> {
+                assertThat(failed.exitCode()).isEqualTo(ExitCode.FAILED);
+                assertThat(failed.failure().message())
+                    .startsWith("etcd could not be measured: nobody was elected. If the machine");
+              });
+    }
+  }
+
+  @Test
   void namesEveryBenchmarkInItsHelp() {
     CommandLineRun run = CommandLineRun.of("bench", "--help");
 

@@ -15,7 +15,7 @@ record NamedSide(String name) implements ComparedSystem {
 
   @Override
   public Deployment open(Path folder) {
-    throw new UnsupportedOperationException("nothing is measured here");
+    throw new IllegalStateException("nobody was elected");
   }
 
   @Override
