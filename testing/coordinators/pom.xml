@@ -150,6 +150,8 @@
       <plugin>
         <artifactId>maven-surefire-plugin</artifactId>
         <configuration>
+          <!-- Curator's test server leaves a temporary file. -->
+          <argLine>${test.jvm.options} ${test.jvm.quick} "-Djava.io.tmpdir=${project.build.directory}"</argLine>
           <environmentVariables>
             <!-- A MariaDB that starts deletes the temporary tables of every other one in the same folder. -->
             <TMPDIR>${project.build.directory}</TMPDIR>

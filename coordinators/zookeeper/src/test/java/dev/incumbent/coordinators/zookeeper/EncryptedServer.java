@@ -79,6 +79,7 @@ final class EncryptedServer implements AutoCloseable {
 
   private static void keytool(Path folder, String arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(BIN.resolve("keytool").toString()));
+    command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
     command.addAll(List.of(arguments.split(" ", -1)));
     command.addAll(List.of("-alias", "server", "-storepass", PASSWORD));
     Process made = run(folder, command);
