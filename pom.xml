@@ -503,6 +503,7 @@
             <properties>
               <configurationParameters>
                 junit.jupiter.execution.timeout.testable.method.default = 300 s
+                junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.default = same_thread
                 junit.jupiter.execution.parallel.mode.classes.default = concurrent

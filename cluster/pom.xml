@@ -20,6 +20,8 @@
     <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <tests.at.once>6</tests.at.once>
+    <!-- What the nodes log goes to target/surefire-reports: it would bury the build's own words. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencies>

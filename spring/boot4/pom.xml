@@ -19,6 +19,8 @@
     <module.name>dev.incumbent.spring.boot4</module.name>
     <!-- Its tests start applications: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
+    <!-- What the applications log goes to target/surefire-reports: it would bury the build's own words. -->
+    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencyManagement>
