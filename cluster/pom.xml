@@ -20,8 +20,6 @@
     <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <tests.at.once>6</tests.at.once>
-    <!-- What the nodes log goes to target/surefire-reports: it would bury the build's own words. -->
-    <maven.test.redirectTestOutputToFile>true</maven.test.redirectTestOutputToFile>
   </properties>
 
   <dependencies>
@@ -58,4 +56,17 @@
       <scope>test</scope>
     </dependency>
   </dependencies>
+
+  <build>
+    <plugins>
+      <plugin>
+        <artifactId>maven-surefire-plugin</artifactId>
+        <configuration>
+          <systemPropertyVariables>
+            <java.util.logging.config.file>src/test/resources/logging.properties</java.util.logging.config.file>
+          </systemPropertyVariables>
+        </configuration>
+      </plugin>
+    </plugins>
+  </build>
 </project>
