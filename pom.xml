@@ -81,8 +81,9 @@
     <!-- The same for some of a module's test classes. -->
     <newest.jvm.left.out>none</newest.jvm.left.out>
     <!-- Tests are over before the optimizing compiler has paid off: without it they take half the processor time. On
-         the second JDK they have it. -->
-    <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC</test.jvm.quick>
+         the second JDK they have it. The sizes spare them full collections, which stop every node and client of a
+         test at once: on a busy machine for longer than an election timeout. -->
+    <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms1g -Xmn128m</test.jvm.quick>
     <!-- How many test classes run side by side in a module's JVM: more where tests wait, not compute. -->
     <tests.at.once>2</tests.at.once>
     <!-- Tags: what is long by nature waits for the option all of ./verify, whole benchmarks for its option bench. -->

@@ -139,7 +139,7 @@ class CandidateFeaturesTest {
 
   @Test
   void s4_aNewLeaderFencesTheOneWhoseConnectionsWereSeenClosed() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
       cluster.startAll(true);
       TestSession old = new TestSession(1, cluster.addresses()).open();
       SessionEvent.Granted grant = old.lead("nightly", Revocation.ON_SUSPICION);

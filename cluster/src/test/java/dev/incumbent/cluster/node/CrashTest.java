@@ -22,7 +22,7 @@ class CrashTest {
 
   @Test
   void goesOnWithoutACrashedNodeAndTakesItBack() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       NodeConfig third = cluster.config(2).build();
       Process process = NodeProcess.start(third, folder.resolve("third.log"));
       try (BufferedReader out =

@@ -43,7 +43,7 @@ class SilenceTest {
   @Test
   void l1_endsWhatASilentSessionHoldsOnSuspicionAndNotTheSession() throws Exception {
     ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
       cluster.startAll(true);
       try (TestSession silent = new TestSession(1, cluster.addresses()).open();
           TestSession other = new TestSession(2, cluster.addresses()).open()) {

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.UnaryOperator;
 
 /** Nodes on free ports of loopback, in this process. */
 final class TestCluster implements AutoCloseable {
@@ -22,10 +23,25 @@ final class TestCluster implements AutoCloseable {
   private final Path folder;
   private final List<Integer> ports;
   private final int size;
+  private final UnaryOperator<NodeConfig.Builder> settings;
   private final Map<Integer, Node> running = new TreeMap<>();
 
   TestCluster(Path folder, int size) {
+    this(folder, size, UnaryOperator.identity());
+  }
+
+  /**
+   * One whose leader outlasts the pauses of a busy machine. A {@link TestSession} needs that: it
+   * says everything once, and a leader that steps down forgets what it was asked.
+   */
+  static TestCluster steady(Path folder, int size) {
+    return new TestCluster(
+        folder, size, node -> node.electionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3)));
+  }
+
+  private TestCluster(Path folder, int size, UnaryOperator<NodeConfig.Builder> settings) {
     this.folder = folder;
+    this.settings = settings;
     this.size = size;
     this.ports = Ports.free(2 * size);
   }
@@ -47,7 +63,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   NodeConfig.Builder config(int number) {
-    return NodeConfig.of(address(number), folder(number))
+    return settings
+        .apply(NodeConfig.of(address(number), folder(number)))
         .raftPort(ports.get(size + number))
         .peers(addresses());
   }

@@ -24,7 +24,10 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** A session by hand: a stream to each of some nodes, and a main attachment at the leader. */
+/**
+ * A session by hand: a stream to each of some nodes, and a main attachment at the leader. It
+ * follows no change of the leader: see {@link TestCluster#steady}.
+ */
 final class TestSession implements AutoCloseable {
   private static final long TTL_MILLIS = 60_000;
 

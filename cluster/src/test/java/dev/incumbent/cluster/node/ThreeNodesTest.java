@@ -49,7 +49,7 @@ class ThreeNodesTest {
 
   @Test
   void keepsEverythingThroughARestartOfAll() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       Optional<String> formed = cluster.node(0).cluster();
       long token;
@@ -74,7 +74,7 @@ class ThreeNodesTest {
 
   @Test
   void goesOnWhenTheLeaderStopsAndItsMovingNoticeIsNoClosing() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       String first;
       SessionEvent.Granted grant;
@@ -98,7 +98,7 @@ class ThreeNodesTest {
   /** Each node tells the leader what it saw, so the 60 s of the lease need not pass. */
   @Test
   void endsAFencedLeadershipAtOnceWhenEveryNodeSawItsStreamsClose() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       TestSession session = new TestSession(1, cluster.addresses()).open();
       SessionEvent.Granted grant = session.lead("nightly", Revocation.ON_SUSPICION);
@@ -117,7 +117,7 @@ class ThreeNodesTest {
 
   @Test
   void refusesChangesAndMarksReadsAsStaleWithoutAQuorum() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       try (TestSession session = new TestSession(1, cluster.addresses()).open()) {
         SessionEvent.Granted grant = session.lead("nightly", Revocation.AFTER_LEASE);
@@ -138,7 +138,7 @@ class ThreeNodesTest {
 
   @Test
   void refusesANodeWhoseFolderWasEmptied() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       String known = cluster.node(2).id();
       cluster.stop(2);
@@ -163,7 +163,7 @@ class ThreeNodesTest {
   @Test
   void refusesAFolderThatWasPutBackFromACopyForEver() throws Exception {
     Path copy = folder.resolve("copy");
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       cluster.stop(2);
       copy(cluster.folder(2), copy);
@@ -215,7 +215,7 @@ class ThreeNodesTest {
 
   @Test
   void waitsForAMajorityBeforeItTakesPart() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       for (int number = 0; number < 3; number++) {
         cluster.stop(number);
