@@ -127,8 +127,9 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
     public void started(Leadership leadership) {
       Candidate candidate = candidate(leadership);
       CandidateState its = of(candidate);
-      its.leadership = Optional.of(leadership);
+      // First, so that who reads that it leads finds the grant counted.
       grants(candidate).increment();
+      its.leadership = Optional.of(leadership);
       long since = its.sinceMillis;
       var unused =
           elections
