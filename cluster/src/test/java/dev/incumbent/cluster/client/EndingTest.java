@@ -61,7 +61,8 @@ class EndingTest extends ScriptedCoordinator {
   @Test
   void s7_expiresByItselfAndStopsTheWork() throws Exception {
     UntilStopped task = new UntilStopped();
-    coordinator.campaign(config().build(), task);
+    // By default, work that has not returned within the lease's margin is abandoned.
+    coordinator.campaign(config().drainBound(Duration.ofSeconds(60)).build(), task);
     Await.until(task.leads);
     Leadership held = task.leadership.join();
     assertThat(held.remaining()).isPositive();

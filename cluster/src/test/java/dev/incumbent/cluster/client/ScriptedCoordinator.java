@@ -29,15 +29,16 @@ abstract class ScriptedCoordinator {
   static final ElectionName ELECTION = new ElectionName("orders");
   static final CandidateName CANDIDATE = new CandidateName("a");
 
-  final ScriptedNode node = new ScriptedNode();
-  final Coordinator coordinator = connect(Duration.ofSeconds(2));
-  final ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
+  /** A lease that outlasts the pauses of a busy machine, renewed often: tests count renewals. */
+  private static final LeaseTimings TIMINGS =
+      LeaseTimings.ofTtl(Duration.ofSeconds(5)).withRenewal(Duration.ofMillis(400));
 
-  final Coordinator connect(Duration ttl) {
-    return Coordinators.connect(
-        "incumbent://" + node.address(),
-        new ClientConfig(LeaseTimings.ofTtl(ttl), "test", Optional.of(Duration.ofSeconds(2))));
-  }
+  final ScriptedNode node = new ScriptedNode();
+  final Coordinator coordinator =
+      Coordinators.connect(
+          "incumbent://" + node.address(),
+          new ClientConfig(TIMINGS, "test", Optional.of(Duration.ofSeconds(5))));
+  final ConcurrentLinkedQueue<String> told = new ConcurrentLinkedQueue<>();
 
   @AfterEach
   void close() {

@@ -42,7 +42,7 @@ class RestoreTest {
   private static final Duration MAX_TTL = Duration.ofSeconds(5);
   private static final ClientConfig CLIENT =
       new ClientConfig(
-          LeaseTimings.ofTtl(Duration.ofSeconds(1)), "test", Optional.of(Duration.ofSeconds(30)));
+          LeaseTimings.ofTtl(Duration.ofSeconds(4)), "test", Optional.of(Duration.ofSeconds(30)));
 
   @TempDir Path folder;
 
@@ -149,7 +149,7 @@ class RestoreTest {
 
       assertThatThrownBy(() -> Node.start(config))
           .isInstanceOf(RejectedException.class)
-          .hasMessageContaining("1000 ms")
+          .hasMessageContaining("4000 ms")
           .hasMessageContaining("NodeConfig.maxTtl");
       assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();
     }
