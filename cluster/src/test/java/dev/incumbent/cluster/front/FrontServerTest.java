@@ -34,6 +34,10 @@ class FrontServerTest {
   private static final long BOUND_SECONDS = 20;
   static final Keepalive SHORT = new Keepalive(Duration.ofMillis(200), Duration.ofMillis(200));
 
+  /** Takes no pause of a busy machine for a silence. */
+  private static final Keepalive PATIENT =
+      new Keepalive(Duration.ofSeconds(20), Duration.ofSeconds(20));
+
   /** Notes what is told, and gives no room for more by itself. */
   static class Told implements StreamListener {
     private final BlockingQueue<WireStream> opened = new LinkedBlockingQueue<>();
@@ -68,6 +72,12 @@ class FrontServerTest {
 
   @BeforeEach
   void listen() throws IOException {
+    port = Ports.free(1).get(0);
+    server = start(port, PATIENT);
+  }
+
+  private void listenImpatiently() {
+    server.close();
     port = Ports.free(1).get(0);
     server = start(port, SHORT);
   }
@@ -160,6 +170,7 @@ class FrontServerTest {
   /** A silence is no closing. */
   @Test
   void tellsAConnectionThatFellSilentAsEndedByUs() throws Exception {
+    listenImpatiently();
     try (TcpProxy proxy = new TcpProxy(port);
         Caller caller = new Caller(proxy.port(), 10)) {
       take(sessions.opened);
@@ -171,6 +182,7 @@ class FrontServerTest {
 
   @Test
   void keepsAnIdleStreamWhoseOtherSideLives() throws Exception {
+    listenImpatiently();
     try (Caller caller = new Caller(port, 10)) {
       WireStream stream = take(sessions.opened);
       assertThat(sessions.closed.poll(1, TimeUnit.SECONDS)).isNull();

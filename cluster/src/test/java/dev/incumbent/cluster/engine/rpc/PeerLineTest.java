@@ -105,18 +105,28 @@ class PeerLineTest {
 
   @Test
   void givesUpAConnectionOnWhichNothingIsHeard() throws Exception {
-    CompletableFuture<byte[]> unheard = line.call(PeerFrame.Kind.VOTE, bytes("a"), 50);
+    // Connecting may take longer than the short call has.
+    CompletableFuture<byte[]> first = call("first");
     try (SocketChannel silent = accepted()) {
-      PeerFrame.read(silent, MAX_BODY);
+      reply(silent, PeerFrame.read(silent, MAX_BODY));
+      assertThat(text(first)).isEqualTo("first");
+
+      CompletableFuture<byte[]> unheard = line.call(PeerFrame.Kind.VOTE, bytes("a"), 50);
 
       assertThatThrownBy(() -> text(unheard)).hasCauseInstanceOf(TimeoutException.class);
-      assertThatThrownBy(() -> PeerFrame.read(silent, MAX_BODY)).hasMessage("the connection ended");
+      assertThatThrownBy(
+              () -> {
+                // The call, unless its time was over before it was written.
+                PeerFrame.read(silent, MAX_BODY);
+                PeerFrame.read(silent, MAX_BODY);
+              })
+          .hasMessage("the connection ended");
     }
   }
 
   @Test
   void keepsAConnectionOnWhichOthersAreAnswered() throws Exception {
-    CompletableFuture<byte[]> slow = line.call(PeerFrame.Kind.VOTE, bytes("slow"), 1_000);
+    CompletableFuture<byte[]> slow = line.call(PeerFrame.Kind.VOTE, bytes("slow"), 3_000);
     CompletableFuture<byte[]> quick = call("quick");
     try (SocketChannel accepted = accepted()) {
       PeerFrame.read(accepted, MAX_BODY);
