@@ -24,6 +24,12 @@ final class EngineWarmUpTest {
     new EngineWarmUp(stage).run();
 
     assertThat(folder).isEmptyDirectory();
+    // A thread says that it is done a moment before it ends.
+    for (Thread thread : Thread.getAllStackTraces().keySet()) {
+      if (thread.getName().contains("rehearsal")) {
+        thread.join(5_000);
+      }
+    }
     assertThat(Thread.getAllStackTraces().keySet())
         .extracting(Thread::getName)
         .noneMatch(name -> name.contains("rehearsal"));
