@@ -130,7 +130,7 @@ class DurabilityTest {
 
   @Test
   void s8_aNewLogFileIsSyncedBeforeAFollowerAnswers() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       List<String> followers =

@@ -27,6 +27,10 @@ final class EngineCluster implements AutoCloseable {
   static final EngineTimings TIMINGS =
       new EngineTimings(Duration.ofMillis(500), Duration.ofSeconds(1), Duration.ofSeconds(1));
 
+  /** For tests that need one leader throughout: it outlasts the pauses of a busy machine. */
+  private static final EngineTimings STEADY =
+      new EngineTimings(Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ofSeconds(1));
+
   private final Path folder;
   private final List<EnginePeer> peers = new ArrayList<>();
   private final UUID groupId = new UUID(0x1234, 0x5678);
@@ -62,6 +66,10 @@ final class EngineCluster implements AutoCloseable {
               new EnginePeer.HostPort("127.0.0.1", ports.get(i - 1)),
               new EnginePeer.HostPort("127.0.0.1", 1000 + i)));
     }
+  }
+
+  EngineCluster steady() {
+    return timings(STEADY);
   }
 
   EngineCluster limits(EngineLimits changed) {

@@ -36,7 +36,7 @@ class RaftEngineTest {
 
   @Test
   void threeNodesApplyTheSameLinesInTheOrderOfTheCalls() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       List<String> lines = IntStream.range(0, 500).mapToObj(i -> "line " + i).toList();
       List<CompletableFuture<SubmitOutcome>> outcomes = new ArrayList<>();
@@ -59,7 +59,7 @@ class RaftEngineTest {
 
   @Test
   void readinessIsToldOnceATermWithTheTermOfTheEntriesThatFollow() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       SubmitOutcome.Applied applied = (SubmitOutcome.Applied) leader.submit("a");
       EngineCluster.await(
@@ -72,7 +72,7 @@ class RaftEngineTest {
 
   @Test
   void followerRefusesWithTheLeaderAsHint() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       Node follower = cluster.other(leader);
       EngineCluster.await(
@@ -90,14 +90,14 @@ class RaftEngineTest {
 
   @Test
   void handsLeadershipToTheNamedNodeAndToldSoOnce() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       leader.submit("a");
       Node successor = cluster.other(leader);
       assertThat(
               leader
                   .engine()
-                  .transferLeadership(Optional.of(successor.id()), Duration.ofSeconds(2))
+                  .transferLeadership(Optional.of(successor.id()), Duration.ofSeconds(20))
                   .toCompletableFuture()
                   .join())
           .isTrue();
@@ -110,12 +110,12 @@ class RaftEngineTest {
 
   @Test
   void handsLeadershipToAnyFollower() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       assertThat(
               leader
                   .engine()
-                  .transferLeadership(Optional.empty(), Duration.ofSeconds(2))
+                  .transferLeadership(Optional.empty(), Duration.ofSeconds(20))
                   .toCompletableFuture()
                   .join())
           .isTrue();

@@ -56,7 +56,7 @@ class OneNodeTest {
 
   @Test
   void servesASessionAnElectionAndAFencedKey() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
       cluster.startAll(true);
       try (RawClient client = RawClient.greeted(cluster.address(0))) {
         SessionEvent.Granted grant = lead(client);
