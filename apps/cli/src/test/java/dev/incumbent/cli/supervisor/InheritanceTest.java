@@ -94,7 +94,7 @@ final class InheritanceTest {
     Talk talk = rig.start(new ProcessBuilder(line));
 
     assertThat(talk.exitCode()).isZero();
-    assertThat(talk.text()).contains("survived");
+    talk.line("survived");
   }
 
   @Test
