@@ -12,8 +12,8 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.spi.ClientConfig;
-import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Path;
@@ -108,10 +108,8 @@ class ExitCodeTest {
     return node;
   }
 
-  private static int port() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+  private static int port() {
+    return Ports.free(1).get(0);
   }
 
   private static Leadership lead(Coordinator coordinator) throws Exception {

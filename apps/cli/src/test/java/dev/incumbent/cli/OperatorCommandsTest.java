@@ -15,10 +15,8 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.spi.ClientConfig;
-import java.io.IOException;
-import java.net.InetAddress;
-import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
@@ -258,10 +256,8 @@ class OperatorCommandsTest {
     return node;
   }
 
-  private static int port() throws IOException {
-    try (ServerSocket socket = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
-      return socket.getLocalPort();
-    }
+  private static int port() {
+    return Ports.free(1).get(0);
   }
 
   private static CommandLineRun run(Node node, String... arguments) {
