@@ -26,6 +26,9 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(240)
 @ExtendWith(ClassArchive.class)
 class NoQuorumTest {
+  /** For calls that are to be answered: on a busy machine an election can outlast the default. */
+  private static final String PATIENT = "--timeout=60s";
+
   @TempDir Path folder;
   private ChildProcesses nodes;
   private LocalCluster cluster;
@@ -48,7 +51,12 @@ class NoQuorumTest {
             .line()
             .split(" ", -1);
     writer = new String[] {"--election=orders", "--token=" + leads[0], "--grant=" + leads[1]};
-    assertThat(put("first").exitCode()).isZero();
+    CommandLineRun first = commands.ended(startPut("first", PATIENT));
+    assertThat(first.exitCode()).as(first.err()).isZero();
+    // Two nodes are enough to acknowledge it, and the one that is to survive may be the third.
+    String survivor = "incumbent://" + cluster.address(2);
+    DevOnHosts.await(
+        () -> CommandLineRun.at(survivor, "get", "k", "--stale").out().equals("first\n"));
   }
 
   @AfterEach
@@ -57,12 +65,8 @@ class NoQuorumTest {
     nodes.close();
   }
 
-  private CommandLineRun put(String value) throws Exception {
-    return commands.ended(startPut(value));
-  }
-
-  private Running startPut(String value) {
-    return start("put", "k", value, writer[0], writer[1], writer[2], "--json");
+  private Running startPut(String value, String timeout) {
+    return start("put", "k", value, writer[0], writer[1], writer[2], timeout, "--json");
   }
 
   private Running start(String... arguments) {
@@ -80,21 +84,24 @@ class NoQuorumTest {
     Running campaign = start("run", "orders", "--as=bert", "--wait=2s", "--", "true");
     Running status = start("status", "--json");
     List<Running> asking =
-        List.of(startPut("second"), start("get", "k", "--json"), start("show", "orders", "--json"));
+        List.of(
+            startPut("second", "--timeout=5s"),
+            start("get", "k", "--json"),
+            start("show", "orders", "--json"));
     for (Running command : asking) {
       assertFailed(commands.ended(command), ExitCode.UNREACHABLE, "no-quorum");
     }
     CommandLineRun run = commands.ended(campaign);
     assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.UNREACHABLE);
     assertDegraded(commands.ended(status));
-    CommandLineRun stale = commands.run("get", "k", "--stale");
+    CommandLineRun stale = commands.run("get", "k", "--stale", PATIENT);
     assertThat(stale.exitCode()).as(stale.err()).isZero();
     assertThat(stale.out()).isEqualTo("first");
     assertThat(stale.err()).contains("stale");
 
     bringBackOne(signal);
     assertThat(commands.run("status", "--wait=60s").exitCode()).isZero();
-    assertThat(commands.run("get", "k", "--json").out())
+    assertThat(commands.run("get", "k", "--json", PATIENT).out())
         .contains("\"value\":\"first\"", "\"version\":1");
   }
 
