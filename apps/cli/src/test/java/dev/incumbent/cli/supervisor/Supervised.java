@@ -4,8 +4,10 @@ import static dev.incumbent.cli.supervisor.Rig.shell;
 
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -36,6 +38,12 @@ abstract class Supervised {
 
   String[] job(String... options) throws Exception {
     return rig.job(stamps.file(), options);
+  }
+
+  /** For a command that SIGTERM is to end: no pause of a busy machine uses this grace up. */
+  static SupervisorConfig patient(String... command) {
+    return new SupervisorConfig(
+        List.of(command), Map.of(), Duration.ofSeconds(10), Rig.MARGIN, System::nanoTime);
   }
 
   static String[] shellWith(String script, String... arguments) {

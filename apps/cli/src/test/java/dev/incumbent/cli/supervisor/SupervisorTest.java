@@ -105,7 +105,8 @@ final class SupervisorTest extends Supervised {
 
   @Test
   void wakesStoppedMembersSoThatSigtermReachesThem() throws Exception {
-    Supervisor supervisor = rig.supervise(inMillis(FAR), shell("kill -STOP $$; exit 5"));
+    Supervisor supervisor =
+        rig.supervise(Perl.find(), patient(shell("kill -STOP $$; exit 5")), inMillis(FAR));
     long pid = supervisor.commandPid().orElseThrow();
     await("stopped", () -> stateOf(pid) == 'T');
 
@@ -194,7 +195,8 @@ final class SupervisorTest extends Supervised {
     String[] job = job("fork");
     String script = "\"$@\" & until [ -s " + stamps.file() + " ]; do :; done; exit 3";
 
-    CommandEnd end = end(rig.supervise(inMillis(FAR), shellWith(script, job)));
+    CommandEnd end =
+        end(rig.supervise(Perl.find(), patient(shellWith(script, job)), inMillis(FAR)));
 
     assertThat(end)
         .isEqualTo(new Exited(3, new Stopping(Optional.of(StopCause.LEFTOVER), false, true)));

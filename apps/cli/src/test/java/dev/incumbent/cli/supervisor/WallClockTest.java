@@ -32,8 +32,7 @@ final class WallClockTest extends Supervised {
   void stopsWhenTheWallClockGainsMoreThanTheMargin() throws Exception {
     Path shift = folder.resolve("shift");
     Supervisor supervisor =
-        rig.supervise(
-            rig.perlWith("WallShift", shift.toString()), rig.config(job()), inMillis(FAR));
+        rig.supervise(rig.perlWith("WallShift", shift.toString()), patient(job()), inMillis(FAR));
     stamps.awaitProcesses(1);
 
     Files.writeString(shift, "1\n");
