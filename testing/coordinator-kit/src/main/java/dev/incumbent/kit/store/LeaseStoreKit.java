@@ -312,7 +312,8 @@ public abstract class LeaseStoreKit {
     try (TcpProxy wire = place.wire();
         StoreClient direct = place.open();
         StoreClient store = place.open(wire, SHORT_CALL)) {
-      assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
+      // The first write also connects and prepares the place: too much for a short call.
+      assertThat(direct.set(ORDERS, 0, record(1, "first"))).isTrue();
       long version = 1;
       boolean isUnheard = false;
       int heard = 0;
@@ -376,7 +377,7 @@ public abstract class LeaseStoreKit {
         assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
         wire.mend();
         store.until("it is read", () -> store.read(ORDERS).isEmpty());
-        assertThat(store.id()).isNotEmpty();
+        store.until("it has an id", () -> !store.id().isEmpty());
       }
     }
   }
