@@ -38,10 +38,17 @@ abstract class DataSourceContract {
     return JdbcProvider.connect(pool, ClientConfig.of(label).withTtl(TTL));
   }
 
-  /** Takes all connections that the pool still gives. */
-  private static List<Connection> empty(HikariDataSource pool) {
-    pool.setConnectionTimeout(1_000);
+  /**
+   * Takes all connections that the pool still gives.
+   *
+   * @param due so many are waited for patiently: the pool may have to make them first
+   */
+  private static List<Connection> empty(HikariDataSource pool, int due) throws SQLException {
     List<Connection> taken = new ArrayList<>();
+    while (taken.size() < due) {
+      taken.add(pool.getConnection());
+    }
+    pool.setConnectionTimeout(1_000);
     while (true) {
       try {
         taken.add(pool.getConnection());
@@ -63,7 +70,7 @@ abstract class DataSourceContract {
         Coordinator coordinator = connect(pool, "a")) {
       Leadership leadership = Leading.within(Leading.lead(coordinator, "a"));
 
-      List<Connection> taken = empty(pool);
+      List<Connection> taken = empty(pool, 1);
 
       assertThat(taken).isNotEmpty();
       assertThat(leadership.stopSignal().await(TTL.multipliedBy(3))).isFalse();
@@ -79,7 +86,7 @@ abstract class DataSourceContract {
         Leading.within(Leading.lead(coordinator, "b"));
       }
 
-      List<Connection> taken = empty(pool);
+      List<Connection> taken = empty(pool, POOL);
 
       assertThat(taken).hasSize(POOL);
       for (Connection one : taken) {

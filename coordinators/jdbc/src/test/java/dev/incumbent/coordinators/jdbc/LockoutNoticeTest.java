@@ -69,6 +69,7 @@ final class LockoutNoticeTest {
     String url = "jdbc:sqlite:" + folder.resolve("elections.db");
     StoreTimeouts hasty = new StoreTimeouts(Duration.ofMillis(400));
     try (JdbcLeaseStore store = Stores.open(url, hasty)) {
+      Stores.connect(store);
       assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
       try (FileHolder holder = FileHolder.stoppedWithin(url)) {
         refusedUntilSaid(store);
@@ -80,6 +81,7 @@ final class LockoutNoticeTest {
             .contains("held by process " + holder.pid() + ", which is stopped: until that goes on");
         holder.goOn();
       }
+      Stores.connect(store);
       assertThat(store.compareAndSet(ORDERS, 1, Stores.record(2, "second"))).isTrue();
       assertThat(said).last().isEqualTo("INFO " + url + ": it can be written again");
     }

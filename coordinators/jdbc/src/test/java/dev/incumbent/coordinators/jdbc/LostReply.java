@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.kit.coordinator.Patience;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.kit.store.TcpProxy;
+import java.time.Duration;
 import java.util.UUID;
 
 /** A write that takes effect and whose answer never comes. */
@@ -26,14 +28,19 @@ final class LostReply {
         JdbcLeaseStore direct = Stores.open(server.url());
         JdbcLeaseStore store = Stores.open(server.url(wire.port()), timeouts)) {
       assertThat(direct.compareAndSet(election, 0, Stores.record(1, "first"))).isTrue();
+      Stores.connect(store);
       assertThat(store.read(election)).contains(Stores.record(1, "first"));
       wire.swallowRepliesTo(said);
       assertThatThrownBy(() -> store.compareAndSet(election, 1, Stores.record(2, "second")))
           .isInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("is not known")
           .hasMessageNotContaining("not-to-be-shown");
+      // A busy server may commit it only after it was given up.
+      Patience patience = new Patience(Duration.ofSeconds(30));
+      boolean unused = patience.sees(() -> direct.read(election).orElseThrow().version() > 1);
       assertThat(direct.read(election)).contains(Stores.record(2, "second"));
       wire.mend();
+      Stores.connect(store);
       assertThat(store.compareAndSet(election, 1, Stores.record(3, "third"))).isFalse();
       assertThat(store.read(election)).contains(Stores.record(2, "second"));
     }

@@ -210,10 +210,15 @@ final class PostgresStoreTest extends StoreContract {
     }
   }
 
-  private static void terminate(String url, List<String> pids) throws SQLException {
+  /** Returns once they are gone: the server only sends them a signal. */
+  private static void terminate(String url, List<String> pids) throws Exception {
     for (String pid : pids) {
       assertThat(Stores.query(url, "SELECT pg_terminate_backend(" + pid + ")"))
           .containsExactly("t");
     }
+    for (int i = 0; i < 600 && listeners(url).stream().anyMatch(pids::contains); i++) {
+      TimeUnit.MILLISECONDS.sleep(50);
+    }
+    assertThat(listeners(url)).noneMatch(pids::contains);
   }
 }

@@ -54,11 +54,13 @@ final class SqliteStoreTest extends StoreContract {
     try (JdbcLeaseStore store = Stores.open(url, hasty);
         Connection holder = DriverManager.getConnection(url);
         Statement statement = holder.createStatement()) {
+      Stores.connect(store);
       assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
       statement.execute("BEGIN IMMEDIATE");
       assertThatThrownBy(() -> store.compareAndSet(ORDERS, 1, Stores.record(2, "second")))
           .isInstanceOf(UnavailableException.class)
           .hasMessageContaining("another process holds the file's lock");
+      Stores.connect(store);
       assertThat(store.read(ORDERS)).contains(Stores.record(1, "first"));
       statement.execute("ROLLBACK");
       assertThat(store.compareAndSet(ORDERS, 1, Stores.record(2, "second"))).isTrue();

@@ -1,7 +1,10 @@
 package dev.incumbent.coordinators.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
 import java.net.URI;
@@ -37,6 +40,18 @@ final class Stores {
     StoreCapabilities hourly =
         new StoreCapabilities(true, Duration.ofHours(1), Duration.ofSeconds(1));
     return new JdbcLeaseStore(address, PATIENT, hourly);
+  }
+
+  /**
+   * Leaves a store with short timeouts a connection for its next call. On a busy machine it takes
+   * longer to make one than such a call may: that call fails, and the connection is kept.
+   */
+  static void connect(JdbcLeaseStore store) {
+    try {
+      List<ElectionName> unused = store.list("", "", 1);
+    } catch (UnavailableException e) {
+      assertThat(e).hasStackTraceContaining("a connection was had only after");
+    }
   }
 
   static StoredRecord record(long version, String body) {
