@@ -51,17 +51,17 @@ class SerialExecutorTest {
   }
 
   @Test
-  void whatKeepsItsTurnGoesOnBeforeAnythingElse() throws InterruptedException {
+  void whatKeepsItsTurnGoesOnBeforeAnythingElse() throws Exception {
     List<String> ran = new CopyOnWriteArrayList<>();
-    CountDownLatch kept = new CountDownLatch(1);
+    CompletableFuture<Thread> kept = new CompletableFuture<>();
     turns.execute(
         () -> {
           turns.keep();
-          kept.countDown();
+          kept.complete(Thread.currentThread());
         });
     turns.execute(() -> ran.add("next"));
-    Await.until(kept);
-    Await.until("its thread is free", () -> !isRunning());
+    Thread keeper = Await.answer(kept);
+    Await.until("its thread is free", () -> !isRunning(keeper));
     assertThat(turns.isBusy()).isTrue();
 
     turns.goOn(() -> ran.add("rest"));
@@ -84,9 +84,9 @@ class SerialExecutorTest {
     assertThat(ran).containsExactly("first", "rest on test");
   }
 
-  private static boolean isRunning() {
-    return Thread.getAllStackTraces().values().stream()
-        .flatMap(Arrays::stream)
+  /** Of one thread only: the tests that run beside this one have executors of their own. */
+  private static boolean isRunning(Thread thread) {
+    return Arrays.stream(thread.getStackTrace())
         .anyMatch(frame -> frame.getClassName().equals(SerialExecutor.class.getName()));
   }
 

@@ -75,11 +75,9 @@ class TaskExecutorTest {
   void usesAThreadAgainAndKeepsNoInterruptOfTheWorkBefore() {
     Thread first = run("test-a", () -> Thread.currentThread().interrupt());
     boolean[] interrupted = new boolean[1];
-    Thread next = first;
-    // Only a thread that waits already is taken: at most the second time, on a busy machine later.
-    for (int i = 0; i < MANY && (i == 0 || next != first); i++) {
-      next = run("test-b", () -> interrupted[0] |= Thread.currentThread().isInterrupted());
-    }
+    // Only a thread that waits already is taken.
+    Await.until("it waits for work", () -> first.getState() == Thread.State.TIMED_WAITING);
+    Thread next = run("test-b", () -> interrupted[0] = Thread.currentThread().isInterrupted());
 
     assertThat(next).isSameAs(first);
     assertThat(interrupted[0]).isFalse();

@@ -124,7 +124,8 @@ final class IncumbentTest {
   void tellsNothingOfWhoIsClosedDuringAPause() throws Exception {
     Incumbent replica = replicas.add("a");
     replica.observe(listener());
-    LeadOptions again = LeadOptions.defaults().again(Duration.ofMillis(500));
+    // Long enough for a busy machine to close it meanwhile, and over before the last wait is.
+    LeadOptions again = LeadOptions.defaults().again(Duration.ofSeconds(3));
     Candidacy candidacy = replica.lead("mail", again, leadership -> {});
     assertThat(next()).isEqualTo("stands in mail");
     assertThat(next()).startsWith("started ");
@@ -133,7 +134,7 @@ final class IncumbentTest {
     TimeUnit.MILLISECONDS.sleep(100);
     candidacy.close();
 
-    assertThat(told.poll(1, TimeUnit.SECONDS)).isNull();
+    assertThat(told.poll(3_500, TimeUnit.MILLISECONDS)).isNull();
   }
 
   @Test

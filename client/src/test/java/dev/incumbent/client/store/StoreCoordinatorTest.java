@@ -73,9 +73,11 @@ final class StoreCoordinatorTest {
           @Override
           public void close() {}
         };
+    // A lease that outlasts the pauses of a busy machine, but not the wait below.
+    Coordinator client = connect(new InMemoryLeaseStore(records, true), Duration.ofSeconds(5));
     logger.addHandler(full);
     try {
-      Leadership held = lead(coordinator, "a").get(30, TimeUnit.SECONDS);
+      Leadership held = lead(client, "a").get(30, TimeUnit.SECONDS);
 
       // It is written anew, and the log says so.
       records.put(ELECTION, Optional.empty());
@@ -84,6 +86,7 @@ final class StoreCoordinatorTest {
       assertThat(lines).hasPositiveValue();
     } finally {
       logger.removeHandler(full);
+      client.close();
     }
   }
 

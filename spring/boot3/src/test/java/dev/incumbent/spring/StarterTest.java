@@ -221,7 +221,9 @@ class StarterTest {
       assertThat(meters.get("incumbent.lease.left").timeGauge().value(TimeUnit.MILLISECONDS))
           .isBetween(1.0, 20_000.0);
       assertThat(meters.get("incumbent.grants").counter().count()).isEqualTo(1);
-      assertThat(a.bean(ReplicaStatus.class).leaders()).containsEntry("job", "a");
+      // It leaves out an election of which the coordinator does not tell within a second.
+      ReplicaStatus status = a.bean(ReplicaStatus.class);
+      Replica.await(() -> "a".equals(status.leaders().get("job")), "it is named as the leader");
     }
     assertThat(events).hasSize(2).first().isInstanceOf(LeadershipStarted.class);
   }

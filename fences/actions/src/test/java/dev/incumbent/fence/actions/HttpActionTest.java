@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
+import dev.incumbent.fencing.FencingTarget;
 import dev.incumbent.fencing.Incarnation;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -86,8 +87,9 @@ final class HttpActionTest {
   void givesUpWhenItsTimeIsOver() {
     hangs = true;
 
-    assertThatThrownBy(() -> action().fence(Targets.of(PROCESS, Duration.ofMillis(200))))
-        .isInstanceOf(HttpTimeoutException.class);
+    // The time counts from the request: with none left before it, nobody would be asked.
+    FencingTarget target = Targets.of(PROCESS.toString(), () -> Duration.ofMillis(200));
+    assertThatThrownBy(() -> action().fence(target)).isInstanceOf(HttpTimeoutException.class);
   }
 
   @Test

@@ -12,6 +12,7 @@ import dev.incumbent.session.SessionId;
 import dev.incumbent.spi.ThisHost;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.Supplier;
 
 /** Whom to fence, for tests. */
 final class Targets {
@@ -25,6 +26,10 @@ final class Targets {
 
   static FencingTarget of(String incarnation, Duration within) {
     long end = System.nanoTime() + within.toNanos();
+    return of(incarnation, () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+  }
+
+  static FencingTarget of(String incarnation, Supplier<Duration> remaining) {
     return new FencingTarget(
         new TokenSpace("c1", new ElectionName("orders \"x\"")),
         new Predecessor(
@@ -34,7 +39,7 @@ final class Targets {
             new CandidateName("anna"),
             incarnation),
         new FencingToken(8),
-        () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+        remaining);
   }
 
   static Incarnation onThisHost(long pid, long startMillis) {

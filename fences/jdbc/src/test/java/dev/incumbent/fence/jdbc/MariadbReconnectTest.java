@@ -17,13 +17,17 @@ import org.junit.jupiter.api.Test;
  * and says so in words of its own.
  */
 final class MariadbReconnectTest {
+  /** Where every answer comes, no slow one may pass for a lost connection. */
+  private static final String PATIENT = "&socketTimeout=30000";
+
   private final MysqlDatabase database = MysqlDatabase.mariadb();
 
   @Test
   void saysUnknownWhenTheDriverConnectedAnewAtTheCommit() throws Exception {
     Scene scene = Scene.claimed(database, 5);
     try (TcpProxy wire = new TcpProxy(database.port())) {
-      JdbcFence fence = JdbcFence.of(through(wire, ""), scene.scope(), "ledger");
+      // Only its timeout tells the driver of the answer that never comes.
+      JdbcFence fence = JdbcFence.of(through(wire, "&socketTimeout=1000"), scene.scope(), "ledger");
       wire.swallowRepliesTo("COMMIT");
       assertThatThrownBy(() -> Writes.write(fence, scene, 5))
           .isInstanceOf(OutcomeUnknownException.class)
@@ -49,7 +53,7 @@ final class MariadbReconnectTest {
   private Throwable writeAfterAClaim(String settings) throws Exception {
     Scene scene = Scene.claimed(database, 5);
     try (TcpProxy wire = new TcpProxy(database.port())) {
-      JdbcFence fence = JdbcFence.of(through(wire, settings), scene.scope(), "ledger");
+      JdbcFence fence = JdbcFence.of(through(wire, PATIENT + settings), scene.scope(), "ledger");
       Throwable told =
           catchThrowable(
               () ->
@@ -83,9 +87,7 @@ final class MariadbReconnectTest {
             .replaceFirst(
                 "//127.0.0.1:(\\d+)", "sequential://127.0.0.1:" + wire.port() + ",127.0.0.1:$1");
     return new Database.Address(
-            url + "&socketTimeout=1000" + settings,
-            database.address().user(),
-            database.address().password())
+            url + settings, database.address().user(), database.address().password())
         .dataSource();
   }
 }

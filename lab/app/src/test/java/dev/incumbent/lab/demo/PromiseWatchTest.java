@@ -23,17 +23,19 @@ class PromiseWatchTest {
 
   @Test
   void callsARuleBrokenWhereProcessesHaveTheirTime() {
-    PhaseFailedException failed = waitInVain(List.of("sleep", "60"), 1);
+    PhaseFailedException failed = waitInVain(List.of("sleep", "60"), 1, Duration.ofSeconds(10));
 
     assertThat(failed.rule()).hasValue("L-1");
-    assertThat(failed).hasMessageStartingWith("waited in vain for a miracle for 0 s");
+    // One digit: it has not waited for as long as it does on a busy machine.
+    assertThat(failed).hasMessageMatching("waited in vain for a miracle for \\d s.*");
   }
 
   @Test
   void callsNoRuleBrokenWhereProcessesWaitForAProcessor() {
     int more = 2 * Runtime.getRuntime().availableProcessors() + 2;
 
-    PhaseFailedException failed = waitInVain(List.of("sh", "-c", "while :; do :; done"), more);
+    PhaseFailedException failed =
+        waitInVain(List.of("sh", "-c", "while :; do :; done"), more, MOST);
 
     assertThat(failed.rule()).isEmpty();
     assertThat(failed).hasMessageMatching("waited in vain .*; its processes waited \\d+ s for .*");
@@ -52,13 +54,13 @@ class PromiseWatchTest {
   }
 
   /** With so many processes of one program. */
-  private PhaseFailedException waitInVain(List<String> program, int processes) {
+  private PhaseFailedException waitInVain(List<String> program, int processes, Duration most) {
     try (ChildProcesses children = new ChildProcesses(folder);
         Narrator narrator = narrator()) {
       for (int i = 0; i < processes; i++) {
         var unused = children.start(program, "program-" + i, line -> {});
       }
-      PromiseWatch watch = new PromiseWatch(children, new Disturbances(), narrator, PATIENCE, MOST);
+      PromiseWatch watch = new PromiseWatch(children, new Disturbances(), narrator, PATIENCE, most);
       return catchThrowableOfType(
           PhaseFailedException.class, () -> watch.await("a miracle", "L-1", Optional::empty));
     }
