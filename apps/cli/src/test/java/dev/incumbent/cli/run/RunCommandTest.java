@@ -118,8 +118,9 @@ class RunCommandTest {
     ChildProcess leader = run(election, "--as", "anna", "--", "sleep", "600");
     awaitLeader(election, "anna");
 
+    // It has to connect within that time, too.
     ChildProcess waiting =
-        run(election, "--as", "bert", "--wait", "1s", "--", "sh", "-c", "echo ran");
+        run(election, "--as", "bert", "--wait", "10s", "--", "sh", "-c", "echo ran");
 
     assertThat(ended(waiting)).isEqualTo(ExitCode.NO);
     assertThat(said).doesNotContain("ran");
@@ -233,7 +234,8 @@ class RunCommandTest {
   }
 
   private static synchronized String election() {
-    return "job-" + ELECTIONS.incrementAndGet();
+    // They are looked up by prefix, so no name may begin with another.
+    return "job-" + (100 + ELECTIONS.incrementAndGet());
   }
 
   private ChildProcess run(String election, String... more) {
