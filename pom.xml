@@ -86,6 +86,8 @@
     <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms1g -Xmn128m</test.jvm.quick>
     <!-- How many test classes run side by side in a module's JVM: more where tests wait, not compute. -->
     <tests.at.once>2</tests.at.once>
+    <!-- Ends a test that hangs, unless it has a timeout of its own. -->
+    <tests.timeout>5m</tests.timeout>
     <!-- Tags: what is long by nature waits for the option all of ./verify, whole benchmarks for its option bench. -->
     <tests.only />
     <tests.left.out>long,bench</tests.left.out>
@@ -503,7 +505,7 @@
             </systemPropertyVariables>
             <properties>
               <configurationParameters>
-                junit.jupiter.execution.timeout.testable.method.default = 300 s
+                junit.jupiter.execution.timeout.testable.method.default = ${tests.timeout}
                 junit.jupiter.testclass.order.default = org.junit.jupiter.api.ClassOrderer$OrderAnnotation
                 junit.jupiter.execution.parallel.enabled = true
                 junit.jupiter.execution.parallel.mode.default = same_thread
