@@ -67,7 +67,7 @@ class CandidateFeaturesTest {
   @Test
   void aPreferredCandidateTakesOverInGoodOrderAndObserversSeeItsAddress() throws Exception {
     ConcurrentLinkedQueue<String> seen = new ConcurrentLinkedQueue<>();
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         coordinator.elections().observe(List.of(ELECTION), new Notes(seen));
@@ -92,7 +92,7 @@ class CandidateFeaturesTest {
 
   @Test
   void handsOnAtTheEndOfItsTenureToTheNextThatWaits() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         CompletableFuture<Leadership> first = new CompletableFuture<>();
@@ -112,7 +112,7 @@ class CandidateFeaturesTest {
   @Test
   void aCandidateThatWaitsRehearsesItsClaims() throws Exception {
     CompletableFuture<String> rehearsed = new CompletableFuture<>();
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         lead(coordinator, LOW);
@@ -179,7 +179,7 @@ class CandidateFeaturesTest {
   @Test
   void s10_goesOnInADegradedModeWithoutAQuorum() throws Exception {
     ConcurrentLinkedQueue<CoordinatorHealth.State> states = new ConcurrentLinkedQueue<>();
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         Leadership held = lead(coordinator, LOW);

@@ -18,7 +18,7 @@ final class ClusterConformanceTest extends CoordinatorKit {
 
   @BeforeAll
   static void start() throws InterruptedException {
-    cluster = new TestCluster(folder, 3);
+    cluster = TestCluster.steady(folder, 3);
     cluster.startAll(true);
   }
 

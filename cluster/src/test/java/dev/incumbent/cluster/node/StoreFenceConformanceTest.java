@@ -17,7 +17,7 @@ final class StoreFenceConformanceTest extends FenceKit {
 
   @BeforeAll
   static void start() throws InterruptedException {
-    cluster = new TestCluster(folder, 1);
+    cluster = TestCluster.steady(folder, 1);
     cluster.startAll(true);
   }
 

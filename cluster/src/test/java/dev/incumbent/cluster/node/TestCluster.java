@@ -31,8 +31,8 @@ final class TestCluster implements AutoCloseable {
   }
 
   /**
-   * One whose leader outlasts the pauses of a busy machine. A {@link TestSession} needs that: it
-   * says everything once, and a leader that steps down forgets what it was asked.
+   * One whose leader outlasts the pauses of a busy machine. A leader that steps down refuses calls,
+   * forgets what a {@link TestSession} asked it once, and leaves its successor nobody to suspect.
    */
   static TestCluster steady(Path folder, int size) {
     return new TestCluster(
