@@ -11,10 +11,12 @@ import dev.incumbent.lab.faults.fault.FaultKinds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
+import java.util.Map;
 import java.util.Random;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -32,11 +34,6 @@ public final class FaultsRun {
   private static final Duration LEAST_HOLD = Duration.ofSeconds(4);
   private static final int MORE_HOLD_MILLIS = 2_500;
   private static final Duration LEAST_EACH = Duration.ofSeconds(10);
-
-  /** What L-2 allows the coordinator itself, and a small machine under load to start processes. */
-  private static final Duration COORDINATOR = Duration.ofSeconds(2);
-
-  private static final Duration MACHINE = Duration.ofSeconds(10);
   private static final Duration DRAIN = Duration.ofSeconds(30);
 
   /** Fewer uses of registers tell nothing of how they overlap. */
@@ -78,7 +75,7 @@ public final class FaultsRun {
       narrator.accept(
           config.nodes() + " nodes, 3 candidates, 2 that are `run`, a witness: starting");
       stage.open(lab, config, ProcessClassPaths.of(JavaCommand.ofThisProcess(), config.broken()));
-      awaitProgress(chronicle, System.nanoTime(), LabProcess.STARTING);
+      new Recovery(chronicle, config.ttl()).awaitBeginning();
       stage.awaitCommand();
       chronicle.add(
           new HistoryEvent.Disturbed("the beginning", List.of("*"), begun, System.nanoTime()));
@@ -132,9 +129,7 @@ public final class FaultsRun {
     for (Under under : injected.values()) {
       evidence.add(under.fault().heal());
     }
-    long over = System.nanoTime() + settling();
-    injected.values().forEach(under -> disturbed(chronicle, under, begun, over));
-    long back = awaitProgressAfterHeal(stage, chronicle);
+    long back = awaitRecovery(stage, chronicle, injected.values(), begun);
     int i = 0;
     for (Under under : injected.values()) {
       record(chronicle, under, evidence.get(i++), back);
@@ -143,21 +138,14 @@ public final class FaultsRun {
     TimeUnit.NANOSECONDS.sleep(Math.max(0, left));
   }
 
-  /** Leases are counted anew once a node leads again, and what expires then is seen later. */
-  private long settling() {
-    return config.ttl().multipliedBy(2).plus(COORDINATOR).toNanos();
-  }
-
-  private static void disturbed(RunRecorder chronicle, Under under, long begun, long over) {
-    String what = under.kind() + " of " + under.fault().target();
-    chronicle.add(new HistoryEvent.Disturbed(what, under.fault().whose(), begun, over));
-  }
-
-  private long awaitProgressAfterHeal(LabCluster stage, RunRecorder chronicle)
+  private long awaitRecovery(
+      LabCluster stage, RunRecorder chronicle, Collection<Under> faults, long begun)
       throws InterruptedException {
+    Map<String, List<String>> costs = new TreeMap<>();
+    faults.forEach(f -> costs.put(f.kind() + " of " + f.fault().target(), f.fault().whose()));
     long healed = System.nanoTime();
     long waited = stage.nodesWaitedNanos();
-    long back = awaitProgress(chronicle, healed, bound());
+    long back = new Recovery(chronicle, config.ttl()).awaitAfter(costs, begun);
     if (back < 0) {
       tellStarvation(stage.nodesWaitedNanos() - waited, System.nanoTime() - healed);
     }
@@ -184,18 +172,6 @@ public final class FaultsRun {
         "  "
             + (evidence.isEmpty() ? "NO EVIDENCE of " + under.kind() : evidence)
             + (back < 0 ? "; NO WRITE since" : "; writes again after " + back + " ms"));
-  }
-
-  /** L-2: one lease, a back-off of a quarter, what the coordinator takes, and the machine. */
-  private Duration bound() {
-    return config.ttl().plus(config.ttl().dividedBy(4)).plus(COORDINATOR).plus(MACHINE);
-  }
-
-  private static long awaitProgress(RunRecorder chronicle, long sinceNanos, Duration bound)
-      throws InterruptedException {
-    chronicle.add(new HistoryEvent.Healed(sinceNanos, bound.toNanos()));
-    boolean back = chronicle.awaitAcknowledged(sinceNanos, bound.toNanos());
-    return back ? (System.nanoTime() - sinceNanos) / 1_000_000 : -1;
   }
 
   private void drain(LabCluster stage, RunRecorder chronicle) throws InterruptedException {

@@ -1,0 +1,48 @@
+package dev.incumbent.lab.faults;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.history.History;
+import dev.incumbent.history.HistoryEvent;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+class RecoveryTest {
+  private static final Duration TTL = Duration.ofSeconds(2);
+  private static final Duration SETTLING = Duration.ofSeconds(6);
+
+  /** A node that reads a long log first leads late, and the sessions of the dead expire later. */
+  @Test
+  void i12_countsWhatAFaultMayCostFromTheFirstWriteAfterIt(@TempDir Path folder) throws Exception {
+    try (RunRecorder chronicle = new RunRecorder(folder.resolve("history"))) {
+      Recovery recovery = new Recovery(chronicle, TTL);
+      long begun = System.nanoTime();
+      FutureTask<Long> back =
+          new FutureTask<>(() -> recovery.awaitAfter(Map.of("a crash", List.of("c1")), begun));
+      new Thread(back).start();
+      while (chronicle.events().isEmpty()) {
+        Thread.sleep(1);
+      }
+
+      long written = System.nanoTime();
+      chronicle.heard("c2.1", "call\t1\tkey-value\tcounter\t5\tc2.1#1");
+      chronicle.heard("c2.1", "done\t1\tOK\t1");
+
+      assertThat(back.get()).isNotNegative();
+      long returned = System.nanoTime();
+      assertThat(new History(chronicle.events()).all(HistoryEvent.Disturbed.class))
+          .singleElement()
+          .satisfies(
+              crash -> {
+                assertThat(crash.whose()).containsExactly("c1");
+                assertThat(crash.fromNanos()).isEqualTo(begun);
+                assertThat(crash.toNanos() - SETTLING.toNanos()).isBetween(written, returned);
+              });
+    }
+  }
+}
