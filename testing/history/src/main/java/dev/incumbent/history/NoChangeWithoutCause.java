@@ -1,6 +1,7 @@
 package dev.incumbent.history;
 
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
@@ -35,7 +36,7 @@ final class NoChangeWithoutCause implements Rule {
           ended.reason().equals(HANDED_OVER)
               && asked.merge(ended.election(), -1, Integer::sum) >= 0;
       if (!handedOver && !OPERATORS.contains(ended.reason()) && !isExplained(history, ended)) {
-        violations.add(violation(ended, holder(history, ended)));
+        violations.add(violation(history, ended));
       }
     }
     return violations;
@@ -47,11 +48,15 @@ final class NoChangeWithoutCause implements Rule {
     boolean disturbed =
         history.all(HistoryEvent.Disturbed.class).stream()
             .filter(d -> d.fromNanos() <= seen && seen <= d.toNanos())
-            .anyMatch(d -> d.whose().contains("*") || d.whose().contains(holder));
+            .anyMatch(d -> mayCost(d, holder));
     return disturbed
         || history.all(HistoryEvent.Silent.class).stream()
             .filter(s -> s.fromNanos() <= seen && seen <= s.toNanos() + LAG_NANOS)
             .anyMatch(s -> s.who().startsWith(holder + ".") || isNode(history, s.who()));
+  }
+
+  private static boolean mayCost(HistoryEvent.Disturbed disturbed, String holder) {
+    return disturbed.whose().contains("*") || disturbed.whose().contains(holder);
   }
 
   private static boolean isNode(History history, String who) {
@@ -67,7 +72,8 @@ final class NoChangeWithoutCause implements Rule {
         .orElse("");
   }
 
-  private static Violation violation(HistoryEvent.Ended ended, String holder) {
+  private static Violation violation(History history, HistoryEvent.Ended ended) {
+    String holder = holder(history, ended);
     return new Violation(
         "I12",
         "token "
@@ -78,6 +84,18 @@ final class NoChangeWithoutCause implements Rule {
             + holder
             + ", ended ("
             + ended.reason()
-            + ") without a cause");
+            + ") without a cause"
+            + lastCause(history, holder, ended.seenNanos()));
+  }
+
+  /**
+   * Where to look in the history; who has only the verdict can tell a late end from a stray one.
+   */
+  private static String lastCause(History history, String holder, long seenNanos) {
+    return history.all(HistoryEvent.Disturbed.class).stream()
+        .filter(d -> d.toNanos() < seenNanos && mayCost(d, holder))
+        .max(Comparator.comparingLong(HistoryEvent.Disturbed::toNanos))
+        .map(d -> ", " + (seenNanos - d.toNanos()) / 1_000_000 + " ms too late for " + d.what())
+        .orElse("");
   }
 }

@@ -14,12 +14,15 @@ class NoChangeWithoutCauseTest {
       new HistoryEvent.Disturbed("pause of c2", List.of("c2"), SEEN - SECOND, SEEN + SECOND);
 
   private static List<String> rules(String reason, HistoryEvent... more) {
+    return violations(reason, more).stream().map(Violation::rule).toList();
+  }
+
+  private static List<Violation> violations(String reason, HistoryEvent... more) {
     List<HistoryEvent> events = new ArrayList<>(List.of(more));
     events.add(ELSEWHERE);
     events.add(new HistoryEvent.Granted("e", 1, 1, "g1", "c1"));
     events.add(new HistoryEvent.Ended("e", 2, 1, "g1", reason, SEEN));
-    return new NoChangeWithoutCause()
-        .check(new History(events)).stream().map(Violation::rule).toList();
+    return new NoChangeWithoutCause().check(new History(events));
   }
 
   @Test
@@ -39,6 +42,20 @@ class NoChangeWithoutCauseTest {
   void i12_convictsAnEndBeforeOrAfterWhatWasDone() {
     assertThat(rules("silent", disturbed("*", SEEN + 1, SEEN + 2))).containsExactly("I12");
     assertThat(rules("silent", disturbed("*", SEEN - 2, SEEN - 1))).containsExactly("I12");
+  }
+
+  @Test
+  void i12_namesTheLastFaultThatCouldHaveCostTheLeadership() {
+    assertThat(
+            violations(
+                "expired",
+                new HistoryEvent.Disturbed("loss", List.of("*"), 0, SEEN - 9 * SECOND),
+                new HistoryEvent.Disturbed("crash of c1", List.of("c1"), 0, SEEN - 2 * SECOND),
+                new HistoryEvent.Disturbed("crash of c3", List.of("c3"), 0, SEEN - SECOND),
+                new HistoryEvent.Disturbed("the end", List.of("*"), SEEN + 1, Long.MAX_VALUE)))
+        .singleElement()
+        .asString()
+        .contains("without a cause, 2000 ms too late for crash of c1");
   }
 
   private static HistoryEvent disturbed(String whose, long from, long to) {
