@@ -34,6 +34,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 final class DatabaseRunTest {
   private static final long PATIENCE_SECONDS = 90;
   private static final int SQLITE_BUSY = 5;
+  private static final int MOST_TURNS = 5;
 
   @TempDir Path folder;
   private final List<Process> started = new ArrayList<>();
@@ -58,6 +59,10 @@ final class DatabaseRunTest {
     start("a");
     awaitLines("a");
     start("b");
+    awaitBQueued();
+  }
+
+  private void awaitBQueued() throws InterruptedException {
     for (int i = 0; i < 600 && !command("show", "job").out().contains("  b  "); i++) {
       TimeUnit.MILLISECONDS.sleep(50);
     }
@@ -151,14 +156,26 @@ final class DatabaseRunTest {
   @Test
   void l4_handsOverAndRevokes() throws Exception {
     startTwo();
-    CommandLineRun handed = command("handover", "job", "--to", "b", "--timeout", "60s");
+    CommandLineRun handed = handOverToB();
     assertThat(handed.exitCode()).as(handed.err() + logs()).isZero();
     awaitLines("b");
     assertThat(command("wait", "job", "--holder", "b").exitCode()).isZero();
     assertThat(command("status").out()).contains("quorum, ready leader jdbc:sqlite:");
-    CommandLineRun revoked = command("revoke", "job", "--token", "2", "--timeout", "60s");
+    String token = Files.readAllLines(folder.resolve("b")).get(0);
+    CommandLineRun revoked = command("revoke", "job", "--token", token, "--timeout", "60s");
     assertThat(revoked.exitCode()).as(revoked.err() + logs()).isZero();
     assertThat(command("show", "job").out()).contains("handed-over").contains("revoked");
+  }
+
+  /** A successor has 300 ms here (L-4). One that a busy machine keeps longer is passed over. */
+  private CommandLineRun handOverToB() throws InterruptedException {
+    for (int asked = 1; ; asked++) {
+      CommandLineRun handed = command("handover", "job", "--to", "b", "--timeout", "60s");
+      if (asked == MOST_TURNS || !handed.err().contains("'b' was passed over")) {
+        return handed;
+      }
+      awaitBQueued();
+    }
   }
 
   @Test

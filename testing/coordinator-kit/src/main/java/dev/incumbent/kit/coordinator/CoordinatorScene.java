@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -133,6 +134,23 @@ abstract class CoordinatorScene extends KitWaits {
 
   final Contender contender(String name) {
     return contender(name, Contender.UNTIL_TOLD);
+  }
+
+  /**
+   * One that stands again after its leadership, behind the next. Where records are polled, a
+   * hesitation of 100 ms can cost the next its turn (L-4): there this one leads only once.
+   */
+  final Contender forerunner(Coordinator client, String name) {
+    boolean isPolled = !client.capabilities().pushes();
+    AtomicBoolean hasLed = new AtomicBoolean();
+    return contender(
+        name,
+        leadership -> {
+          boolean again = hasLed.getAndSet(true);
+          if (!again || !isPolled) {
+            leadership.stopSignal().await();
+          }
+        });
   }
 
   final Candidacy campaign(Coordinator client, Contender who) {

@@ -232,8 +232,9 @@ abstract class DrainChecks extends PromotionChecks {
 
   @Test
   public final void l4_operatorsHandOverIsTheHolders() throws Exception {
-    Contender first = contender("first");
-    campaign(client("one"), first);
+    Coordinator one = client("one");
+    Contender first = forerunner(one, "first");
+    campaign(one, first);
     FencingToken asked = awaitLead(first, 1).token();
     Coordinator other = client("two");
     Contender named = contender("named");

@@ -76,8 +76,9 @@ abstract class ElectionChecks extends CallbackChecks {
   public final void queue_formsOfANameAreOneElection() throws Exception {
     ElectionName composed = elsewhere("Caf\u00e9");
     ElectionName decomposed = elsewhere("Cafe\u0301");
-    Contender first = contender("first");
-    campaign(client("one"), decomposed, first, config -> {});
+    Coordinator one = client("one");
+    Contender first = forerunner(one, "first");
+    campaign(one, decomposed, first, config -> {});
     Leadership held = awaitLead(first, 1);
     assertThat(held.election()).as("the name of a new election").isEqualTo(composed);
     Coordinator client = client("two");

@@ -19,8 +19,9 @@ abstract class HandOverChecks extends FitnessChecks {
 
   @Test
   public final void l4_scheduledHandOverComesWhenItIsDue() throws Exception {
-    Contender first = contender("first");
-    Candidacy candidacy = campaign(client("one"), first);
+    Coordinator one = client("one");
+    Contender first = forerunner(one, "first");
+    Candidacy candidacy = campaign(one, first);
     Leadership held = awaitLead(first, 1);
     Contender named = contender("named");
     queueUp(client("two"), named);
@@ -36,8 +37,9 @@ abstract class HandOverChecks extends FitnessChecks {
 
   @Test
   public final void l4_scheduledHandOverEndsWithItsLeadership() throws Exception {
-    Contender first = contender("first");
-    Candidacy candidacy = campaign(client("one"), first);
+    Coordinator one = client("one");
+    Contender first = forerunner(one, "first");
+    Candidacy candidacy = campaign(one, first);
     Leadership held = awaitLead(first, 1);
     Contender named = contender("named");
     Coordinator other = client("two");
