@@ -50,6 +50,7 @@ final class SqliteStoreDialect implements StoreDialect {
   private static final int BUSY = 5;
   private static final int LOCKED = 6;
   private static final int CANNOT_OPEN = 14;
+  private static final int SCHEMA_CHANGED = 17;
   private static final int CONSTRAINT = 19;
   private static final int NOT_A_DATABASE = 26;
 
@@ -198,7 +199,8 @@ final class SqliteStoreDialect implements StoreDialect {
 
   @Override
   public boolean isNoTable(SQLException failure) {
-    return failure.getErrorCode() == ERROR
+    // The second is given if another connection makes a table while this one looks for its own.
+    return (failure.getErrorCode() == ERROR || failure.getErrorCode() == SCHEMA_CHANGED)
         && String.valueOf(failure.getMessage()).contains("no such table");
   }
 

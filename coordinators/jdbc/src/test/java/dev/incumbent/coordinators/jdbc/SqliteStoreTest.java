@@ -9,6 +9,7 @@ import java.net.URI;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
+import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
@@ -45,6 +46,18 @@ final class SqliteStoreTest extends StoreContract {
       int extra = 3;
       assertThat(statement.executeQuery("PRAGMA synchronous").getInt(1)).isEqualTo(extra);
     }
+  }
+
+  /** The driver's words in a race that {@link SqliteFileTest} meets only now and then. */
+  @Test
+  void knowsThatATableIsMissingWhileAnotherProcessMakesOne() {
+    String changed = "[SQLITE_SCHEMA] The database schema changed (%s)";
+    SQLException missing =
+        new SQLException(changed.formatted("no such table: incumbent_coordinator"), null, 17);
+    SQLException other = new SQLException(changed.formatted("schema has changed"), null, 17);
+
+    assertThat(SqliteStoreDialect.INSTANCE.isNoTable(missing)).isTrue();
+    assertThat(SqliteStoreDialect.INSTANCE.isNoTable(other)).isFalse();
   }
 
   @Test

@@ -55,6 +55,10 @@ final class SqlStates {
   private static final int SQLITE_ERROR = 1;
   private static final int SQLITE_BUSY = 5;
   private static final int SQLITE_LOCKED = 6;
+
+  /** In place of an error, if another connection has just made or changed a table. */
+  private static final int SQLITE_SCHEMA = 17;
+
   private static final int SQLITE_CONSTRAINT = 19;
 
   /**
@@ -110,7 +114,7 @@ final class SqlStates {
   private static String stateOfSqlite(SQLException e) {
     String message = String.valueOf(e.getMessage());
     return switch (e.getErrorCode()) {
-      case SQLITE_ERROR -> message.contains("no such table") ? "42S02" : "";
+      case SQLITE_ERROR, SQLITE_SCHEMA -> message.contains("no such table") ? "42S02" : "";
       case SQLITE_BUSY, SQLITE_LOCKED -> "40001";
       case SQLITE_CONSTRAINT -> message.contains("UNIQUE") ? "23505" : "23000";
       default -> "";
