@@ -63,6 +63,8 @@ final class RecordClient implements LeaseStore {
         switch (lie) {
           case WAITS_FOR_EVER -> Duration.ZERO;
           case NEEDS_FAST_ANSWERS -> callTimeout.dividedBy(8);
+          // Its lie must be told before the call is given up, on a busy machine too.
+          case TAKES_SILENCE_FOR_SUCCESS -> callTimeout.dividedBy(2);
           default -> callTimeout.multipliedBy(3).dividedBy(4);
         };
     this.connections = new RecordConnections(port, patience);
@@ -163,7 +165,8 @@ final class RecordClient implements LeaseStore {
           yield version(last) == (long) (double) ifVersion
               && setAtRevision(last, there, election, next);
         }
-        case READS_FROM_A_CACHE -> {
+        // What they wrote last is what they show, also if the wire fails before they have read it.
+        case READS_FROM_A_CACHE, TAKES_SILENCE_FOR_SUCCESS, TAKES_A_RESET_FOR_SUCCESS -> {
           boolean set = set(Request.SET, there, election, ifVersion, next);
           if (set) {
             known.ifPresent(it -> memories.put(election, it.with(next)));
