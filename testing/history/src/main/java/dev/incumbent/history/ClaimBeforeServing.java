@@ -1,24 +1,25 @@
 package dev.incumbent.history;
 
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 
 /**
  * S-4: a leadership's work begins only after each fence was claimed with its token. Which fences
- * there are is read from the claims: every storage that was ever claimed in that election.
+ * there are is read from the history: every storage that was ever claimed in that election, or
+ * written to. The claims alone would acquit a leader that makes none.
  */
 final class ClaimBeforeServing implements Rule {
   @Override
   public List<Violation> check(History history) {
     List<Violation> violations = new ArrayList<>();
     List<HistoryEvent.Claimed> claims = history.all(HistoryEvent.Claimed.class);
+    Map<String, Set<String>> fences = fencesByElection(history);
     for (HistoryEvent.Elected elected : history.all(HistoryEvent.Elected.class)) {
-      Set<String> missing = new TreeSet<>();
-      claims.stream()
-          .filter(c -> c.election().equals(elected.election()))
-          .forEach(c -> missing.add(c.storage()));
+      Set<String> missing = new TreeSet<>(fences.getOrDefault(elected.election(), Set.of()));
       claims.stream()
           .filter(c -> c.election().equals(elected.election()) && c.token() == elected.token())
           .filter(c -> c.atNanos() <= elected.atNanos())
@@ -35,5 +36,16 @@ final class ClaimBeforeServing implements Rule {
       }
     }
     return violations;
+  }
+
+  private static Map<String, Set<String>> fencesByElection(History history) {
+    Map<String, Set<String>> fences = new HashMap<>();
+    for (HistoryEvent.Claimed claim : history.all(HistoryEvent.Claimed.class)) {
+      fences.computeIfAbsent(claim.election(), it -> new TreeSet<>()).add(claim.storage());
+    }
+    for (HistoryEvent.Write write : history.all(HistoryEvent.Write.class)) {
+      fences.computeIfAbsent(write.election(), it -> new TreeSet<>()).add(write.storage());
+    }
+    return fences;
   }
 }

@@ -88,9 +88,7 @@ final class NoChangeWithoutCause implements Rule {
             + lastCause(history, holder, ended.seenNanos()));
   }
 
-  /**
-   * Where to look in the history; who has only the verdict can tell a late end from a stray one.
-   */
+  /** Names the last fault that could have cost it, so that a late end is told from a stray one. */
   private static String lastCause(History history, String holder, long seenNanos) {
     return history.all(HistoryEvent.Disturbed.class).stream()
         .filter(d -> d.toNanos() < seenNanos && mayCost(d, holder))

@@ -19,6 +19,7 @@ class CheckerTest {
   private static List<HistoryEvent> good() {
     List<HistoryEvent> events = new ArrayList<>();
     events.add(new HistoryEvent.Granted(E, 10, 1, "g1", "a"));
+    events.add(new HistoryEvent.Claimed("a", "key-value", E, 1, 100));
     events.add(new HistoryEvent.Claimed("a", "sql", E, 1, 100));
     events.add(new HistoryEvent.Elected("a", E, 1, 110));
     events.add(write("a", "key-value", 1, "a-1", 120, Outcome.OK, Optional.of(1L)));
@@ -27,6 +28,7 @@ class CheckerTest {
     events.add(new HistoryEvent.Killed("a", 200));
     events.add(new HistoryEvent.Ended(E, 11, 1, "g1", "crashed", 210));
     events.add(new HistoryEvent.Granted(E, 12, 2, "g2", "b"));
+    events.add(new HistoryEvent.Claimed("b", "key-value", E, 2, 220));
     events.add(new HistoryEvent.Claimed("b", "sql", E, 2, 220));
     events.add(new HistoryEvent.Elected("b", E, 2, 230));
     events.add(write("b", "key-value", 2, "b-1", 240, Outcome.OK, Optional.of(2L)));
@@ -174,6 +176,7 @@ class CheckerTest {
         judgeWith(
             new HistoryEvent.Granted(E, 14, 3, "g3", "c"),
             new HistoryEvent.Elected("c", E, 3, 400),
+            new HistoryEvent.Claimed("c", "key-value", E, 3, 410),
             new HistoryEvent.Claimed("c", "sql", E, 3, 410),
             new HistoryEvent.EndTold("c", E, 3, 420));
 
@@ -181,10 +184,23 @@ class CheckerTest {
   }
 
   @Test
+  void s4_convictsWorkOnAStorageThatNobodyEverClaimed() {
+    List<HistoryEvent> events = good();
+    events.removeIf(
+        it -> it instanceof HistoryEvent.Claimed claim && claim.storage().equals("sql"));
+
+    assertThat(judge(events).violations())
+        .containsExactly(
+            new Violation("S-4", "a began its work with token 1 before it had claimed sql"),
+            new Violation("S-4", "b began its work with token 2 before it had claimed sql"));
+  }
+
+  @Test
   void s5_convictsAReleaseBeforeTheWorkReturned() {
     Verdict verdict =
         judgeWith(
             new HistoryEvent.Granted(E, 14, 3, "g3", "c"),
+            new HistoryEvent.Claimed("c", "key-value", E, 3, 304),
             new HistoryEvent.Claimed("c", "sql", E, 3, 304),
             new HistoryEvent.Elected("c", E, 3, 305),
             new HistoryEvent.EndTold("c", E, 3, 420));

@@ -16,7 +16,7 @@ enum SeededBugOption {
   STALE_READ("dev/incumbent/election/Read", false, "partition-minority"),
   /** S-7: a lease that was valid once is not checked again. */
   RECHECK("dev/incumbent/core/session/RenewedLease", false, "pause-majority"),
-  /** S-4: the work begins before the fences are claimed. The first election shows it. */
+  /** S-4: the work begins though no fence is claimed. The first election shows it. */
   ELECTED_EARLY("dev/incumbent/client/Promotion", false, ""),
   /** S-10: a node confirms a read by itself, though the majority is dead. */
   IDLE_MAJORITY("dev/incumbent/core/node/NodeReads", false, "pause-majority");
