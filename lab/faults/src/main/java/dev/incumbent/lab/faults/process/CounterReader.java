@@ -3,6 +3,7 @@ package dev.incumbent.lab.faults.process;
 import dev.incumbent.election.FencedStore;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
@@ -10,18 +11,22 @@ import java.util.concurrent.CompletionException;
 record CounterReader(FencedStore store, CollectorLine wire) {
   private static final long PAUSE_MILLIS = 100;
 
-  /** Starts a thread that reads as long as this process lives. */
+  /**
+   * Starts threads that read as long as this process lives, one for each kind of read: without a
+   * majority a linearizable one waits out its timeout, and just then stale ones are of interest.
+   */
   void start() {
-    Thread reader = new Thread(this::readOn, "faults-reader");
-    reader.setDaemon(true);
-    reader.start();
+    for (Freshness freshness : List.of(Freshness.LINEARIZABLE, Freshness.STALE)) {
+      Thread reader = new Thread(() -> readOn(freshness), "faults-reader-" + freshness);
+      reader.setDaemon(true);
+      reader.start();
+    }
   }
 
-  private void readOn() {
+  private void readOn(Freshness freshness) {
     try {
       while (true) {
-        read(Freshness.LINEARIZABLE);
-        read(Freshness.STALE);
+        read(freshness);
         Thread.sleep(PAUSE_MILLIS);
       }
     } catch (InterruptedException e) {
