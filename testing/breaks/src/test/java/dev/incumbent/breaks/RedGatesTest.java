@@ -27,9 +27,6 @@ class RedGatesTest {
   private static final String JAVA =
       Path.of(System.getProperty("java.home"), "bin", "java").toString();
 
-  /** Each run of a broken class violates something; which rules first is the faults' chance. */
-  private static final int SEEDS = 3;
-
   private static final String JARS =
       "../../apps/cli/target/incumbent.jar:../../lab/app/target/incumbent-lab.jar";
   private static final Path BREAKS = Path.of("target/classes");
@@ -53,24 +50,13 @@ class RedGatesTest {
   void convicts(String gate, String rule) throws Exception {
     requireLab();
 
-    String told = "";
-    for (int seed = 1; seed <= SEEDS && !told.contains("\"rule\":\"" + rule + "\""); seed++) {
-      String history = folder.resolve("history-" + seed + ".jsonl").toString();
-      Ended run =
-          faults(
-              JARS + ":" + BREAKS,
-              "--break",
-              gate,
-              "--json",
-              "--history",
-              history,
-              "--seed",
-              Integer.toString(seed));
-      assertThat(run.code()).as(run.err()).isEqualTo(VIOLATED);
-      assertThat(run.out()).doesNotContain("EVIDENCE");
-      told = run.out();
-    }
-    assertThat(told).contains("\"rule\":\"" + rule + "\"");
+    String history = folder.resolve("history.jsonl").toString();
+
+    Ended run =
+        faults(JARS + ":" + BREAKS, "--break", gate, "--json", "--history", history, "--seed", "1");
+
+    assertThat(run.code()).as(run.err()).isEqualTo(VIOLATED);
+    assertThat(run.out()).doesNotContain("EVIDENCE").contains("\"rule\":\"" + rule + "\"");
   }
 
   @Test
