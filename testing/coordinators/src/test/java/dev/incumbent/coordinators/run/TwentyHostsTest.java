@@ -95,7 +95,10 @@ final class TwentyHostsTest {
         }
       }
       for (Host host : hosts) {
-        assertThat(host.process().waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS)).isTrue();
+        boolean ended = host.process().waitFor(PATIENCE_SECONDS, TimeUnit.SECONDS);
+        assertThat(ended)
+            .as("%s ended; it said %s", host.name(), Files.readAllLines(host.log()))
+            .isTrue();
       }
     } finally {
       hosts.forEach(host -> host.process().destroyForcibly());
