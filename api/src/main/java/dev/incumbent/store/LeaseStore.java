@@ -45,7 +45,8 @@ public interface LeaseStore extends AutoCloseable {
   /**
    * Names what the tokens of this store belong to, for the fences: the same for every client of the
    * same records, and another for every other store. Random, made by whichever client comes first,
-   * in one atomic step, and kept beside the records, so that a backup has both.
+   * in one atomic step, as durably as a record, and kept beside the records, so that a backup has
+   * both.
    *
    * <p>Asked whenever the client connects, before any record is used; it may contact the storage,
    * and fails as a read does. A store that has answered once keeps to it: if the place has another

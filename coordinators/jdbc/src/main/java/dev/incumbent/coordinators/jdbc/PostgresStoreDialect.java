@@ -50,12 +50,13 @@ final class PostgresStoreDialect implements StoreDialect {
    * A commit is on disk, and on the synchronous standby where there is one, before it is answered,
    * whatever the role's default. The setting ends with the statement's transaction.
    */
-  private static final String DURABLY_AND_TOLD =
+  private static final String DURABLY =
       " RETURNING set_config('synchronous_commit', CASE"
           + " current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE"
-          + " 'on' END, true), pg_notify('"
-          + CHANNEL
-          + "', election)";
+          + " 'on' END, true)";
+
+  private static final String DURABLY_AND_TOLD =
+      DURABLY + ", pg_notify('" + CHANNEL + "', election)";
 
   /**
    * Which server answers: one that was started later, or promoted, may lack what another had
@@ -145,6 +146,11 @@ final class PostgresStoreDialect implements StoreDialect {
   @Override
   public boolean namesServer() {
     return true;
+  }
+
+  @Override
+  public String nameCluster() {
+    return StoreStatements.NAME_CLUSTER + DURABLY;
   }
 
   @Override

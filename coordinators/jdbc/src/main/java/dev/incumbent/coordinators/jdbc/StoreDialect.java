@@ -87,6 +87,11 @@ interface StoreDialect {
     return false;
   }
 
+  /** Takes the cluster's id; is refused as a duplicate if there is one. For {@link #change}. */
+  default String nameCluster() {
+    return StoreStatements.NAME_CLUSTER;
+  }
+
   /** Takes election, version, token, holder, body; changes nothing if the election has a row. */
   String insert(StoreTimeouts timeouts);
 

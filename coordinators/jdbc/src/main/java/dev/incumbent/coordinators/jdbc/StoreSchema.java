@@ -59,10 +59,11 @@ final class StoreSchema {
     }
   }
 
+  /** As durably as a record: who knows an id that a crash took back refuses the next for good. */
   private static void name(Connection connection, StoreDialect dialect) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(StoreStatements.NAME_CLUSTER)) {
+    try (PreparedStatement statement = connection.prepareStatement(dialect.nameCluster())) {
       statement.setString(1, UUID.randomUUID().toString());
-      ignoringDuplicates(dialect, statement::executeUpdate);
+      ignoringDuplicates(dialect, () -> dialect.change(statement));
     }
   }
 

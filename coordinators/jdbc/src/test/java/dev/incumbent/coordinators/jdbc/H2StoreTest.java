@@ -3,6 +3,9 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.ElectionName;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
@@ -33,6 +36,23 @@ final class H2StoreTest extends StoreContract {
   @Test
   void saysThatAWriteWhoseReplyWasLostIsNotKnown() throws Exception {
     LostReply.check(server, new StoreTimeouts(Duration.ofSeconds(2)));
+  }
+
+  @Test
+  void keepsTheIdThatItToldThroughACrash() throws Exception {
+    String url = emptyDatabase();
+    try (Connection open = DriverManager.getConnection(url);
+        Statement admin = open.createStatement();
+        JdbcLeaseStore first = Stores.open(url)) {
+      admin.execute("SET WRITE_DELAY 600000");
+      String told = first.clusterId();
+
+      admin.execute("SHUTDOWN IMMEDIATELY");
+
+      try (JdbcLeaseStore second = Stores.open(url)) {
+        assertThat(second.clusterId()).isEqualTo(told);
+      }
+    }
   }
 
   @Test

@@ -97,6 +97,23 @@ final class PostgresStoreTest extends StoreContract {
     }
   }
 
+  /** Who knows an id that was lost refuses the one that is drawn next, for as long as it runs. */
+  @Test
+  void keepsTheIdThatItToldThroughACrash() throws Exception {
+    PostgresServer lazy = PostgresServer.begin(List.of("wal_writer_delay=10s"));
+    try (JdbcLeaseStore first = Stores.open(lazy.url())) {
+      String told = first.clusterId();
+
+      lazy.restart();
+
+      try (JdbcLeaseStore second = Stores.open(lazy.url())) {
+        assertThat(second.clusterId()).isEqualTo(told);
+      }
+    } finally {
+      lazy.stop();
+    }
+  }
+
   /** What a transaction commits with in which the statement changed a row. */
   private static String settingAfter(String url, String sql, String role) throws SQLException {
     boolean inserts = sql.startsWith("INSERT");
