@@ -8,7 +8,7 @@ import java.util.OptionalLong;
  * What one node knew at one moment.
  *
  * @param role this node's part
- * @param term the latest Raft term it has seen
+ * @param term the latest Raft term that it has written to its disk
  * @param leaderId the leader it knows, itself included
  * @param log its positions in the log
  * @param contact its voters, and when it last heard of them

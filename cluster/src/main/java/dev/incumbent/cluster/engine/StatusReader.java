@@ -1,5 +1,7 @@
 package dev.incumbent.cluster.engine;
 
+import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.Map;
@@ -39,7 +41,7 @@ final class StatusReader {
     }
     return new EngineStatus(
         EngineStatus.Role.STOPPED,
-        node.getInfo().getCurrentTerm(),
+        writtenTerm(),
         Optional.empty(),
         new EngineStatus.Log(-1, -1, -1, -1, snapshots.newestIndex()),
         new EngineStatus.Contact(voters().keySet().stream().toList(), OptionalLong.empty()));
@@ -48,8 +50,19 @@ final class StatusReader {
   private EngineStatus readRunning() {
     DivisionInfo info = node.getInfo();
     EngineStatus.Role role = role(info);
-    return new EngineStatus(
-        role, info.getCurrentTerm(), leaderId(), log(info), contact(role, info));
+    return new EngineStatus(role, writtenTerm(), leaderId(), log(info), contact(role, info));
+  }
+
+  /**
+   * The library raises its term before it writes it: a crash in between would take back one that
+   * was shown. What was written last it keeps in memory, so this waits for no disk.
+   */
+  private long writtenTerm() {
+    try {
+      return node.getRaftStorage().getMetadataFile().getMetadata().getTerm();
+    } catch (IOException e) {
+      throw new UncheckedIOException("the term was read when the node started", e);
+    }
   }
 
   /** A leader that steps down is for a moment a follower that has just heard itself. */
