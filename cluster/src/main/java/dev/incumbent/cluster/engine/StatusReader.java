@@ -55,13 +55,13 @@ final class StatusReader {
 
   /**
    * The library raises its term before it writes it: a crash in between would take back one that
-   * was shown. What was written last it keeps in memory, so this waits for no disk.
+   * was shown. The library caches the written term, so this call waits for no disk.
    */
   private long writtenTerm() {
     try {
       return node.getRaftStorage().getMetadataFile().getMetadata().getTerm();
     } catch (IOException e) {
-      throw new UncheckedIOException("the term was read when the node started", e);
+      throw new UncheckedIOException("cannot read the term of node " + node.getId(), e);
     }
   }
 

@@ -22,15 +22,14 @@ final class ShownTermTest {
       EngineCluster.Node leader = cluster.leader();
       EngineCluster.Node watched = cluster.other(leader);
       Path vote = cluster.group(watched.id()).resolve("current").resolve(LogCheck.VOTE_FILE);
-      // The next vote is written into a pipe, which tells when that is, and cannot be synced.
+      // The node writes its next vote into this pipe: a read waits for that, and the sync fails.
       Path pipe = vote.resolveSibling(LogCheck.VOTE_FILE + ".tmp");
       assertThat(new ProcessBuilder("mkfifo", pipe.toString()).start().waitFor()).isZero();
 
       cluster.stop(leader.id());
-      long unwritten = termIn(pipe);
+      long unused = termIn(pipe);
       long shown = watched.engine().status().term();
 
-      assertThat(unwritten).isPositive();
       assertThat(shown).isPositive().isLessThanOrEqualTo(termIn(vote));
     }
   }

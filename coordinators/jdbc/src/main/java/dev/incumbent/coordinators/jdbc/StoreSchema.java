@@ -59,7 +59,7 @@ final class StoreSchema {
     }
   }
 
-  /** As durably as a record: who knows an id that a crash took back refuses the next for good. */
+  /** The id must survive a crash: a process that has read one refuses every other. */
   private static void name(Connection connection, StoreDialect dialect) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(dialect.nameCluster())) {
       statement.setString(1, UUID.randomUUID().toString());
