@@ -67,6 +67,8 @@
 
     <!-- The format gate runs here; the profiles `jar` and `fix` move it out of the way. -->
     <format.check.phase>process-sources</format.check.phase>
+    <lint.sources>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR</lint.sources>
+    <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -XepDisableAllWarnings</lint.tests>
     <!-- Automatic-Module-Name; each module overrides it. -->
     <module.name>${project.artifactId}</module.name>
     <!-- Flags that JDK 17 accepts and that spare JDK 25 its warnings; and no assertions of H2's own, one of which fails
@@ -475,7 +477,7 @@
               <id>default-compile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR</arg>
+                  <arg>${lint.sources}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
@@ -485,7 +487,7 @@
               <id>default-testCompile</id>
               <configuration>
                 <compilerArgs combine.children="append">
-                  <arg>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -XepDisableAllWarnings</arg>
+                  <arg>${lint.tests}</arg>
                 </compilerArgs>
               </configuration>
             </execution>
