@@ -1,8 +1,0 @@
-package dev.incumbent.fence.jdbc;
-
-final class MysqlClaimTest extends ClaimContract {
-  @Override
-  Database database() {
-    return MysqlDatabase.mysql();
-  }
-}

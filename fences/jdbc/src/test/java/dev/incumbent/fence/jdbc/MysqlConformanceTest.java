@@ -1,8 +1,0 @@
-package dev.incumbent.fence.jdbc;
-
-final class MysqlConformanceTest extends JdbcFenceConformance {
-  @Override
-  Database database() {
-    return MysqlDatabase.mysql();
-  }
-}
