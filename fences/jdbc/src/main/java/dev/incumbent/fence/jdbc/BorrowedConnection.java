@@ -37,7 +37,12 @@ final class BorrowedConnection implements AutoCloseable {
    */
   static BorrowedConnection of(DataSource dataSource, DialectSource dialects, boolean autocommit)
       throws SQLException {
-    Connection connection = dataSource.getConnection();
+    return of(dataSource.getConnection(), dialects, autocommit);
+  }
+
+  /** The same for a connection that was just taken; closes it if this fails. */
+  static BorrowedConnection of(Connection connection, DialectSource dialects, boolean autocommit)
+      throws SQLException {
     BorrowedConnection borrowed;
     try {
       borrowed = new BorrowedConnection(connection, connection.getAutoCommit());

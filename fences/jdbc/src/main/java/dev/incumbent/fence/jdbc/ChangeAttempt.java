@@ -28,7 +28,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
   private static final long RETRY_PAUSE_MILLIS = 20;
 
   private final JdbcFenceConfig config;
-  private final DialectSource dialects;
+  private final FenceDatabase database;
   private final FenceChange change;
   private final CountDownLatch cancelled = new CountDownLatch(1);
 
@@ -37,9 +37,9 @@ final class ChangeAttempt implements Callable<RowDecision> {
   private volatile @Nullable Statement underWay;
   private volatile @Nullable Connection inUse;
 
-  ChangeAttempt(JdbcFenceConfig config, DialectSource dialects, FenceChange change) {
+  ChangeAttempt(JdbcFenceConfig config, FenceDatabase database, FenceChange change) {
     this.config = config;
-    this.dialects = dialects;
+    this.database = database;
     this.change = change;
   }
 
@@ -51,12 +51,13 @@ final class ChangeAttempt implements Callable<RowDecision> {
   @Override
   public RowDecision call() throws SQLException, InterruptedException {
     while (true) {
-      try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
+      try (BorrowedConnection borrowed = database.borrowForChange()) {
         inUse = borrowed.connection();
-        FenceDialect dialect = dialects.of(borrowed.connection());
+        FenceDialect dialect = database.dialects().of(borrowed.connection());
+        database.survey().runOnce(borrowed.connection());
         ClaimStart start = dialect.startClaim(borrowed.connection(), config.scope());
         borrowed.undoWith(start.undo());
-        if (start.row().isEmpty() && makeRow(borrowed.connection())) {
+        if (start.row().isEmpty() && makeRow(borrowed.connection(), dialect.table())) {
           start = dialect.startClaim(borrowed.connection(), config.scope());
         }
         return change(borrowed.connection(), dialect, start);
@@ -109,9 +110,9 @@ final class ChangeAttempt implements Callable<RowDecision> {
   }
 
   /** The claim that follows makes the row as durable as itself. */
-  private boolean makeRow(Connection connection) throws SQLException {
+  private boolean makeRow(Connection connection, FenceTable table) throws SQLException {
     if (!change.makesRow()
-        || !FenceTable.insertIfAllowed(connection, config.scope(), change.space())) {
+        || !table.insertIfAllowed(connection, config.scope(), change.space())) {
       return false;
     }
     LOG.log(
@@ -135,7 +136,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
         mayHaveRaised = true;
         return rule;
       }
-      row = FenceTable.read(connection, config.scope());
+      row = dialect.table().read(connection, config.scope());
     }
     throw new CancellationException();
   }
@@ -154,7 +155,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
   private boolean raise(Connection connection, FenceDialect dialect, int session)
       throws SQLException {
     change.requireTime(change.remaining());
-    String update = dialect.committing(change.statement());
+    String update = dialect.table().sql(dialect.committing(change.statement()));
     try (PreparedStatement statement = UnnamedStatements.prepare(connection, update)) {
       change.bind(statement, config.scope());
       underWay = statement;

@@ -37,16 +37,13 @@ final class ChangeRun {
   private final ChangeAttempt attempt;
   private final HolderEviction eviction;
 
-  /**
-   * @param threads for the work on the database; grows as needed
-   */
   ChangeRun(
-      JdbcFenceConfig config, ExecutorService threads, DialectSource dialects, FenceChange change) {
+      JdbcFenceConfig config, FenceDatabase database, FenceChange change) {
     this.config = config;
-    this.threads = threads;
+    this.threads = database.threads();
     this.change = change;
-    this.attempt = new ChangeAttempt(config, dialects, change);
-    this.eviction = new HolderEviction(config, dialects, change, attempt);
+    this.attempt = new ChangeAttempt(config, database, change);
+    this.eviction = new HolderEviction(config, database, change, attempt);
   }
 
   void run() throws InterruptedException {

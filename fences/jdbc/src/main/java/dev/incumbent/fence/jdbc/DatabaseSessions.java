@@ -10,6 +10,7 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
@@ -38,7 +39,7 @@ public final class DatabaseSessions implements FencingAction {
           + " WHERE application_name = ? AND pid <> pg_backend_pid()";
 
   private final DataSource dataSource;
-  private final DialectSource dialects = new DialectSource();
+  private final DialectSource dialects = new DialectSource(Optional.empty());
 
   private DatabaseSessions(DataSource dataSource) {
     this.dataSource = dataSource;
@@ -61,7 +62,7 @@ public final class DatabaseSessions implements FencingAction {
     try (Statement statement = connection.createStatement()) {
       statement.execute("SET application_name = '" + MARK + grant + "'");
     }
-    if (!connection.getAutoCommit() && !PostgresFenceDialect.INSTANCE.hasWritten(connection)) {
+    if (!connection.getAutoCommit() && !SqlDialect.POSTGRESQL.dialect().hasWritten(connection)) {
       connection.commit();
     }
   }

@@ -8,19 +8,31 @@ import org.jspecify.annotations.Nullable;
 
 /** Asks the database once what it is. */
 final class DialectSource {
-  private final AtomicReference<@Nullable SqlDialect> known = new AtomicReference<>();
+  private final AtomicReference<@Nullable FenceDialect> known = new AtomicReference<>();
+  private final Optional<String> schema;
+
+  /**
+   * @param schema of the fence's table; empty for the connection's current schema
+   */
+  DialectSource(Optional<String> schema) {
+    this.schema = schema;
+  }
 
   /** Empty while the database was never asked. */
   Optional<FenceDialect> known() {
-    return Optional.ofNullable(known.get()).map(SqlDialect::dialect);
+    return Optional.ofNullable(known.get());
   }
 
   FenceDialect of(Connection connection) throws SQLException {
-    SqlDialect dialect = known.get();
+    FenceDialect dialect = known.get();
     if (dialect == null) {
-      dialect = SqlDialect.of(connection);
+      dialect = SqlDialect.of(connection).dialect(schema);
       known.set(dialect);
     }
-    return dialect.dialect();
+    return dialect;
+  }
+
+  FenceTable table(Connection connection) throws SQLException {
+    return of(connection).table();
   }
 }

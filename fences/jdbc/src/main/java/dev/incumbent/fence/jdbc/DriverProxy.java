@@ -5,28 +5,46 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
+import java.sql.Connection;
+import java.sql.DatabaseMetaData;
+import java.sql.ResultSet;
+import java.sql.Statement;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /** Stands before a driver's object, and passes calls on to it. */
 final class DriverProxy {
+  private static final List<Class<?>> KINDS =
+      List.of(Connection.class, Statement.class, ResultSet.class, DatabaseMetaData.class);
+
+  /** The public interfaces of a driver's class, JDBC's first: those win where a method repeats. */
+  private static final ClassValue<Class<?>[]> INTERFACES =
+      new ClassValue<>() {
+        @Override
+        protected Class<?>[] computeValue(Class<?> driver) {
+          Set<Class<?>> types = new LinkedHashSet<>();
+          KINDS.stream().filter(kind -> kind.isAssignableFrom(driver)).forEach(types::add);
+          for (Class<?> type = driver; type != null; type = type.getSuperclass()) {
+            for (Class<?> each : type.getInterfaces()) {
+              if (Modifier.isPublic(each.getModifiers())) {
+                types.add(each);
+              }
+            }
+          }
+          return types.toArray(Class<?>[]::new);
+        }
+      };
+
   private DriverProxy() {}
 
-  /** Before a statement or a result, with all that the driver's own can do. */
+  /** A proxy that implements every public interface of the target. */
   static <T> T before(Class<T> kind, T target, InvocationHandler calls) {
-    Set<Class<?>> types = new LinkedHashSet<>();
-    for (Class<?> type = target.getClass(); type != null; type = type.getSuperclass()) {
-      for (Class<?> each : type.getInterfaces()) {
-        if (Modifier.isPublic(each.getModifiers())) {
-          types.add(each);
-        }
-      }
-    }
     return kind.cast(
         Proxy.newProxyInstance(
             target.getClass().getClassLoader(),
-            types.toArray(Class<?>[]::new),
+            INTERFACES.get(target.getClass()),
             (proxy, method, args) ->
                 method.getName().equals("equals")
                     ? proxy == args[0]

@@ -15,6 +15,9 @@ import java.util.Set;
  */
 sealed interface FenceDialect
     permits PostgresFenceDialect, H2FenceDialect, SqliteFenceDialect, MysqlFenceDialect {
+  /** The table, in the schema that this instance was created for. */
+  FenceTable table();
+
   /** The statement that makes the table, if it is not there. */
   String ddl();
 
@@ -25,11 +28,10 @@ sealed interface FenceDialect
   boolean isGenuine(String version);
 
   /**
-   * Locks the fence row against claims until the transaction ends, then reads it. Where the
-   * database can, it will end the session by itself if the session then idles for longer than
-   * {@code idleMillis} at a time.
+   * Locks the fence row against claims until the transaction ends, then reads it. The limit
+   * applies only where {@link #limitsIdling}.
    */
-  LockedFence hold(Connection connection, String scope, long idleMillis) throws SQLException;
+  LockedFence hold(Connection connection, String scope, IdleLimit idle) throws SQLException;
 
   /**
    * As {@link #hold}; but in a transaction in which the database refuses every write the row is
@@ -38,9 +40,30 @@ sealed interface FenceDialect
    * @param mayBeReadOnly whether it may be one although the driver does not know of it
    */
   default LockedFence holdOrRead(
-      Connection connection, String scope, long idleMillis, boolean mayBeReadOnly)
+      Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
       throws SQLException {
-    return hold(connection, scope, idleMillis);
+    return hold(connection, scope, idle);
+  }
+
+  /** Whether {@link #hold} can have the server end a transaction that stays idle. */
+  default boolean limitsIdling() {
+    return false;
+  }
+
+  /** Which sessions a claim on this connection can end. Does not need the table. */
+  EvictionReach evictionReach(Connection claims) throws SQLException;
+
+  /** The schema in which this connection looks for the unqualified table; empty if unknown. */
+  default String tableSchema(Connection connection) throws SQLException {
+    return "";
+  }
+
+  /**
+   * Other schemas with a table of the same name, if the connection's search path was left to the
+   * server, where it can differ from replica to replica.
+   */
+  default List<String> rivalSchemas(Connection connection) throws SQLException {
+    return List.of();
   }
 
   /** Whether two transactions cannot {@link #hold} one row at a time. */
@@ -118,6 +141,29 @@ sealed interface FenceDialect
 
   /** What to grant if this is the refusal of {@link #endHolders}; empty if it is not. */
   String missingRight(SQLException refusal);
+
+  /**
+   * How long a transaction that holds the row may stay idle.
+   *
+   * @param unless an {@link EvictionReach#condition}: where it holds, there is no limit
+   */
+  record IdleLimit(long millis, String unless) {}
+
+  /**
+   * The sessions that claims can end.
+   *
+   * @param condition an SQL expression, free of user input, that is true in such a session
+   * @param obstacle why the other sessions cannot be ended
+   * @param remedy a sentence that says what to change
+   */
+  record EvictionReach(String condition, String obstacle, String remedy) {
+    static final String NO_SESSION = "1 = 0";
+    static final EvictionReach ALL = new EvictionReach("1 = 1", "", "");
+
+    static EvictionReach none(String obstacle, String remedy) {
+      return new EvictionReach(NO_SESSION, obstacle, remedy);
+    }
+  }
 
   /**
    * Who held the fence row while a claim waited for it.

@@ -8,10 +8,15 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.function.Supplier;
 
 /** The refusals, each said once. */
 final class FenceRefusals {
+  static final String NAME_THE_SCHEMA =
+      "name the schema of the fence's table with the builder's schema(...), in Spring Boot with"
+          + " incumbent.schema";
+
   private FenceRefusals() {}
 
   static String where(FenceRecord fence) {
@@ -42,6 +47,56 @@ final class FenceRefusals {
             + " through unfenced()",
         election.value(),
         "an election whose candidates claim this fence");
+  }
+
+  /** A write's connection does not find the table. */
+  static Failure noTable(Optional<String> schema) {
+    String create = "create the table with create() or the migration.";
+    String message =
+        schema.isPresent()
+            ? "Schema '" + schema.get() + "' has no table incumbent_fence: " + create
+            : "The connection's current schema has no table incumbent_fence. If the application"
+                + " switches schemas (Connection.setSchema), "
+                + NAME_THE_SCHEMA
+                + ". Otherwise "
+                + create;
+    return new Failure(FailureCode.REJECTED, message, FenceTable.NAME, "a table that exists");
+  }
+
+  /** A write's connection finds another table than the one that was claimed. */
+  static Failure otherTable(String found, String claimed) {
+    String message =
+        "The connection uses the table incumbent_fence of schema '%s', but claims use that of"
+            + " schema '%s'. To switch schemas (Connection.setSchema), %s.";
+    return new Failure(
+        FailureCode.REJECTED, message.formatted(found, claimed, NAME_THE_SCHEMA), found, claimed);
+  }
+
+  static Failure secondLeadership(FencedWriter first, FencedWriter second) {
+    return unfenceable(
+        second,
+        "it already belongs to the leadership of %s with token %s"
+            .formatted(first.space(), first.token()));
+  }
+
+  static Failure snapshotBeforeClaim(FencedWriter writer) {
+    return unfenceable(
+        writer, "its snapshot is older than the claim and can miss the previous leader's writes");
+  }
+
+  static Failure begunByCommand(FencedWriter writer) {
+    return unfenceable(writer, "it was opened by a BEGIN command, not by setAutoCommit(false)");
+  }
+
+  private static Failure unfenceable(FencedWriter writer, String reason) {
+    String message =
+        "The leader of %s with token %s cannot use the transaction that is open on this connection:"
+            + " %s. Run the leader's work in a new transaction.";
+    return new Failure(
+        FailureCode.REJECTED,
+        message.formatted(writer.space(), writer.token(), reason),
+        writer.token().toString(),
+        "a new transaction");
   }
 
   static OutcomeUnknownException setUpUnknown(String scope, SQLException cause) {

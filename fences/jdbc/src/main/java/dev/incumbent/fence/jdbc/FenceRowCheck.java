@@ -2,8 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.fence.jdbc.FenceDialect.IdleLimit;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
-import dev.incumbent.spi.Counters;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
@@ -15,23 +15,23 @@ final class FenceRowCheck {
   /** How the row is locked: {@link FenceDialect#hold}, for example. */
   @FunctionalInterface
   interface Hold {
-    LockedFence hold(FenceDialect dialect, Connection connection, String scope, long idleMillis)
+    LockedFence hold(FenceDialect dialect, Connection connection, String scope, IdleLimit idle)
         throws SQLException;
   }
 
   private final Failure missing;
-  private final String scope;
-  private final Counters counters;
+  private final JdbcFenceConfig config;
+  private final ClaimSurvey survey;
   private final DialectSource dialects;
 
   /**
    * @param missing the refusal where there is no row
    */
-  FenceRowCheck(Failure missing, String scope, Counters counters, DialectSource dialects) {
+  FenceRowCheck(Failure missing, JdbcFenceConfig config, FenceDatabase database) {
     this.missing = missing;
-    this.scope = scope;
-    this.counters = counters;
-    this.dialects = dialects;
+    this.config = config;
+    this.survey = database.survey();
+    this.dialects = database.dialects();
   }
 
   /**
@@ -41,17 +41,21 @@ final class FenceRowCheck {
    */
   LockedFence hold(Connection connection, FencedWriter writer, Hold how) throws SQLException {
     FenceDialect dialect = dialects.of(connection);
+    String unless = survey.noIdleLimitCondition(connection);
     long idleMillis =
         FenceRefusals.requireMillisLeft(
             writer.space(), writer.token(), writer.remaining(), "nothing was written");
     LockedFence held;
     try {
-      held = how.hold(dialect, connection, scope, idleMillis);
+      held = how.hold(dialect, connection, config.scope(), new IdleLimit(idleMillis, unless));
     } catch (SQLException e) {
       if (SqlStates.isNoSuchTable(e)) {
-        throw missing.toException();
+        throw FenceRefusals.noTable(config.schema()).toException();
       }
       throw e;
+    }
+    if (held.row().isEmpty()) {
+      survey.requireClaimedTable(connection);
     }
     requireOwn(held.row(), writer, Optional.empty());
     return held;
@@ -78,7 +82,7 @@ final class FenceRowCheck {
         row.isEmpty() ? Optional.of(missing) : WriteRule.refusal(row.get(), writer);
     if (refusal.isPresent()) {
       if (refusal.get().code() == FailureCode.STALE_TOKEN) {
-        counters.add(REFUSED_WRITES, 1);
+        config.counters().add(REFUSED_WRITES, 1);
       }
       RuntimeException refused = refusal.get().toException();
       cause.ifPresent(refused::initCause);

@@ -9,9 +9,14 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.time.Instant;
 import java.time.OffsetDateTime;
+import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
 
-/** The table, and the statements on it that are the same in every dialect. */
+/**
+ * The table, and the statements on it that are the same in every dialect. Statements are templates
+ * in which {@code {table}} stands for the table's name.
+ */
 final class FenceTable {
   static final String NAME = "incumbent_fence";
 
@@ -28,7 +33,7 @@ final class FenceTable {
 
   static final String DDL =
       """
-      CREATE TABLE IF NOT EXISTS incumbent_fence (
+      CREATE TABLE IF NOT EXISTS {table} (
         scope      VARCHAR(255) NOT NULL PRIMARY KEY,
         cluster_id VARCHAR(255) NOT NULL,
         election   VARCHAR(255) NOT NULL,
@@ -39,18 +44,14 @@ final class FenceTable {
       """
           .formatted(FencingToken.MAX_VALUE);
 
-  private static final String READ = "SELECT " + COLUMNS + " FROM " + NAME + " WHERE scope = ?";
+  private static final String READ = "SELECT " + COLUMNS + " FROM {table} WHERE scope = ?";
 
   private static final String INSERT =
-      "INSERT INTO "
-          + NAME
-          + " (scope, cluster_id, election, token, grant_id) VALUES (?, ?, ?, 0, '')";
+      "INSERT INTO {table} (scope, cluster_id, election, token, grant_id) VALUES (?, ?, ?, 0, '')";
 
   /** Raises a row of the same token space whose token is smaller. */
   static final String RAISE =
-      "UPDATE "
-          + NAME
-          + " SET token = ?, grant_id = ?, claimed_at = CURRENT_TIMESTAMP"
+      "UPDATE {table} SET token = ?, grant_id = ?, claimed_at = CURRENT_TIMESTAMP"
           + " WHERE scope = ? AND cluster_id = ? AND election = ? AND token < ?";
 
   static void bindRaise(
@@ -66,17 +67,38 @@ final class FenceTable {
 
   /** Gives a row of one token space another, a higher token, and nobody's grant. */
   static final String MOVE =
-      "UPDATE "
-          + NAME
-          + " SET token = ?, grant_id = '', claimed_at = CURRENT_TIMESTAMP,"
+      "UPDATE {table} SET token = ?, grant_id = '', claimed_at = CURRENT_TIMESTAMP,"
           + " cluster_id = ?, election = ?"
           + " WHERE scope = ? AND cluster_id = ? AND election = ? AND token < ?";
 
-  private FenceTable() {}
+  private final Optional<String> quotedSchema;
+  private final String qualifiedName;
+
+  /** Few and constant. Drivers look statements up by their text, whose hash is then cached. */
+  private final Map<String, String> statements = new ConcurrentHashMap<>();
+
+  /**
+   * @param schema validated by {@link JdbcFenceConfig}; empty for the connection's current schema
+   * @param quote the database's quote for identifiers
+   */
+  FenceTable(Optional<String> schema, char quote) {
+    this.quotedSchema = schema.map(name -> quote + name + quote);
+    this.qualifiedName = quotedSchema.map(name -> name + "." + NAME).orElse(NAME);
+  }
+
+  /** The statement for this table. */
+  String sql(String template) {
+    return statements.computeIfAbsent(template, text -> text.replace("{table}", qualifiedName));
+  }
+
+  /** The statement that creates the table's schema; empty if none was named. */
+  Optional<String> createSchema() {
+    return quotedSchema.map(name -> "CREATE SCHEMA IF NOT EXISTS " + name);
+  }
 
   /** Reads the committed row, without a lock. */
-  static Optional<FenceRecord> read(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, READ)) {
+  Optional<FenceRecord> read(Connection connection, String scope) throws SQLException {
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql(READ))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next() ? Optional.of(record(rows)) : Optional.empty();
@@ -84,8 +106,8 @@ final class FenceTable {
     }
   }
 
-  static void insert(Connection connection, String scope, TokenSpace space) throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, INSERT)) {
+  void insert(Connection connection, String scope, TokenSpace space) throws SQLException {
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql(INSERT))) {
       statement.setString(1, scope);
       statement.setString(2, space.cluster());
       statement.setString(3, space.election().value());
@@ -99,7 +121,7 @@ final class FenceTable {
    *
    * @return whether it is there
    */
-  static boolean insertIfAllowed(Connection connection, String scope, TokenSpace space)
+  boolean insertIfAllowed(Connection connection, String scope, TokenSpace space)
       throws SQLException {
     if (read(connection, ANY_SCOPE).isEmpty()) {
       return false;

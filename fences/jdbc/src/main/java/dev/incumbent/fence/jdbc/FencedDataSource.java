@@ -1,7 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spi.Counters;
@@ -10,8 +9,10 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.util.Optional;
+import java.util.concurrent.Callable;
 import java.util.logging.Logger;
 import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The application's data source, with a fence before each transaction of a leader's: whatever
@@ -23,23 +24,26 @@ import javax.sql.DataSource;
  * CampaignConfig.of(election, candidate).fencedBy(dataSource.fence()).build();
  * }</pre>
  *
- * <p>Guarantees: S-3 for each transaction on a connection that a thread takes while it has a {@link
- * CurrentLeadership}: before its first statement the fence row of the leadership's election is
- * locked and compared, and the lock holds to the commit. In autocommit mode each statement is such
- * a transaction. A stale leader is told {@link dev.incumbent.error.StaleTokenException} by the
- * statement, or by the commit.
+ * <p>Guarantees: S-3 for each statement that a thread runs while it has a {@link
+ * CurrentLeadership}, whenever its connection was taken, and for each statement on a connection
+ * that was taken under one. Before the first such statement of a transaction, the fence row of the
+ * leadership's election is locked and compared, and the transaction stays fenced until it ends. In
+ * autocommit mode each statement is such a transaction. A stale leader gets {@link
+ * dev.incumbent.error.StaleTokenException} from the statement or from the commit.
  *
- * <p>NOT guaranteed: anything about other threads, which have no leadership unless it was wrapped
- * for them; about a connection that was taken before the leadership began, or through {@link
- * #unfenced}; and what {@link JdbcFence} does not.
+ * <p>NOT guaranteed: anything about another thread's own connections, unless the leadership was
+ * wrapped for that thread; about {@link #unfenced} and {@link #withoutFence}; about a driver's
+ * object that was unwrapped outside the leadership; and what {@link JdbcFence} does not.
  *
  * <p>A leader whose candidate did not name this {@link #fence} is refused: {@link
  * dev.incumbent.error.RejectedException}.
  *
  * <p>Threads: safe for use by any thread. A connection is for one thread at a time, as ever.
- * Without a leadership the application's own connection is given, as it is.
  */
 public final class FencedDataSource implements DataSource {
+  /** The connections that a blocked claim needs: one to wait for the row, one to end its holder. */
+  public static final int CLAIM_CONNECTIONS = 2;
+
   private final DataSource application;
   private final String name;
   private final JdbcFence table;
@@ -50,10 +54,7 @@ public final class FencedDataSource implements DataSource {
     this.name = builder.name;
     this.table =
         JdbcFence.of(
-            JdbcFenceConfig.of(application, FenceTable.ANY_SCOPE, name)
-                .claimsThrough(builder.claims)
-                .counters(builder.counters)
-                .build());
+            new JdbcFenceConfig(FenceTable.ANY_SCOPE, name, application, builder.claims, builder.counters, builder.schema, builder.keepIdleTimeout));
     this.rows = new ElectionRows(table);
   }
 
@@ -90,6 +91,47 @@ public final class FencedDataSource implements DataSource {
     return new ClaimedRows(name, table, rows);
   }
 
+  /** See {@link JdbcFence#findEvictionProblem}. */
+  public Optional<String> findEvictionProblem() throws SQLException {
+    return table.findEvictionProblem();
+  }
+
+  /**
+   * Takes {@value #CLAIM_CONNECTIONS} connections from the claims' data source and keeps them for
+   * the claims of all elections, so that a claim does not queue behind the application's traffic.
+   * The pool must have that many to spare. Close the reservation before the pool.
+   *
+   * @throws IllegalStateException if a reservation is already open
+   */
+  public ClaimReservation reserveClaimConnections() throws SQLException {
+    return table.reserveClaimConnections();
+  }
+
+  /**
+   * Runs {@code work} on the calling thread without fencing its statements, on every fenced data
+   * source. Use it for statements that cannot run inside a transaction, such as {@code VACUUM} or a
+   * procedure that commits.
+   *
+   * <p>NOT guaranteed: S-3. A stale leader's statements take effect.
+   *
+   * <p>Still fenced: a transaction that is fenced already, nested work under another leadership,
+   * and work that is wrapped for other threads.
+   *
+   * @throws Exception whatever the work throws
+   */
+  public static <T extends @Nullable Object> T withoutFence(Callable<T> work) throws Exception {
+    return FenceOptOut.call(true, work);
+  }
+
+  /**
+   * Runs {@code work} with fencing, even inside {@link #withoutFence}.
+   *
+   * @throws Exception whatever the work throws
+   */
+  public static <T extends @Nullable Object> T withFence(Callable<T> work) throws Exception {
+    return FenceOptOut.call(false, work);
+  }
+
   /** The application's own data source, for what needs no fence. */
   public DataSource unfenced() {
     return application;
@@ -97,22 +139,12 @@ public final class FencedDataSource implements DataSource {
 
   @Override
   public Connection getConnection() throws SQLException {
-    Optional<Leadership> leadership = CurrentLeadership.find();
-    return leadership.isEmpty()
-        ? application.getConnection()
-        : fenced(application.getConnection(), leadership.get());
+    return FencedConnection.around(application.getConnection(), rows);
   }
 
   @Override
   public Connection getConnection(String username, String password) throws SQLException {
-    Optional<Leadership> leadership = CurrentLeadership.find();
-    return leadership.isEmpty()
-        ? application.getConnection(username, password)
-        : fenced(application.getConnection(username, password), leadership.get());
-  }
-
-  private Connection fenced(Connection connection, Leadership leadership) {
-    return FencedConnection.around(connection, rows, FencedWriter.of(leadership));
+    return FencedConnection.around(application.getConnection(username, password), rows);
   }
 
   @Override
@@ -178,6 +210,8 @@ public final class FencedDataSource implements DataSource {
     private String name = "database";
     private DataSource claims;
     private Counters counters = JdbcFenceConfig.Uncounted.INSTANCE;
+    private Optional<String> schema = Optional.empty();
+    private boolean keepIdleTimeout;
 
     private Builder(DataSource application) {
       this.application = JdbcFenceConfig.unfenced(application);
@@ -199,6 +233,18 @@ public final class FencedDataSource implements DataSource {
      */
     public Builder claimsThrough(DataSource value) {
       claims = value;
+      return this;
+    }
+
+    /** See {@link JdbcFenceConfig.Builder#schema}. */
+    public Builder schema(String value) {
+      schema = Optional.of(value);
+      return this;
+    }
+
+    /** See {@link JdbcFenceConfig.Builder#keepIdleTimeout}. */
+    public Builder keepIdleTimeout(boolean value) {
+      keepIdleTimeout = value;
       return this;
     }
 

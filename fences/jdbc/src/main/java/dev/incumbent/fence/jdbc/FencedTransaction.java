@@ -58,8 +58,22 @@ final class FencedTransaction {
     return check.hold(
         connection,
         writer,
-        (dialect, same, scope, idleMillis) ->
-            dialect.holdOrRead(same, scope, idleMillis, mayBeReadOnly));
+        (dialect, same, scope, idle) ->
+            dialect.holdOrRead(same, scope, idle, mayBeReadOnly));
+  }
+
+  /**
+   * Returns if a plain read in this transaction sees the writer's claim (S-4). A locking read can
+   * see the newest row while other queries still use an older snapshot.
+   */
+  void requireClaimVisible(Connection connection) throws SQLException {
+    if (read(connection).filter(row -> WriteRule.refusal(row, writer).isEmpty()).isEmpty()) {
+      throw FenceRefusals.snapshotBeforeClaim(writer).toException();
+    }
+  }
+
+  private Optional<FenceRecord> read(Connection connection) throws SQLException {
+    return dialects.table(connection).read(connection, config.scope());
   }
 
   /** Commits the transaction in which the row was locked, if it still is and there is time. */
@@ -73,7 +87,7 @@ final class FencedTransaction {
 
   /** Throws the refusal if the committed row is not the writer's; ends no transaction. */
   void requireOwn(Connection connection, Exception cause) throws SQLException {
-    check.requireOwn(FenceTable.read(connection, config.scope()), writer, Optional.of(cause));
+    check.requireOwn(read(connection), writer, Optional.of(cause));
   }
 
   private void commit(Connection connection) throws SQLException {
@@ -129,7 +143,7 @@ final class FencedTransaction {
   private Optional<FenceRecord> readFence(Exception reason) {
     for (int attempt = 1; ; attempt++) {
       try (BorrowedConnection borrowed = BorrowedConnection.of(config.writes(), dialects, true)) {
-        return FenceTable.read(borrowed.connection(), config.scope());
+        return read(borrowed.connection());
       } catch (SQLException e) {
         if (attempt == LOOKS || !(SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e))) {
           reason.addSuppressed(e);

@@ -9,7 +9,6 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.Statement;
 import java.util.Set;
-import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -21,17 +20,6 @@ import org.jspecify.annotations.Nullable;
 final class GuardedConnection {
   private static final Set<String> ENDS_TRANSACTION =
       Set.of("abort", "close", "commit", "setAutoCommit", "setReadOnly", "setTransactionIsolation");
-
-  /** What may stand before a command's first word. */
-  static final String BLANKS = "(?:\\s|--[^\\n]*+\\n|/\\*.*?\\*/)*+";
-
-  /** The first word tells; going back to a savepoint ends nothing. */
-  private static final Pattern ENDING_COMMAND =
-      Pattern.compile(
-          BLANKS
-              + "(?:COMMIT|END|ABORT|PREPARE\\s+TRANSACTION"
-              + "|ROLLBACK(?!(?:\\s+(?:WORK|TRANSACTION))?\\s+TO\\b))\\b",
-          Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
 
   private final Connection guarded;
 
@@ -100,14 +88,9 @@ final class GuardedConnection {
   }
 
   private static void requireNoEnd(@Nullable Object @Nullable [] args) {
-    if (args != null && args[0] instanceof String sql && endsTransaction(sql)) {
+    if (args != null && args[0] instanceof String sql && SqlCommands.endsTransaction(sql)) {
       throw refused("command", sql.strip());
     }
-  }
-
-  /** Whether a command sent as text would end the transaction. */
-  static boolean endsTransaction(String sql) {
-    return ENDING_COMMAND.matcher(sql).lookingAt();
   }
 
   private static RejectedException refused(String what, String value) {

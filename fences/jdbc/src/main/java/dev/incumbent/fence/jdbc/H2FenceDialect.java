@@ -26,30 +26,22 @@ import java.util.concurrent.atomic.AtomicBoolean;
  * reference.
  */
 final class H2FenceDialect implements FenceDialect {
-  static final FenceDialect INSTANCE = new H2FenceDialect();
-
   private static final Logger LOG = System.getLogger(H2FenceDialect.class.getName());
 
   private static final String HOLD =
       "SELECT "
           + FenceTable.COLUMNS
-          + ", TRANSACTION_ID() FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ? FOR UPDATE";
+          + ", TRANSACTION_ID() FROM {table} WHERE scope = ? FOR UPDATE";
 
   private static final String START_CLAIM =
       "SELECT "
           + FenceTable.COLUMNS
-          + ", SESSION_ID(), LOCK_TIMEOUT() FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ?";
+          + ", SESSION_ID(), LOCK_TIMEOUT() FROM {table} WHERE scope = ?";
 
   private static final String END_HOLDERS =
       "SELECT BLOCKER_ID, ABORT_SESSION(BLOCKER_ID) FROM INFORMATION_SCHEMA.SESSIONS"
           + " WHERE SESSION_ID = ? AND BLOCKER_ID IS NOT NULL"
-          + " AND (SELECT token FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ?) < ?";
+          + " AND (SELECT token FROM {table} WHERE scope = ?) < ?";
 
   private static final String IS_ADMIN =
       "SELECT IS_ADMIN FROM INFORMATION_SCHEMA.USERS WHERE USER_NAME = CURRENT_USER";
@@ -61,13 +53,22 @@ final class H2FenceDialect implements FenceDialect {
   private static final int ADMIN_RIGHTS_REQUIRED = 90040;
   private static final int TABLE_RIGHTS_REQUIRED = 90096;
 
-  private final AtomicBoolean warnedOfDurability = new AtomicBoolean();
+  private static final AtomicBoolean WARNED_OF_DURABILITY = new AtomicBoolean();
 
-  private H2FenceDialect() {}
+  private final FenceTable table;
+
+  H2FenceDialect(Optional<String> schema) {
+    this.table = new FenceTable(schema, '"');
+  }
+
+  @Override
+  public FenceTable table() {
+    return table;
+  }
 
   @Override
   public String ddl() {
-    return FenceTable.DDL;
+    return table.sql(FenceTable.DDL);
   }
 
   @Override
@@ -81,9 +82,9 @@ final class H2FenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, long idleMillis)
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(HOLD)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(HOLD))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next()
@@ -92,6 +93,19 @@ final class H2FenceDialect implements FenceDialect {
             : new LockedFence(Optional.empty(), "");
       }
     }
+  }
+
+  @Override
+  public EvictionReach evictionReach(Connection claims) throws SQLException {
+    return isAdmin(claims)
+        ? EvictionReach.ALL
+        : EvictionReach.none(
+            "the user that claims is not an administrator", "Run ALTER USER … ADMIN TRUE.");
+  }
+
+  @Override
+  public String tableSchema(Connection connection) throws SQLException {
+    return Objects.requireNonNullElse(connection.getSchema(), "");
   }
 
   @Override
@@ -153,7 +167,7 @@ final class H2FenceDialect implements FenceDialect {
 
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(START_CLAIM)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(START_CLAIM))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         if (!rows.next()) {
@@ -225,7 +239,7 @@ final class H2FenceDialect implements FenceDialect {
     if (failure.getErrorCode() != ADMIN_RIGHTS_REQUIRED) {
       return false;
     }
-    if (warnedOfDurability.compareAndSet(false, true)) {
+    if (WARNED_OF_DURABILITY.compareAndSet(false, true)) {
       LOG.log(
           Level.WARNING,
           "A claim could not be forced to H2's disk: CHECKPOINT SYNC needs ALTER USER … ADMIN"
@@ -239,7 +253,7 @@ final class H2FenceDialect implements FenceDialect {
       Connection connection, int waiting, String scope, long token) throws SQLException {
     requireAdmin(connection);
     Set<BlockingSession> found = new LinkedHashSet<>();
-    try (PreparedStatement statement = connection.prepareStatement(END_HOLDERS)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(END_HOLDERS))) {
       statement.setInt(1, waiting);
       statement.setString(2, scope);
       statement.setLong(3, token);
@@ -261,14 +275,18 @@ final class H2FenceDialect implements FenceDialect {
 
   /** Without the right, H2 shows a user only its own session, which looks like no blocker. */
   private static void requireAdmin(Connection connection) throws SQLException {
+    if (!isAdmin(connection)) {
+      throw new SQLException(
+          "the user may not end another session",
+          String.valueOf(ADMIN_RIGHTS_REQUIRED),
+          ADMIN_RIGHTS_REQUIRED);
+    }
+  }
+
+  private static boolean isAdmin(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(IS_ADMIN)) {
-      if (!rows.next() || !rows.getBoolean(1)) {
-        throw new SQLException(
-            "the user may not end another session",
-            String.valueOf(ADMIN_RIGHTS_REQUIRED),
-            ADMIN_RIGHTS_REQUIRED);
-      }
+      return rows.next() && rows.getBoolean(1);
     }
   }
 }

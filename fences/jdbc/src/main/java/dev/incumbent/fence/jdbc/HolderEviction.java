@@ -19,9 +19,10 @@ import java.util.concurrent.TimeUnit;
  */
 final class HolderEviction implements Runnable {
   private static final Logger LOG = System.getLogger(HolderEviction.class.getName());
+  private static final long RAISING_POLL_MILLIS = 10;
 
   private final JdbcFenceConfig config;
-  private final DialectSource dialects;
+  private final FenceDatabase database;
   private final FenceChange change;
   private final ChangeAttempt attempt;
   private final CountDownLatch stopped = new CountDownLatch(1);
@@ -30,9 +31,9 @@ final class HolderEviction implements Runnable {
   private volatile String trouble = "";
 
   HolderEviction(
-      JdbcFenceConfig config, DialectSource dialects, FenceChange change, ChangeAttempt attempt) {
+      JdbcFenceConfig config, FenceDatabase database, FenceChange change, ChangeAttempt attempt) {
     this.config = config;
-    this.dialects = dialects;
+    this.database = database;
     this.change = change;
     this.attempt = attempt;
   }
@@ -40,18 +41,36 @@ final class HolderEviction implements Runnable {
   /** Looks until stopped, or until the database says that this user may not. */
   @Override
   public void run() {
-    if (stopped.getCount() == 0) {
-      return;
-    }
-    try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
-      FenceDialect dialect = dialects.of(borrowed.connection());
-      do {
-        look(borrowed.connection(), dialect);
-      } while (!stopped.await(dialect.lookAgainMillis(), TimeUnit.MILLISECONDS));
+    try {
+      if (awaitRaising()) {
+        evict();
+      }
     } catch (SQLException e) {
       giveUp(e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
+    }
+  }
+
+  /**
+   * Returns false if it was stopped first. While the change is still waiting for a connection, this
+   * must not take one: it could be the one that a blocked claim needs for its own eviction.
+   */
+  private boolean awaitRaising() throws InterruptedException {
+    while (attempt.raisingSession().isEmpty()) {
+      if (stopped.await(RAISING_POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+        return false;
+      }
+    }
+    return stopped.getCount() > 0;
+  }
+
+  private void evict() throws SQLException, InterruptedException {
+    try (BorrowedConnection borrowed = database.borrowForEviction()) {
+      FenceDialect dialect = database.dialects().of(borrowed.connection());
+      do {
+        look(borrowed.connection(), dialect);
+      } while (!stopped.await(dialect.lookAgainMillis(), TimeUnit.MILLISECONDS));
     }
   }
 

@@ -12,8 +12,6 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import javax.sql.DataSource;
 
 /**
@@ -28,7 +26,7 @@ import javax.sql.DataSource;
  * <p>NOT guaranteed: anything about a write that goes past this class, or about one that the work
  * commits itself after it has ended the transaction (a {@code COMMIT} sent as text): that is found
  * out, but what is committed stays; that a transaction ends with the lease: until somebody claims,
- * one that passed its check may commit late, and no harm is done.
+ * one that passed its check may commit late, and no harm is done; and until then a vanished host's transaction keeps its locks.
  *
  * <p>Threads: safe for use by any thread. {@link #claim} needs one or two of its own and waits at
  * most for what was left of the lease when it was called; everything else blocks on the database.
@@ -75,17 +73,15 @@ public final class JdbcFence implements Fence {
   private static final int REHEARSALS = 5;
 
   private final JdbcFenceConfig config;
-  private final DialectSource dialects = new DialectSource();
+  private final FenceDatabase database;
+  private final DialectSource dialects;
   private final FenceRowCheck check;
-
-  /** Each ends when it has had nothing to do for a minute. */
-  private final ExecutorService threads = Executors.newCachedThreadPool(this::thread);
 
   private JdbcFence(JdbcFenceConfig config) {
     this.config = config;
-    this.check =
-        new FenceRowCheck(
-            FenceRefusals.missing(config.scope()), config.scope(), config.counters(), dialects);
+    this.database = new FenceDatabase(config);
+    this.dialects = database.dialects();
+    this.check = new FenceRowCheck(FenceRefusals.missing(config.scope()), config, database);
   }
 
   /** The fence of a configuration. The database is not asked for anything yet. */
@@ -114,7 +110,7 @@ public final class JdbcFence implements Fence {
   }
 
   /**
-   * Makes the table, if it is not there.
+   * Creates the table if it does not exist, and its schema if one was named.
    *
    * @throws dev.incumbent.error.OutcomeUnknownException if the database did not say whether it made
    *     it for good: call this again
@@ -122,18 +118,31 @@ public final class JdbcFence implements Fence {
   public void create() throws SQLException {
     setUp(
         connection -> {
-          String ddl = dialects.of(connection).ddl();
+          FenceDialect dialect = dialects.of(connection);
           try {
-            UnnamedStatements.execute(connection, ddl);
+            define(connection, dialect.ddl());
           } catch (SQLException e) {
-            if (!SqlStates.isDuplicate(e)) {
+            if (!SqlStates.isNoSuchSchema(e)) {
               throw e;
             }
-            // PostgreSQL says so to the slower of two that create it at once.
-            UnnamedStatements.execute(connection, ddl);
+            // Not tried first, because it needs a privilege even if the schema exists.
+            define(connection, dialect.table().createSchema().orElseThrow(() -> e));
+            define(connection, dialect.ddl());
           }
           return true;
         });
+  }
+
+  private static void define(Connection connection, String ddl) throws SQLException {
+    try {
+      UnnamedStatements.execute(connection, ddl);
+    } catch (SQLException e) {
+      if (!SqlStates.isDuplicate(e)) {
+        throw e;
+      }
+      // PostgreSQL says so to the slower of two that create it at once.
+      UnnamedStatements.execute(connection, ddl);
+    }
   }
 
   /**
@@ -151,14 +160,15 @@ public final class JdbcFence implements Fence {
   }
 
   private boolean insert(Connection connection, TokenSpace space) throws SQLException {
+    FenceTable table = dialects.table(connection);
     try {
-      FenceTable.insert(connection, config.scope(), space);
+      table.insert(connection, config.scope(), space);
       return true;
     } catch (SQLException e) {
       if (!SqlStates.isDuplicate(e)) {
         throw e;
       }
-      FenceRecord row = FenceTable.read(connection, config.scope()).orElseThrow(() -> e);
+      FenceRecord row = table.read(connection, config.scope()).orElseThrow(() -> e);
       if (!row.space().equals(space)) {
         throw FenceRefusals.otherSpace(row, space).toException();
       }
@@ -183,10 +193,25 @@ public final class JdbcFence implements Fence {
     }
   }
 
+  /**
+   * Checks whether a claim can end the database session of a stale leader, assuming that all
+   * replicas are configured like this one. If it can, a fenced transaction may stay idle for as
+   * long as its leadership lasts. Borrows one connection at a time; does not need the table.
+   *
+   * @return empty if it can; otherwise the cause, the consequence and the remedy, for a warning
+   */
+  public Optional<String> findEvictionProblem() throws SQLException {
+    return database.survey().findEvictionProblem();
+  }
+
+  ClaimReservation reserveClaimConnections() throws SQLException {
+    return database.reserve();
+  }
+
   /** Reads the committed row, without a lock: what it says may have changed already. */
   public Optional<FenceRecord> findRecord() throws SQLException {
     try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
-      return FenceTable.read(borrowed.connection(), config.scope());
+      return dialects.table(borrowed.connection()).read(borrowed.connection(), config.scope());
     }
   }
 
@@ -214,7 +239,7 @@ public final class JdbcFence implements Fence {
   }
 
   private void claim(JdbcFenceConfig scoped, ClaimChange change) throws InterruptedException {
-    new ChangeRun(scoped, threads, dialects, change).run();
+    new ChangeRun(scoped, database, change).run();
     config.counters().add(CLAIMS, 1);
   }
 
@@ -231,7 +256,7 @@ public final class JdbcFence implements Fence {
     TokenSpace space =
         findRecord().orElseThrow(() -> FenceRefusals.missing(config.scope()).toException()).space();
     for (int i = 0; i < REHEARSALS; i++) {
-      new ChangeRun(config, threads, dialects, new FenceCheckUp(space)).run();
+      new ChangeRun(config, database, new FenceCheckUp(space)).run();
     }
   }
 
@@ -255,7 +280,7 @@ public final class JdbcFence implements Fence {
   public long move(TokenSpace to, OptionalLong floor, Duration atMost) throws InterruptedException {
     Names.require("cluster id", to.cluster());
     MoveChange move = new MoveChange(to, floor, atMost);
-    new ChangeRun(config, threads, dialects, move).run();
+    new ChangeRun(config, database, move).run();
     config.counters().add(MOVES, 1);
     return move.token();
   }
@@ -286,7 +311,7 @@ public final class JdbcFence implements Fence {
    *     rolled back
    * @throws dev.incumbent.error.LeadershipLostException if the lease has less than 1 ms left before
    *     the check or before the commit, the fence is below the writer's own token, or the database
-   *     ended a transaction that idled beyond the lease; rolled back
+   *     ended an idle transaction (see {@link #findEvictionProblem}); rolled back
    * @throws dev.incumbent.error.RejectedException if the scope was never created or belongs to
    *     another token space; rolled back. Also if the data source gave the connection of a
    *     transaction in which the caller has written: that goes on, and nothing was done
@@ -312,10 +337,10 @@ public final class JdbcFence implements Fence {
 
   /** The transactions of a writer under another row of the same table. */
   FencedTransaction transactions(String scope, FencedWriter writer) {
+    JdbcFenceConfig scoped = config.withScope(scope);
     FenceRowCheck other =
-        new FenceRowCheck(
-            FenceRefusals.unclaimed(writer.space().election()), scope, config.counters(), dialects);
-    return new FencedTransaction(config.withScope(scope), dialects, other, writer);
+        new FenceRowCheck(FenceRefusals.unclaimed(writer.space().election()), scoped, database);
+    return new FencedTransaction(scoped, dialects, other, writer);
   }
 
   /**
@@ -341,9 +366,4 @@ public final class JdbcFence implements Fence {
     check.hold(connection, writer, FenceDialect::hold);
   }
 
-  private Thread thread(Runnable task) {
-    Thread thread = new Thread(task, "incumbent-claim-" + config.name());
-    thread.setDaemon(true);
-    return thread;
-  }
 }

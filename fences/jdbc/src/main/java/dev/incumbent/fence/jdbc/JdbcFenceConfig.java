@@ -2,6 +2,8 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.Names;
 import dev.incumbent.spi.Counters;
+import java.util.Optional;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
@@ -13,14 +15,27 @@ import javax.sql.DataSource;
  * @param writes where fenced transactions take their connections from
  * @param claims where claims take theirs from, two at a time while one waits: the same database,
  *     possibly as another user
+ * @param schema the schema of the fence's table; empty for each connection's current schema
+ * @param keepIdleTimeout see {@link Builder#keepIdleTimeout}
  */
 public record JdbcFenceConfig(
-    String scope, String name, DataSource writes, DataSource claims, Counters counters) {
+    String scope, String name, DataSource writes, DataSource claims, Counters counters, Optional<String> schema, boolean keepIdleTimeout) {
+  private static final Pattern SCHEMA = Pattern.compile("[A-Za-z0-9_$-]{1,63}");
+
   public JdbcFenceConfig {
     Names.require("fence scope", scope);
     Names.require("fence name", name);
     writes = unfenced(writes);
     claims = unfenced(claims);
+    if (schema.isPresent() && !SCHEMA.matcher(schema.get()).matches()) {
+      throw new IllegalArgumentException("The fence's schema '" + schema.get() + "' is not valid: use 1 to 63 of A-Z a-z 0-9 _ - $");
+    }
+  }
+
+  /** A configuration without a schema. */
+  public JdbcFenceConfig(
+      String scope, String name, DataSource writes, DataSource claims, Counters counters) {
+    this(scope, name, writes, claims, counters, Optional.empty(), false);
   }
 
   /** This fence checks by itself. */
@@ -35,7 +50,7 @@ public record JdbcFenceConfig(
 
   /** The same for another row of the table. */
   JdbcFenceConfig withScope(String other) {
-    return new JdbcFenceConfig(other, name, writes, claims, counters);
+    return new JdbcFenceConfig(other, name, writes, claims, counters, schema, keepIdleTimeout);
   }
 
   /** Builds a {@link JdbcFenceConfig}. Not for use by several threads. */
@@ -45,6 +60,8 @@ public record JdbcFenceConfig(
     private final String name;
     private DataSource claims;
     private Counters counters = Uncounted.INSTANCE;
+    private Optional<String> schema = Optional.empty();
+    private boolean keepIdleTimeout;
 
     private Builder(DataSource dataSource, String scope, String name) {
       this.writes = dataSource;
@@ -62,6 +79,27 @@ public record JdbcFenceConfig(
       return this;
     }
 
+    /**
+     * Names the schema (on MySQL and MariaDB, the database) of the fence's table, so that the fence
+     * works on connections that have switched to another schema. Not for SQLite.
+     *
+     * @param value 1 to 63 of {@code A-Z a-z 0-9 _ - $}; case-sensitive
+     */
+    public Builder schema(String value) {
+      schema = Optional.of(value);
+      return this;
+    }
+
+    /**
+     * Makes PostgreSQL end a fenced transaction that stays idle for longer than the remaining
+     * lease, even if this fence's claims could end its session. Set it if replicas log in as
+     * different roles that may not end each other's sessions. Default: false.
+     */
+    public Builder keepIdleTimeout(boolean value) {
+      keepIdleTimeout = value;
+      return this;
+    }
+
     /** Counts there: see {@link JdbcFence} for the names. */
     public Builder counters(Counters value) {
       counters = value;
@@ -69,7 +107,7 @@ public record JdbcFenceConfig(
     }
 
     public JdbcFenceConfig build() {
-      return new JdbcFenceConfig(scope, name, writes, claims, counters);
+      return new JdbcFenceConfig(scope, name, writes, claims, counters, schema, keepIdleTimeout);
     }
   }
 

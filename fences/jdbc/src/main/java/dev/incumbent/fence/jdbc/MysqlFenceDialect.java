@@ -37,8 +37,7 @@ final class MysqlFenceDialect implements FenceDialect {
    * By the transaction, whose lock of the whole table names its session. A row's lock need not:
    * when a page is split, its locks are made anew under the name of whoever had it split.
    */
-  static final FenceDialect MYSQL =
-      new MysqlFenceDialect(
+  private static final String MYSQL_HOLDERS =
           """
           SELECT DISTINCT session.PROCESSLIST_ID
             FROM performance_schema.threads AS waiting
@@ -54,16 +53,13 @@ final class MysqlFenceDialect implements FenceDialect {
             JOIN performance_schema.threads AS session ON session.THREAD_ID = owned.THREAD_ID
            WHERE waiting.PROCESSLIST_ID = ?
              AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
-             AND (SELECT token FROM incumbent_fence WHERE scope = ?) < ?""",
-          "GRANT SELECT ON performance_schema.* and CONNECTION_ADMIN",
-          false);
+             AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
 
   /**
    * Who waits for the row is in nobody's way but that of those who came later. All transactions
    * that have not written share the number 0.
    */
-  static final FenceDialect MARIADB =
-      new MysqlFenceDialect(
+  private static final String MARIADB_HOLDERS =
           """
           SELECT DISTINCT holder.trx_mysql_thread_id
             FROM information_schema.INNODB_TRX AS waiting
@@ -75,14 +71,29 @@ final class MysqlFenceDialect implements FenceDialect {
              AND held.lock_table LIKE '%`incumbent_fence`'
              AND waits.blocking_lock_id NOT IN
                  (SELECT requested_lock_id FROM information_schema.INNODB_LOCK_WAITS)
-             AND (SELECT token FROM incumbent_fence WHERE scope = ?) < ?""",
-          "GRANT PROCESS, CONNECTION ADMIN ON *.*", true);
+             AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
+
+  /** Fails without the privilege that {@link #MYSQL_HOLDERS} needs; false if that finds nothing. */
+  private static final String MYSQL_SEES_LOCKS =
+      "SELECT @@GLOBAL.performance_schema, COUNT(*) FROM performance_schema.threads,"
+          + " performance_schema.data_locks, performance_schema.data_lock_waits WHERE 1 = 0";
+
+  private static final String MARIADB_SEES_LOCKS =
+      "SELECT 1, COUNT(*) FROM information_schema.INNODB_TRX";
+
+  /** A user may end the sessions of its own name, from whichever host. */
+  private static final String USER_NAME = "HEX(SUBSTRING_INDEX(USER(), '@', 1))";
+
+  /** A row of {@code SHOW GRANTS} that allows ending the sessions of other users. */
+  private static final Pattern ENDS_ANY_SESSION =
+      Pattern.compile(
+          "GRANT [A-Z_, ]*\\b(?:ALL PRIVILEGES|SUPER|CONNECTION[ _]ADMIN)\\b[A-Z_, ]* ON \\*\\.\\*");
 
   private static final Logger LOG = System.getLogger(MysqlFenceDialect.class.getName());
 
   private static final String DDL =
       """
-      CREATE TABLE IF NOT EXISTS incumbent_fence (
+      CREATE TABLE IF NOT EXISTS {table} (
         scope      VARBINARY(255) NOT NULL PRIMARY KEY,
         cluster_id VARBINARY(255) NOT NULL,
         election   VARBINARY(255) NOT NULL,
@@ -96,23 +107,24 @@ final class MysqlFenceDialect implements FenceDialect {
   /** Their types for a time have no zone. */
   private static final String NOW = "DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')";
 
-  private static final String IS_WRITABLE = "CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF')";
+  /** Some managed replicas set only {@code innodb_read_only}. */
+  private static final String IS_WRITABLE =
+      "CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF')"
+          + " AND CAST(@@GLOBAL.innodb_read_only AS CHAR) IN ('0', 'OFF')";
 
   private static final String HOLD =
       "SELECT "
           + FenceTable.COLUMNS
           + ", "
           + IS_WRITABLE
-          + " FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ? LOCK IN SHARE MODE";
+          + " FROM {table} WHERE scope = ? LOCK IN SHARE MODE";
 
   /**
    * Fails, since the row is there, and takes no further lock; but from then on MariaDB has a number
    * for the transaction, by which a claim finds its session.
    */
   private static final String GET_NUMBER =
-      "INSERT INTO incumbent_fence SELECT * FROM incumbent_fence WHERE scope = ?";
+      "INSERT INTO {table} SELECT * FROM {table} WHERE scope = ?";
 
   /** Ends with the transaction in which it was made, whatever ends that. */
   private static final String SAVEPOINT = "incumbent_fence_held";
@@ -123,9 +135,7 @@ final class MysqlFenceDialect implements FenceDialect {
           + ", "
           + IS_WRITABLE
           + ", CONNECTION_ID(), @@GLOBAL.innodb_flush_log_at_trx_commit IN (1, 3)"
-          + " AND (@@GLOBAL.log_bin = 0 OR @@GLOBAL.sync_binlog = 1) FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ?";
+          + " AND (@@GLOBAL.log_bin = 0 OR @@GLOBAL.sync_binlog = 1) FROM {table} WHERE scope = ?";
 
   /** Several servers that are written at once do not see each other's row locks. */
   private static final String SEVERAL =
@@ -158,25 +168,38 @@ final class MysqlFenceDialect implements FenceDialect {
   /** Of a command, a table, an administrator's command, another user's session. */
   private static final Set<Integer> DENIED = Set.of(1044, 1095, 1142, 1227);
 
-  private final String holders;
-  private final String right;
+  private static final AtomicBoolean WARNED_OF_DURABILITY = new AtomicBoolean();
+
+  private final FenceTable table;
   private final boolean isMariadb;
-  private final AtomicBoolean warnedOfDurability = new AtomicBoolean();
 
   /**
-   * @param holders takes the session that waits, the scope, and the token that must be larger than
-   *     the committed one; tells who holds the row
-   * @param right what that takes, and the ending of another user's session
+   * Takes the session that waits, the scope, and the token that must be larger than the committed
+   * one; returns the sessions that hold the row.
    */
-  private MysqlFenceDialect(String holders, String right, boolean isMariadb) {
-    this.holders = holders;
-    this.right = right;
+  private final String holders;
+
+  /** The privileges for that query, and for ending another user's session. */
+  private final String right;
+
+  MysqlFenceDialect(Optional<String> schema, boolean isMariadb) {
+    this.table = new FenceTable(schema, '`');
     this.isMariadb = isMariadb;
+    this.holders = isMariadb ? MARIADB_HOLDERS : MYSQL_HOLDERS;
+    this.right =
+        isMariadb
+            ? "GRANT PROCESS, CONNECTION ADMIN ON *.*"
+            : "GRANT SELECT ON performance_schema.* and CONNECTION_ADMIN";
+  }
+
+  @Override
+  public FenceTable table() {
+    return table;
   }
 
   @Override
   public String ddl() {
-    return DDL;
+    return table.sql(DDL);
   }
 
   @Override
@@ -199,11 +222,11 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, long idleMillis)
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
       throws SQLException {
     requireNotRepeated(connection);
     Optional<FenceRecord> row;
-    try (PreparedStatement statement = connection.prepareStatement(HOLD)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(HOLD))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         row = rows.next() ? Optional.of(record(rows)) : Optional.empty();
@@ -232,17 +255,17 @@ final class MysqlFenceDialect implements FenceDialect {
    */
   @Override
   public LockedFence holdOrRead(
-      Connection connection, String scope, long idleMillis, boolean mayBeReadOnly)
+      Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
       throws SQLException {
     if (!isMariadb || !(mayBeReadOnly || connection.isReadOnly())) {
-      return hold(connection, scope, idleMillis);
+      return hold(connection, scope, idle);
     }
     try {
       getNumber(connection, scope);
-      return hold(connection, scope, idleMillis);
+      return hold(connection, scope, idle);
     } catch (SQLException e) {
       if (e.getErrorCode() == READ_ONLY_TRANSACTION || isReadOnlySession(connection)) {
-        Optional<FenceRecord> row = FenceTable.read(connection, scope);
+        Optional<FenceRecord> row = table.read(connection, scope);
         execute(connection, "SAVEPOINT " + SAVEPOINT);
         return new LockedFence(row, SAVEPOINT);
       }
@@ -253,7 +276,7 @@ final class MysqlFenceDialect implements FenceDialect {
     // MySQL's driver refuses by itself, and tells MariaDB nothing: a function could still write.
     connection.setReadOnly(false);
     try {
-      return hold(connection, scope, idleMillis);
+      return hold(connection, scope, idle);
     } finally {
       connection.setReadOnly(true);
     }
@@ -266,8 +289,8 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  private static void getNumber(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(GET_NUMBER)) {
+  private void getNumber(Connection connection, String scope) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(GET_NUMBER))) {
       statement.setString(1, scope);
       statement.executeUpdate();
     } catch (SQLException e) {
@@ -297,6 +320,35 @@ final class MysqlFenceDialect implements FenceDialect {
       }
       throw e;
     }
+  }
+
+  @Override
+  public EvictionReach evictionReach(Connection claims) throws SQLException {
+    String grant = "The user that claims needs: " + right + ".";
+    try {
+      if (!UnnamedStatements.isTrue(claims, isMariadb ? MARIADB_SEES_LOCKS : MYSQL_SEES_LOCKS)) {
+        return EvictionReach.none("performance_schema is off", "Switch it on.");
+      }
+    } catch (SQLException e) {
+      if (!DENIED.contains(e.getErrorCode())) {
+        throw e;
+      }
+      return EvictionReach.none("the user that claims may not see who holds a lock", grant);
+    }
+    if (UnnamedStatements.column(claims, "SHOW GRANTS").stream()
+        .anyMatch(row -> ENDS_ANY_SESSION.matcher(row).lookingAt())) {
+      return EvictionReach.ALL;
+    }
+    String user = UnnamedStatements.column(claims, "SELECT " + USER_NAME).get(0);
+    return new EvictionReach(
+        USER_NAME + " = '" + user + "'",
+        "the user that claims may not end the sessions of the user that writes",
+        grant);
+  }
+
+  @Override
+  public String tableSchema(Connection connection) throws SQLException {
+    return UnnamedStatements.column(connection, "SELECT COALESCE(DATABASE(), '')").get(0);
   }
 
   @Override
@@ -336,13 +388,13 @@ final class MysqlFenceDialect implements FenceDialect {
   /** A cancellation ends a wait at once. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(START_CLAIM)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(START_CLAIM))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         if (!rows.next()) {
           return new ClaimStart(Optional.empty(), 0, List.of());
         }
-        if (!rows.getBoolean(9) && warnedOfDurability.compareAndSet(false, true)) {
+        if (!rows.getBoolean(9) && WARNED_OF_DURABILITY.compareAndSet(false, true)) {
           LOG.log(
               Level.WARNING,
               "The database answers a commit before it is on disk (innodb_flush_log_at_trx_commit,"
@@ -396,7 +448,7 @@ final class MysqlFenceDialect implements FenceDialect {
   private List<Long> holders(Connection connection, int waiting, String scope, long token)
       throws SQLException {
     List<Long> found = new ArrayList<>();
-    try (PreparedStatement statement = connection.prepareStatement(holders)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(holders))) {
       statement.setLong(1, Integer.toUnsignedLong(waiting));
       statement.setString(2, scope);
       statement.setLong(3, token);

@@ -12,9 +12,11 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 
 /**
  * PostgreSQL.
@@ -23,24 +25,46 @@ import java.util.Set;
  * {@code src/backend/access/heap/README.tuplock} for who waits for whom.
  */
 final class PostgresFenceDialect implements FenceDialect {
-  static final FenceDialect INSTANCE = new PostgresFenceDialect();
-
-  /** A smaller limit that somebody else has set stays; 0 means that nobody has. */
+  /**
+   * Takes the condition under which the transaction needs no idle timeout. The timeout is set by
+   * the statement that locks, so that no pause can come between the two. A smaller one that is
+   * already set stays; 0 means none.
+   */
   private static final String HOLD =
       "SELECT "
           + FenceTable.COLUMNS
-          + ", set_config('idle_in_transaction_session_timeout', LEAST(NULLIF((EXTRACT(EPOCH FROM"
+          + ", CASE WHEN %s THEN NULL ELSE"
+          + " set_config('idle_in_transaction_session_timeout', LEAST(NULLIF((EXTRACT(EPOCH FROM"
           + " current_setting('idle_in_transaction_session_timeout')::interval) * 1000)::bigint,"
-          + " 0), ?)::text, true), pg_current_xact_id(), pg_backend_pid() FROM "
-          + FenceTable.NAME
+          + " 0), ?)::text, true) END, pg_current_xact_id(), pg_backend_pid() FROM {table}"
           + " WHERE scope = ? FOR SHARE";
+
+  private static final String CLAIMER =
+      """
+      SELECT oid, rolsuper, pg_has_role('pg_signal_backend', 'USAGE'), pg_backend_pid(),
+             (SELECT bool_and(has_function_privilege(p.oid, 'EXECUTE')) FROM pg_proc AS p
+               WHERE proname = 'pg_terminate_backend')
+        FROM pg_roles WHERE rolname = current_user\
+      """;
+
+  /** Only a superuser has the privileges of the bootstrap superuser, whose id is always 10. */
+  private static final String NO_SUPERUSER = "NOT pg_has_role(session_user, 10::oid, 'USAGE')";
+
+  private static final String TABLE_SCHEMA =
+      "SELECT relnamespace::regnamespace FROM pg_class WHERE oid = to_regclass('{table}')";
+
+  private static final String OTHER_SCHEMAS =
+      "SELECT relnamespace::regnamespace FROM pg_class WHERE relname = 'incumbent_fence'"
+          + " AND relkind IN ('r', 'p') AND oid <> to_regclass('{table}') ORDER BY 1";
+
+  /** By the driver's {@code currentSchema}, or by the pool's {@code setSchema}. */
+  private static final String IS_SEARCH_PATH_EXPLICIT =
+      "SELECT source IN ('client', 'session') FROM pg_settings WHERE name = 'search_path'";
 
   private static final String READ_IF_READ_ONLY =
       "SELECT "
           + FenceTable.COLUMNS
-          + ", current_setting('transaction_read_only')::boolean FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ?";
+          + ", current_setting('transaction_read_only')::boolean FROM {table} WHERE scope = ?";
 
   private static final String TRANSACTION = "SELECT pg_current_xact_id_if_assigned()";
 
@@ -50,9 +74,7 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final String START_CLAIM =
       "SELECT "
           + FenceTable.COLUMNS
-          + ", pg_backend_pid() FROM "
-          + FenceTable.NAME
-          + " WHERE scope = ?";
+          + ", pg_backend_pid() FROM {table} WHERE scope = ?";
 
   /**
    * A commit must be on disk, and on the synchronous standby where there is one, before a claim is
@@ -85,7 +107,7 @@ final class PostgresFenceDialect implements FenceDialect {
         UNION
         SELECT queued.pid FROM waiter
           JOIN pg_locks AS wanted ON wanted.pid = waiter.pid AND NOT wanted.granted
-           AND wanted.locktype = 'tuple' AND wanted.relation = 'incumbent_fence'::regclass
+           AND wanted.locktype = 'tuple' AND wanted.relation = '{table}'::regclass
           CROSS JOIN LATERAL unnest(pg_blocking_pids(waiter.pid)) AS queued(pid)
       ), holder AS (
         SELECT DISTINCT blocking.pid FROM waiter
@@ -93,14 +115,14 @@ final class PostgresFenceDialect implements FenceDialect {
            AND wanted.locktype = 'transactionid'
           CROSS JOIN LATERAL unnest(pg_blocking_pids(waiter.pid)) AS blocking(pid)
          WHERE EXISTS (SELECT FROM pg_locks AS own WHERE own.pid = waiter.pid AND own.granted
-                         AND own.relation = 'incumbent_fence'::regclass)
+                         AND own.relation = '{table}'::regclass)
            AND (blocking.pid = 0 OR
                 EXISTS (SELECT FROM pg_locks AS held WHERE held.pid = blocking.pid AND held.granted
-                           AND held.relation = 'incumbent_fence'::regclass))
+                           AND held.relation = '{table}'::regclass))
       )
       SELECT pid, CASE WHEN pid <> 0 THEN pg_terminate_backend(pid) END FROM holder
        WHERE pid <> pg_backend_pid()
-         AND (SELECT token FROM incumbent_fence WHERE scope = ?) < ?\
+         AND (SELECT token FROM {table} WHERE scope = ?) < ?\
       """;
 
   /** They speak the protocol; their row locks are others. */
@@ -111,11 +133,23 @@ final class PostgresFenceDialect implements FenceDialect {
 
   private static final String INSUFFICIENT_PRIVILEGE = "42501";
 
-  private PostgresFenceDialect() {}
+  private final FenceTable table;
+
+  /** {@link #HOLD} by its condition. */
+  private final Map<String, String> holds = new ConcurrentHashMap<>();
+
+  PostgresFenceDialect(Optional<String> schema) {
+    this.table = new FenceTable(schema, '"');
+  }
+
+  @Override
+  public FenceTable table() {
+    return table;
+  }
 
   @Override
   public String ddl() {
-    return FenceTable.DDL;
+    return table.sql(FenceTable.DDL);
   }
 
   @Override
@@ -133,10 +167,11 @@ final class PostgresFenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, long idleMillis)
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
       throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, HOLD)) {
-      statement.setLong(1, Math.min(idleMillis, Integer.MAX_VALUE));
+    String sql = holds.computeIfAbsent(idle.unless(), unless -> table.sql(HOLD).formatted(unless));
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql)) {
+      statement.setLong(1, Math.min(idle.millis(), Integer.MAX_VALUE));
       statement.setString(2, scope);
       try (ResultSet rows = statement.executeQuery()) {
         if (!rows.next()) {
@@ -151,10 +186,10 @@ final class PostgresFenceDialect implements FenceDialect {
   /** After its first statement a read-only transaction stays one. */
   @Override
   public LockedFence holdOrRead(
-      Connection connection, String scope, long idleMillis, boolean mayBeReadOnly)
+      Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
       throws SQLException {
     if (mayBeReadOnly || connection.isReadOnly()) {
-      try (PreparedStatement statement = UnnamedStatements.prepare(connection, READ_IF_READ_ONLY)) {
+      try (PreparedStatement statement = UnnamedStatements.prepare(connection, table.sql(READ_IF_READ_ONLY))) {
         statement.setString(1, scope);
         try (ResultSet rows = statement.executeQuery()) {
           if (!rows.next()) {
@@ -166,7 +201,51 @@ final class PostgresFenceDialect implements FenceDialect {
         }
       }
     }
-    return hold(connection, scope, idleMillis);
+    return hold(connection, scope, idle);
+  }
+
+  @Override
+  public boolean limitsIdling() {
+    return true;
+  }
+
+  /** The rules are those of {@code pg_signal_backend} in {@code signalfuncs.c}. */
+  @Override
+  public EvictionReach evictionReach(Connection claims) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(claims);
+        ResultSet role = statement.executeQuery(CLAIMER)) {
+      role.next();
+      if (!UnnamedStatements.isDirect(claims, role.getInt(4))) {
+        return EvictionReach.none(
+            "claims go through a connection pooler or proxy",
+            "Give claims a data source that connects to PostgreSQL directly.");
+      }
+      if (role.getBoolean(2)) {
+        return EvictionReach.ALL;
+      }
+      if (!role.getBoolean(5)) {
+        return EvictionReach.none(
+            "the role that claims may not call pg_terminate_backend", "Grant it EXECUTE on that.");
+      }
+      String ownRole = "pg_has_role(" + role.getLong(1) + "::oid, session_user, 'USAGE') AND ";
+      return new EvictionReach(
+          role.getBoolean(3) ? NO_SUPERUSER : ownRole + NO_SUPERUSER,
+          "the role that claims may not terminate the sessions of the role that writes",
+          "Run GRANT pg_signal_backend TO the role that claims, and do not write as a superuser.");
+    }
+  }
+
+  @Override
+  public String tableSchema(Connection connection) throws SQLException {
+    return String.join("", UnnamedStatements.column(connection, table.sql(TABLE_SCHEMA)));
+  }
+
+  @Override
+  public List<String> rivalSchemas(Connection connection) throws SQLException {
+    List<String> others = UnnamedStatements.column(connection, table.sql(OTHER_SCHEMAS));
+    return others.isEmpty() || UnnamedStatements.isTrue(connection, IS_SEARCH_PATH_EXPLICIT)
+        ? List.of()
+        : others;
   }
 
   /** A lock takes a transaction's number, too. */
@@ -227,7 +306,7 @@ final class PostgresFenceDialect implements FenceDialect {
   /** A cancellation ends a wait at once. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, START_CLAIM)) {
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, table.sql(START_CLAIM))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next()
@@ -285,7 +364,7 @@ final class PostgresFenceDialect implements FenceDialect {
   public Set<BlockingSession> endHolders(
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Set<BlockingSession> found = new LinkedHashSet<>();
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, END_HOLDERS)) {
+    try (PreparedStatement statement = UnnamedStatements.prepare(connection, table.sql(END_HOLDERS))) {
       statement.setInt(1, waiting);
       statement.setString(2, scope);
       statement.setLong(3, token);

@@ -6,6 +6,7 @@ import java.sql.Connection;
 import java.sql.DatabaseMetaData;
 import java.sql.SQLException;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -66,13 +67,17 @@ public enum SqlDialect {
     return Integer.parseInt(own.substring(0, own.indexOf('.')));
   }
 
+  /** For the table in the connection's current schema. */
   FenceDialect dialect() {
+    return dialect(Optional.empty());
+  }
+
+  FenceDialect dialect(Optional<String> schema) {
     return switch (this) {
-      case POSTGRESQL -> PostgresFenceDialect.INSTANCE;
-      case H2 -> H2FenceDialect.INSTANCE;
-      case SQLITE -> SqliteFenceDialect.INSTANCE;
-      case MYSQL -> MysqlFenceDialect.MYSQL;
-      case MARIADB -> MysqlFenceDialect.MARIADB;
+      case POSTGRESQL -> new PostgresFenceDialect(schema);
+      case H2 -> new H2FenceDialect(schema);
+      case SQLITE -> new SqliteFenceDialect(schema);
+      case MYSQL, MARIADB -> new MysqlFenceDialect(schema, this == MARIADB);
     };
   }
 

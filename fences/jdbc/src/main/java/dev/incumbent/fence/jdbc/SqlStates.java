@@ -18,9 +18,11 @@ final class SqlStates {
   /** Conflicts of which nothing remains: the same statement may succeed if tried again. */
   private static final Set<String> RETRYABLE = Set.of("40001", "40P01", "90131", "HYT00", "55P03");
 
-  private static final Set<String> NO_SUCH_TABLE = Set.of("42P01", "42S02", "42S04");
+  private static final Set<String> NO_SUCH_TABLE = Set.of("42P01", "42S02", "42S03", "42S04");
 
-  private static final Set<String> DUPLICATE = Set.of("23505", "42P07");
+  private static final Set<String> NO_SUCH_SCHEMA = Set.of("3F000", "90079");
+
+  private static final Set<String> DUPLICATE = Set.of("23505", "42P06", "42P07");
 
   /**
    * MariaDB's driver, told of several servers, has lost one and connected to another, be it in the
@@ -62,11 +64,11 @@ final class SqlStates {
   private static final int SQLITE_CONSTRAINT = 19;
 
   /**
-   * MySQL's and MariaDB's own codes, from 1000 on: changed meanwhile, table exists, row exists,
+   * MySQL's and MariaDB's own codes, from 1000 on: changed meanwhile, unknown database, table exists, row exists,
    * lock not had in time, session ended by somebody.
    */
   private static final Map<Integer, String> STATES_OF_MYSQL =
-      Map.of(1020, "40001", 1050, "42P07", 1062, "23505", 1205, "55P03", 1927, "08000");
+      Map.of(1020, "40001", 1049, "3F000", 1050, "42P07", 1062, "23505", 1205, "55P03", 1927, "08000");
 
   private SqlStates() {}
 
@@ -85,7 +87,11 @@ final class SqlStates {
   }
 
   static boolean isNoSuchTable(SQLException e) {
-    return NO_SUCH_TABLE.contains(state(e));
+    return NO_SUCH_TABLE.contains(state(e)) || isNoSuchSchema(e);
+  }
+
+  static boolean isNoSuchSchema(SQLException e) {
+    return NO_SUCH_SCHEMA.contains(state(e));
   }
 
   static boolean isDuplicate(SQLException e) {

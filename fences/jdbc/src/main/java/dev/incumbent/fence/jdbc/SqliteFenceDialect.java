@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.error.Failure;
 import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
@@ -22,11 +23,9 @@ import java.util.Set;
  * "Response To Errors Within A Transaction".
  */
 final class SqliteFenceDialect implements FenceDialect {
-  static final FenceDialect INSTANCE = new SqliteFenceDialect();
-
   /** Takes the write lock, whether there is a row or not. */
   private static final String BECOME_WRITER =
-      "UPDATE " + FenceTable.NAME + " SET token = token WHERE scope = ?";
+      "UPDATE {table} SET token = token WHERE scope = ?";
 
   /** Ends with the transaction in which it was made, whatever ends that. */
   private static final String SAVEPOINT = "incumbent_fence_held";
@@ -38,11 +37,30 @@ final class SqliteFenceDialect implements FenceDialect {
   private static final int READ_ONLY = 8;
   private static final int PRIMARY_CODE = 0xff;
 
-  private SqliteFenceDialect() {}
+  private final FenceTable table;
+
+  SqliteFenceDialect(Optional<String> schema) {
+    if (schema.isPresent()) {
+      throw Failure.rejected("fence schema", schema.get(), "none: SQLite has no schemas")
+          .toException();
+    }
+    this.table = new FenceTable(schema, '"');
+  }
+
+  @Override
+  public FenceTable table() {
+    return table;
+  }
+
+  @Override
+  public EvictionReach evictionReach(Connection claims) {
+    return EvictionReach.none(
+        "SQLite has no sessions", "End the process of a leader that is paused.");
+  }
 
   @Override
   public String ddl() {
-    return FenceTable.DDL;
+    return table.sql(FenceTable.DDL);
   }
 
   @Override
@@ -56,29 +74,29 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, long idleMillis)
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(BECOME_WRITER)) {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(BECOME_WRITER))) {
       statement.setString(1, scope);
       statement.executeUpdate();
     }
     execute(connection, "SAVEPOINT " + SAVEPOINT);
-    return new LockedFence(FenceTable.read(connection, scope), SAVEPOINT);
+    return new LockedFence(table.read(connection, scope), SAVEPOINT);
   }
 
   /** A file that was opened for reading only takes nobody's writes. */
   @Override
   public LockedFence holdOrRead(
-      Connection connection, String scope, long idleMillis, boolean mayBeReadOnly)
+      Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
       throws SQLException {
     try {
-      return hold(connection, scope, idleMillis);
+      return hold(connection, scope, idle);
     } catch (SQLException e) {
       if ((e.getErrorCode() & PRIMARY_CODE) != READ_ONLY) {
         throw e;
       }
       execute(connection, "SAVEPOINT " + SAVEPOINT);
-      return new LockedFence(FenceTable.read(connection, scope), SAVEPOINT);
+      return new LockedFence(table.read(connection, scope), SAVEPOINT);
     }
   }
 
@@ -138,7 +156,7 @@ final class SqliteFenceDialect implements FenceDialect {
             "PRAGMA synchronous = " + ask(connection, "PRAGMA synchronous"));
     execute(connection, "PRAGMA busy_timeout = " + LOCK_WAIT_MILLIS);
     execute(connection, "PRAGMA synchronous = EXTRA");
-    return new ClaimStart(FenceTable.read(connection, scope), sessionId(connection), undo);
+    return new ClaimStart(table.read(connection, scope), sessionId(connection), undo);
   }
 
   @Override
@@ -161,7 +179,7 @@ final class SqliteFenceDialect implements FenceDialect {
   @Override
   public Set<BlockingSession> endHolders(
       Connection connection, int waiting, String scope, long token) throws SQLException {
-    Optional<FenceRecord> row = FenceTable.read(connection, scope);
+    Optional<FenceRecord> row = table.read(connection, scope);
     return row.isPresent() && row.get().token() < token
         ? Set.of(new BlockingSession("one writer, whom only the end of its process ends", false))
         : Set.of();

@@ -2,8 +2,11 @@ package dev.incumbent.fence.jdbc;
 
 import java.sql.Connection;
 import java.sql.PreparedStatement;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 
@@ -29,6 +32,37 @@ final class UnnamedStatements {
     try (Statement statement = create(connection)) {
       statement.execute(sql);
     }
+  }
+
+  /** The first column of every row of a query. */
+  static List<String> column(Connection connection, String query) throws SQLException {
+    try (Statement statement = create(connection);
+        ResultSet rows = statement.executeQuery(query)) {
+      List<String> values = new ArrayList<>();
+      while (rows.next()) {
+        values.add(rows.getString(1));
+      }
+      return values;
+    }
+  }
+
+  /** Whether a query returns a row whose first column is true. */
+  static boolean isTrue(Connection connection, String query) throws SQLException {
+    try (Statement statement = create(connection);
+        ResultSet rows = statement.executeQuery(query)) {
+      return rows.next() && rows.getBoolean(1);
+    }
+  }
+
+  /**
+   * Whether the connection is known to reach PostgreSQL without a pooler.
+   *
+   * @param process the id of the server's process, as the server reports it
+   */
+  static boolean isDirect(Connection connection, int process) throws SQLException {
+    return IS_DRIVER_THERE
+        && connection.isWrapperFor(PGConnection.class)
+        && connection.unwrap(PGConnection.class).getBackendPID() == process;
   }
 
   /** Rolls back; where the driver would name that too, the command goes as a statement. */

@@ -93,23 +93,6 @@ abstract class FencedDataSourceContract {
   }
 
   @Test
-  final void givesTheApplicationsOwnConnectionOutsideOfALeadership() throws Exception {
-    AtomicReference<Connection> given = new AtomicReference<>();
-    FencedDataSource fenced =
-        FencedDataSource.of(
-            new DataSourceAround(database().dataSource()) {
-              @Override
-              Connection changed(Connection connection) {
-                given.set(connection);
-                return connection;
-              }
-            });
-    try (Connection connection = fenced.getConnection()) {
-      assertThat(connection).isSameAs(given.get());
-    }
-  }
-
-  @Test
   final void refusesALeaderWhoseElectionDidNotClaimThisFence() throws Exception {
     FencedScene scene = FencedScene.created(database());
     assertThatThrownBy(() -> scene.lead(5, () -> insert(scene, "unclaimed", 5)))

@@ -16,48 +16,9 @@ import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.PGStatement;
 
 final class PostgresTransactionTest extends TransactionContract {
-  private static final String LIMIT = "idle_in_transaction_session_timeout";
-
   @Override
   Database database() {
     return PostgresDatabase.require();
-  }
-
-  /** Its own limit ends a transaction that idles beyond the lease, though nobody claims. */
-  @Test
-  void endsATransactionThatIdlesBeyondTheLease() throws Exception {
-    Scene scene = Scene.claimed(database(), 5);
-    assertThatThrownBy(
-            () ->
-                scene
-                    .fence()
-                    .transaction(
-                        Writes.writer(() -> Duration.ofMillis(50)),
-                        connection -> {
-                          scene.write(connection, "half done", 5);
-                          untilEnded(SqlDialect.POSTGRESQL.dialect().sessionId(connection));
-                          scene.write(connection, "too late", 5);
-                          return true;
-                        }))
-        .isInstanceOf(LeadershipLostException.class)
-        .hasMessageContaining("idled");
-    assertThat(scene.ledger()).isEmpty();
-  }
-
-  /** The work may set no limit, a larger one or a smaller one before: the smaller one counts. */
-  @ParameterizedTest
-  @CsvSource({"0, 40s", "1h, 40s", "30s, 30s", "2500ms, 2500ms"})
-  void limitsIdlingToTheLeaseOrLess(String before, String during) throws Exception {
-    Scene scene = Scene.claimed(database(), 5);
-    try (Connection connection = database().dataSource().getConnection()) {
-      show(connection, "SET " + LIMIT + " = '" + before + "'");
-      String outside = show(connection, "SHOW " + LIMIT);
-      connection.setAutoCommit(false);
-      scene.fence().check(connection, Writes.writer(() -> Duration.ofSeconds(40)));
-      assertThat(show(connection, "SHOW " + LIMIT)).isEqualTo(during);
-      connection.commit();
-      assertThat(show(connection, "SHOW " + LIMIT)).isEqualTo(outside);
-    }
   }
 
   /** Work may cast a statement to what the driver offers beyond JDBC. */
@@ -130,32 +91,5 @@ final class PostgresTransactionTest extends TransactionContract {
     assertThat(scene.fenceToken()).isEqualTo(new FencingToken(5).value());
   }
 
-  private void untilEnded(int session) {
-    try {
-      Waiting.until("the server ended the session", () -> !isThere(session));
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
-    }
-  }
 
-  private boolean isThere(int session) throws SQLException {
-    try (Connection connection = database().dataSource().getConnection();
-        Statement statement = connection.createStatement();
-        ResultSet rows =
-            statement.executeQuery("SELECT 1 FROM pg_stat_activity WHERE pid = " + session)) {
-      return rows.next();
-    }
-  }
-
-  private static String show(Connection connection, String command) throws SQLException {
-    try (Statement statement = connection.createStatement()) {
-      if (!statement.execute(command)) {
-        return "";
-      }
-      try (ResultSet rows = statement.getResultSet()) {
-        rows.next();
-        return rows.getString(1);
-      }
-    }
-  }
 }

@@ -57,7 +57,7 @@ final class SqlDialectTest {
         "PostgreSQL 12.12 (Greenplum Database 7.0.0)"
       })
   void refusesWhatOnlySpeaksTheProtocol(String version) {
-    assertThat(PostgresFenceDialect.INSTANCE.isGenuine(version)).isFalse();
+    assertThat(SqlDialect.POSTGRESQL.dialect().isGenuine(version)).isFalse();
   }
 
   @ParameterizedTest
@@ -67,8 +67,8 @@ final class SqlDialectTest {
         "10.11.6-MariaDB, one of several servers that are written at once"
       })
   void refusesWhatHasOtherRowLocksThanMysql(String version) {
-    assertThat(MysqlFenceDialect.MYSQL.isGenuine(version)).isFalse();
-    assertThat(MysqlFenceDialect.MARIADB.isGenuine("10.11.6-MariaDB")).isTrue();
+    assertThat(SqlDialect.MYSQL.dialect().isGenuine(version)).isFalse();
+    assertThat(SqlDialect.MARIADB.dialect().isGenuine("10.11.6-MariaDB")).isTrue();
   }
 
   @Test

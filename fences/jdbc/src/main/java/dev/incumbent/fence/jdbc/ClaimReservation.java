@@ -1,0 +1,49 @@
+package dev.incumbent.fence.jdbc;
+
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import javax.sql.DataSource;
+
+/**
+ * Connections that are set aside for claims; see {@link FencedDataSource#reserveClaimConnections}.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+public final class ClaimReservation implements AutoCloseable {
+  private static final Duration RENEWAL = Duration.ofSeconds(10);
+
+  // Separate, so that two blocked claims cannot leave both without a way to end the holder.
+  private final ReservedConnection change;
+  private final ReservedConnection eviction;
+
+  private ClaimReservation(ReservedConnection change, ReservedConnection eviction) {
+    this.change = change;
+    this.eviction = eviction;
+  }
+
+  static ClaimReservation take(DataSource pool, Executor threads) throws SQLException {
+    ReservedConnection change = ReservedConnection.take(pool, threads, RENEWAL);
+    try {
+      return new ClaimReservation(change, ReservedConnection.take(pool, threads, RENEWAL));
+    } catch (SQLException | RuntimeException e) {
+      change.close();
+      throw e;
+    }
+  }
+
+  ReservedConnection change() {
+    return change;
+  }
+
+  ReservedConnection eviction() {
+    return eviction;
+  }
+
+  /** Returns the connections to the pool. Later claims borrow from the pool again. */
+  @Override
+  public void close() {
+    change.close();
+    eviction.close();
+  }
+}

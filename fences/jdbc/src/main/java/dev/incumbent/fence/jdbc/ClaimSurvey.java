@@ -1,0 +1,124 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.fence.jdbc.FenceDialect.EvictionReach;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a fence learns once about the connections of its claims: which sessions they can end, and
+ * which schema's table they use.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class ClaimSurvey {
+  private static final Logger LOG = System.getLogger(ClaimSurvey.class.getName());
+
+  private final JdbcFenceConfig config;
+  private final DialectSource dialects;
+  private final AtomicBoolean warned = new AtomicBoolean();
+
+  private volatile boolean done;
+  private volatile @Nullable EvictionReach reach;
+
+  /** Empty if it is unknown or was named explicitly. */
+  private volatile String claimedSchema = "";
+
+  ClaimSurvey(JdbcFenceConfig config, DialectSource dialects) {
+    this.config = config;
+    this.dialects = dialects;
+  }
+
+  /**
+   * Never fails a claim: after an error, the next claim tries again.
+   *
+   * @param claims in autocommit mode
+   */
+  void runOnce(Connection claims) {
+    if (done) {
+      return;
+    }
+    try {
+      FenceDialect dialect = dialects.of(claims);
+      if (dialect.limitsIdling()) {
+        reach = dialect.evictionReach(claims);
+      }
+      if (config.schema().isEmpty()) {
+        claimedSchema = dialect.tableSchema(claims);
+        warnOfRivals(dialect.rivalSchemas(claims));
+      }
+      done = true;
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
+    }
+  }
+
+  private void warnOfRivals(List<String> others) {
+    if (!others.isEmpty() && warned.compareAndSet(false, true)) {
+      String message =
+          "The fence uses the table incumbent_fence in schema %s, but it also exists in schema %s."
+              + " Replicas whose search_path leads to different tables do not fence each other:"
+              + " %s.";
+      LOG.log(
+          Level.WARNING,
+          message.formatted(
+              claimedSchema, String.join(", ", others), FenceRefusals.NAME_THE_SCHEMA));
+    }
+  }
+
+  /** The SQL condition under which a transaction on this connection needs no idle timeout. */
+  String noIdleLimitCondition(Connection writes) throws SQLException {
+    FenceDialect dialect = dialects.of(writes);
+    if (!dialect.limitsIdling() || config.keepIdleTimeout()) {
+      return EvictionReach.NO_SESSION;
+    }
+    EvictionReach known = reach;
+    if (known == null && config.claims().equals(config.writes())) {
+      // Another instance has claimed, and this connection is as good as one of a claim.
+      known = dialect.evictionReach(writes);
+      reach = known;
+    }
+    return known == null ? EvictionReach.NO_SESSION : known.condition();
+  }
+
+  /** Returns unless the connection finds the table in another schema than claims do. */
+  void requireClaimedTable(Connection writes) throws SQLException {
+    String claimed = claimedSchema;
+    if (!claimed.isEmpty()) {
+      String found = dialects.of(writes).tableSchema(writes);
+      if (!found.equals(claimed)) {
+        throw FenceRefusals.otherTable(found, claimed).toException();
+      }
+    }
+  }
+
+  /** See {@link JdbcFence#findEvictionProblem}. */
+  Optional<String> findEvictionProblem() throws SQLException {
+    FenceDialect dialect;
+    EvictionReach found;
+    try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
+      dialect = dialects.of(claims.connection());
+      found = dialect.evictionReach(claims.connection());
+    }
+    reach = found;
+    try (BorrowedConnection writes = BorrowedConnection.of(config.writes(), dialects, true)) {
+      if (UnnamedStatements.isTrue(writes.connection(), "SELECT " + found.condition())) {
+        return Optional.empty();
+      }
+    }
+    String consequence =
+        dialect.limitsIdling()
+            ? "The database therefore ends any fenced transaction that stays idle for longer than"
+                + " the remaining lease, even a healthy leader's."
+            : "A leader that pauses inside a transaction therefore blocks its successor until its"
+                + " connection ends.";
+    return Optional.of(
+        "A claim cannot end the database session of a stale leader, because %s. %s %s"
+            .formatted(found.obstacle(), consequence, found.remedy()));
+  }
+}

@@ -1,0 +1,345 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
+import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Objects;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The current transaction of a {@link FencedConnection}. The fence is checked before the first
+ * statement that belongs to a leadership, and again at the commit (S-3). A transaction that was
+ * already open at that statement is <em>adopted</em>: it is fenced from there to its end.
+ *
+ * <p>A transaction that the fence refuses is rolled back immediately. Until the caller has rolled
+ * back too, every use repeats the refusal, so that a commit after an ignored refusal cannot look
+ * like a success. That rollback always succeeds, because frameworks would otherwise hide the
+ * refusal behind its error.
+ *
+ * <p>Threads: for one at a time.
+ */
+final class ConnectionTransaction {
+  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+
+  private final Connection target;
+  private final ElectionRows rows;
+
+  private boolean mayBeReadOnly;
+
+  /** The open transaction has run statements without the fence. */
+  private boolean hasUnfencedWork;
+
+  /** A {@code BEGIN} that the driver does not know of has opened a transaction. */
+  private boolean begunByCommand;
+
+  /** The leadership that the open transaction belongs to; kept while there is a refusal. */
+  private @Nullable FencedWriter writer;
+
+  /** The row that the open transaction has locked or is trying to lock. */
+  private @Nullable ElectionRow row;
+
+  /** Present while the row is known to be locked. */
+  private @Nullable LockedFence held;
+
+  /** Why the open transaction was rolled back without the caller's asking. */
+  private @Nullable Exception refusal;
+
+  /** The session has ended, and the connection was closed. */
+  private boolean gone;
+
+  ConnectionTransaction(Connection target, ElectionRows rows) {
+    this.target = target;
+    this.rows = rows;
+  }
+
+  /** The leadership that the open transaction belongs to; null if there is none. */
+  @Nullable FencedWriter writer() {
+    return writer;
+  }
+
+  /** Records a command that may have made the transaction read-only, unknown to the driver. */
+  void mayBeReadOnly() {
+    mayBeReadOnly = true;
+  }
+
+  /** Records a statement that is about to run without the fence. */
+  void noteUnfenced(String sql) throws SQLException {
+    if (SqlCommands.endsTransaction(sql)) {
+      reset();
+    } else if (!target.getAutoCommit()) {
+      hasUnfencedWork = true;
+    } else if (SqlCommands.onlyBeginsTransaction(sql)) {
+      begunByCommand = true;
+    }
+  }
+
+  /**
+   * Prepares the transaction for work: returns once it has locked the row of {@code worker}.
+   *
+   * @param worker null for work that is not fenced
+   */
+  void enter(@Nullable FencedWriter worker) throws Exception {
+    if (worker == null) {
+      noteUnfenced("");
+      return;
+    }
+    requireWhole();
+    if (writer != null && !(writer.space().equals(worker.space()) && writer.grant().equals(worker.grant()))) {
+      throw FenceRefusals.secondLeadership(writer, worker).toException();
+    }
+    LockedFence unused = lock(worker);
+  }
+
+  private LockedFence lock(FencedWriter worker) throws Exception {
+    if (held != null) {
+      return held;
+    }
+    writer = worker;
+    try {
+      boolean adopts = row == null && hasUnfencedWork;
+      ElectionRow free = row == null ? rows.take(target, worker) : row;
+      row = free;
+      LockedFence lock = free.fence().hold(target, mayBeReadOnly);
+      if (adopts) {
+        free.fence().requireClaimVisible(target);
+      }
+      held = lock;
+      return lock;
+    } catch (SQLException | IncumbentException e) {
+      throw failed(e);
+    }
+  }
+
+  /** The lock, or its marker, may have been rolled back: the next use checks again. */
+  void forgetLock() {
+    held = null;
+  }
+
+  /** Returns what to throw for an error of the driver. */
+  Exception afterError(SQLException error) {
+    if (row != null && SqlStates.isConnectionLost(error)) {
+      return failed(error);
+    }
+    if (SqlStates.isRetryable(error)) {
+      // Some databases have rolled everything back, and continue in a new transaction.
+      forgetLock();
+    }
+    return error;
+  }
+
+  /**
+   * Runs a statement of autocommit mode in a transaction of its own. Its results are read in full
+   * before the commit, which would close a cursor.
+   */
+  @Nullable Object executeAlone(
+      FencedWriter worker, Statement statement, Method method, @Nullable Object @Nullable [] args)
+      throws Throwable {
+    if (begunByCommand) {
+      throw FenceRefusals.begunByCommand(worker).toException();
+    }
+    int fetchSize = statement.getFetchSize();
+    if (fetchSize != 0) {
+      statement.setFetchSize(0);
+    }
+    target.setAutoCommit(false);
+    try {
+      enter(worker);
+      Object result = DriverProxy.pass(statement, method, args);
+      commit(worker);
+      return result;
+    } catch (SQLException e) {
+      throw refusal == null ? failed(e) : e;
+    } finally {
+      // Returning to autocommit mode commits whatever is open.
+      if (row != null) {
+        rollBackTarget();
+      }
+      reset();
+      restore(statement, fetchSize);
+    }
+  }
+
+  private void restore(Statement statement, int fetchSize) {
+    if (gone) {
+      return;
+    }
+    try {
+      target.setAutoCommit(true);
+      if (fetchSize != 0 && !statement.isClosed()) {
+        statement.setFetchSize(fetchSize);
+      }
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "A connection did not go back to autocommit mode", e);
+      closeTarget();
+    }
+  }
+
+  /**
+   * @param committer null if the commit itself belongs to no leadership
+   */
+  void commit(@Nullable FencedWriter committer) throws Exception {
+    requireWhole();
+    FencedWriter worker = writer == null && hasUnfencedWork ? committer : writer;
+    if (worker == null) {
+      reset();
+      target.commit();
+      return;
+    }
+    if (hasUnfencedWork) {
+      // The lock of an adopted transaction can be inside a savepoint that has ended since.
+      forgetLock();
+    }
+    LockedFence lock = lock(worker);
+    try {
+      Objects.requireNonNull(row).fence().commit(target, lock);
+      reset();
+    } catch (SQLException | IncumbentException e) {
+      throw failed(e);
+    }
+  }
+
+  /**
+   * @param isFenced whether the rollback belongs to a leadership; other callers see every error
+   */
+  void rollback(boolean isFenced) throws SQLException {
+    boolean done = refusal != null;
+    reset();
+    if (done) {
+      return;
+    }
+    try {
+      target.rollback();
+    } catch (SQLException e) {
+      if (!isFenced || !SqlStates.isConnectionLost(e)) {
+        throw e;
+      }
+      // The server has rolled back the transaction of the lost session.
+      closeTarget();
+    }
+  }
+
+  /** In JDBC, a change to autocommit mode commits. */
+  void setAutoCommit(boolean wanted, @Nullable FencedWriter committer) throws Exception {
+    if (gone || wanted == target.getAutoCommit()) {
+      return;
+    }
+    if (wanted && refusal == null && committer != null && (row != null || hasUnfencedWork)) {
+      commit(committer);
+    }
+    boolean staysOpen = begunByCommand;
+    reset();
+    hasUnfencedWork = staysOpen;
+    target.setAutoCommit(wanted);
+  }
+
+  /** Returns whether the driver's connection still has to be closed. */
+  boolean close() {
+    release();
+    return !gone;
+  }
+
+  /** Repeats the refusal of a transaction that the caller has not rolled back yet. */
+  void requireWhole() throws SQLException {
+    if (refusal instanceof IncumbentException e) {
+      RuntimeException again = e.failure().toException();
+      again.initCause(e);
+      throw again;
+    }
+    if (refusal instanceof SQLException e) {
+      String message = "the transaction was rolled back: " + e.getMessage();
+      throw new SQLException(message, e.getSQLState(), e.getErrorCode(), e);
+    }
+  }
+
+  private void release() {
+    if (row != null) {
+      rows.giveBack(row);
+    }
+    row = null;
+    held = null;
+  }
+
+  private void reset() {
+    release();
+    writer = null;
+    refusal = null;
+    hasUnfencedWork = false;
+    begunByCommand = false;
+  }
+
+  /** Rolls back, and returns what to throw. */
+  private Exception failed(Exception reason) {
+    FencedTransaction fence = row == null ? null : row.fence();
+    release();
+    if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
+      closeTarget();
+    } else {
+      rollBackTarget();
+    }
+    refusal = fence == null ? reason : explained(fence, reason);
+    return refusal;
+  }
+
+  /** The failure, unless the fence tells more: a lease that ran out may have a successor. */
+  private Exception explained(FencedTransaction fence, Exception reason) {
+    boolean tellsEnough =
+        reason instanceof IncumbentException e
+            ? e.code() != FailureCode.LEADERSHIP_LOST
+            : !SqlStates.isRetryable((SQLException) reason) && !gone;
+    if (tellsEnough) {
+      return reason;
+    }
+    try {
+      if (!gone) {
+        fence.requireOwn(target, reason);
+        rollBackTarget();
+        return reason;
+      }
+    } catch (SQLException e) {
+      closeTarget();
+      reason.addSuppressed(e);
+    } catch (IncumbentException e) {
+      rollBackTarget();
+      return e;
+    }
+    return askedAnew(fence, reason);
+  }
+
+  /** The connection is back in its pool by now: looking at the fence takes another one. */
+  private static Exception askedAnew(FencedTransaction fence, Exception reason) {
+    try {
+      if (reason instanceof SQLException e) {
+        return fence.explained(e);
+      }
+      fence.requireOwn(reason);
+      return reason;
+    } catch (IncumbentException e) {
+      return e;
+    }
+  }
+
+  private void rollBackTarget() {
+    try {
+      target.rollback();
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "A refused transaction was not rolled back by its session", e);
+      closeTarget();
+    }
+  }
+
+  private void closeTarget() {
+    gone = true;
+    try (target) {
+      target.abort(Runnable::run);
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "A lost connection could not be closed", e);
+    }
+  }
+}

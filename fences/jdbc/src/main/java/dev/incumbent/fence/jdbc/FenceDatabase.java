@@ -1,0 +1,75 @@
+package dev.incumbent.fence.jdbc;
+
+import java.sql.SQLException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What all scopes of one fence share: its knowledge of the database, and the threads and
+ * connections of its claims.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class FenceDatabase {
+  private final JdbcFenceConfig config;
+  private final DialectSource dialects;
+  private final ClaimSurvey survey;
+
+  /** Each ends when it has had nothing to do for a minute. */
+  private final ExecutorService threads = Executors.newCachedThreadPool(this::thread);
+
+  private volatile @Nullable ClaimReservation reservation;
+
+  FenceDatabase(JdbcFenceConfig config) {
+    this.config = config;
+    this.dialects = new DialectSource(config.schema());
+    this.survey = new ClaimSurvey(config, dialects);
+  }
+
+  DialectSource dialects() {
+    return dialects;
+  }
+
+  ClaimSurvey survey() {
+    return survey;
+  }
+
+  ExecutorService threads() {
+    return threads;
+  }
+
+  synchronized ClaimReservation reserve() throws SQLException {
+    if (openReservation() != null) {
+      throw new IllegalStateException("Connections for claims are already reserved.");
+    }
+    ClaimReservation created = ClaimReservation.take(config.claims(), threads);
+    reservation = created;
+    return created;
+  }
+
+  /** A connection on which to raise a row. */
+  BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
+    ClaimReservation open = openReservation();
+    return BorrowedConnection.of(
+        open == null ? config.claims().getConnection() : open.change().borrow(), dialects, true);
+  }
+
+  /** A connection on which to end the sessions that hold a row. */
+  BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
+    ClaimReservation open = openReservation();
+    return BorrowedConnection.of(
+        open == null ? config.claims().getConnection() : open.eviction().borrow(), dialects, true);
+  }
+
+  private @Nullable ClaimReservation openReservation() {
+    ClaimReservation current = reservation;
+    return current == null || current.change().isClosed() ? null : current;
+  }
+
+  private Thread thread(Runnable task) {
+    Thread thread = new Thread(task, "incumbent-claim-" + config.name());
+    thread.setDaemon(true);
+    return thread;
+  }
+}

@@ -1,0 +1,196 @@
+package dev.incumbent.fence.jdbc;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.ArrayDeque;
+import java.util.Queue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One connection that is kept out of a pool. A caller that finds it in use waits for it and for the
+ * pool at the same time, and gets whichever connection comes first. It is regularly exchanged for a
+ * fresh one, so that the pool's maximum lifetime and validation still apply.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class ReservedConnection {
+  private static final Logger LOG = System.getLogger(ReservedConnection.class.getName());
+  private static final int VALIDATION_SECONDS = 1;
+
+  private final DataSource pool;
+  private final Executor threads;
+  private final CountDownLatch closed = new CountDownLatch(1);
+
+  /** At most one for each claim in progress. Guarded by this, like {@link #idle}. */
+  private final Queue<CompletableFuture<Connection>> waiters = new ArrayDeque<>();
+
+  private @Nullable Connection idle;
+
+  private ReservedConnection(DataSource pool, Executor threads) {
+    this.pool = pool;
+    this.threads = threads;
+  }
+
+  static ReservedConnection take(DataSource pool, Executor threads, Duration renewal)
+      throws SQLException {
+    ReservedConnection reserved = new ReservedConnection(pool, threads);
+    reserved.offer(pool.getConnection());
+    threads.execute(() -> reserved.renewUntilClosed(renewal));
+    return reserved;
+  }
+
+  /** A connection whose {@code close} returns it here. Waits no longer than the pool would. */
+  Connection borrow() throws SQLException, InterruptedException {
+    CompletableFuture<Connection> waiter = new CompletableFuture<>();
+    while (true) {
+      Connection kept = takeIdleOrEnqueue(waiter);
+      if (kept == null) {
+        threads.execute(() -> fetch(waiter));
+        return lend(await(waiter));
+      }
+      if (isValid(kept)) {
+        return lend(kept);
+      }
+      release(kept);
+    }
+  }
+
+  boolean isClosed() {
+    return closed.getCount() == 0;
+  }
+
+  void close() {
+    closed.countDown();
+    release(takeIdleOrEnqueue(null));
+  }
+
+  private synchronized @Nullable Connection takeIdleOrEnqueue(
+      @Nullable CompletableFuture<Connection> waiter) {
+    Connection kept = idle;
+    idle = null;
+    if (kept == null && waiter != null) {
+      waiters.add(waiter);
+    }
+    return kept;
+  }
+
+  private Connection await(CompletableFuture<Connection> waiter)
+      throws SQLException, InterruptedException {
+    try {
+      return waiter.get();
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof SQLException cause ? cause : new SQLException(e.getCause());
+    } catch (InterruptedException e) {
+      var unused = waiter.thenAccept(this::offer);
+      throw e;
+    }
+  }
+
+  /** Asks the pool. The connection goes to the oldest waiter; a failure goes to this one. */
+  private void fetch(@Nullable CompletableFuture<Connection> waiter) {
+    try {
+      offer(pool.getConnection());
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "The pool did not provide a connection for claims", e);
+      if (waiter != null && dequeue(waiter)) {
+        waiter.completeExceptionally(e);
+      }
+    }
+  }
+
+  private synchronized boolean dequeue(CompletableFuture<Connection> waiter) {
+    return waiters.remove(waiter);
+  }
+
+  /** Passes a connection to a waiter, or keeps it in place of the idle one. */
+  private void offer(Connection connection) {
+    CompletableFuture<Connection> waiter;
+    Connection surplus = connection;
+    synchronized (this) {
+      waiter = waiters.poll();
+      if (waiter == null && !isClosed()) {
+        surplus = idle;
+        idle = connection;
+      }
+    }
+    if (waiter == null) {
+      release(surplus);
+    } else {
+      waiter.complete(connection);
+    }
+  }
+
+  private Connection lend(Connection connection) {
+    AtomicBoolean returned = new AtomicBoolean();
+    return DriverProxy.before(
+        Connection.class,
+        connection,
+        (proxy, method, args) -> {
+          boolean closes = method.getName().equals("close");
+          if (!closes && !method.getName().equals("abort")) {
+            return DriverProxy.pass(connection, method, args);
+          }
+          if (returned.compareAndSet(false, true)) {
+            takeBack(connection, closes);
+          }
+          return null;
+        });
+  }
+
+  private void takeBack(Connection connection, boolean isUsable) throws SQLException {
+    if (isUsable && !connection.isClosed()) {
+      offer(connection);
+      return;
+    }
+    try (connection) {
+      connection.abort(Runnable::run);
+    } finally {
+      threads.execute(() -> fetch(null));
+    }
+  }
+
+  private void renewUntilClosed(Duration renewal) {
+    try {
+      while (!closed.await(renewal.toNanos(), TimeUnit.NANOSECONDS)) {
+        // A dead connection must go back first: it occupies the place of its replacement.
+        Connection kept = takeIdleOrEnqueue(null);
+        if (kept != null && isValid(kept)) {
+          offer(kept);
+        } else {
+          release(kept);
+        }
+        fetch(null);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private static boolean isValid(Connection connection) {
+    try {
+      return connection.isValid(VALIDATION_SECONDS);
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  private static void release(@Nullable Connection connection) {
+    try {
+      if (connection != null) {
+        connection.close();
+      }
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "A reserved connection could not be closed", e);
+    }
+  }
+}

@@ -1,0 +1,62 @@
+package dev.incumbent.fence.jdbc;
+
+import java.util.regex.Pattern;
+
+/** Recognizes, by its first words, SQL text that affects the transaction in which it runs. */
+final class SqlCommands {
+  /** Whitespace and comments. */
+  private static final String BLANKS = "(?:\\s|--[^\\n]*+\\n|/\\*.*?\\*/)*+";
+
+  private static final String REST_OF_ONE_STATEMENT = "[^;]*+;?\\s*+";
+
+  private static final String BEGIN_WORDS = "(?:BEGIN(?!\\s+NOT\\b)|START\\s+TRANSACTION)\\b";
+
+  private static final Pattern BEGIN = command(BEGIN_WORDS);
+
+  private static final Pattern ONLY_BEGIN = command(BEGIN_WORDS + REST_OF_ONE_STATEMENT);
+
+  private static final Pattern END =
+      command(
+          "(?:COMMIT|END|ABORT|PREPARE\\s+TRANSACTION"
+              + "|ROLLBACK(?!(?:\\s+(?:WORK|TRANSACTION))?\\s+TO\\b))\\b");
+
+  private static final Pattern TRANSACTION_SETTING =
+      command(
+          "SET\\s+(?:(?:GLOBAL|SESSION|LOCAL)\\s+)?(?:TRANSACTION|CHARACTERISTICS)\\b"
+              + REST_OF_ONE_STATEMENT);
+
+  private static final Pattern DEFINITION =
+      command(
+          "(?:ALTER|TRUNCATE|RENAME|GRANT|REVOKE|LOCK|UNLOCK|ANALYZE|OPTIMIZE"
+              + "|(?:CREATE|DROP)(?!\\s+(?:LOCAL\\s+|GLOBAL\\s+)?TEMPORARY))\\b");
+
+  private SqlCommands() {}
+
+  static boolean beginsTransaction(String sql) {
+    return BEGIN.matcher(sql).lookingAt();
+  }
+
+  /** Whether it begins a transaction and is not a script, which could also end it. */
+  static boolean onlyBeginsTransaction(String sql) {
+    return ONLY_BEGIN.matcher(sql).matches();
+  }
+
+  /** A rollback to a savepoint does not end the transaction. */
+  static boolean endsTransaction(String sql) {
+    return END.matcher(sql).lookingAt();
+  }
+
+  /** Such a statement writes nothing and must precede every query of its transaction. */
+  static boolean isTransactionSetting(String sql) {
+    return TRANSACTION_SETTING.matcher(sql).matches();
+  }
+
+  /** DDL and similar statements, which commit implicitly on some databases. */
+  static boolean isDefinition(String sql) {
+    return DEFINITION.matcher(sql).lookingAt();
+  }
+
+  private static Pattern command(String words) {
+    return Pattern.compile(BLANKS + words, Pattern.CASE_INSENSITIVE | Pattern.DOTALL);
+  }
+}
