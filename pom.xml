@@ -24,6 +24,7 @@
     <module>core</module>
     <module>testing/fence-kit</module>
     <module>testing/coordinator-kit</module>
+    <module>testing/support</module>
     <module>client</module>
     <module>cluster</module>
     <module>coordinators/jdbc</module>
@@ -254,6 +255,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-coordinator-kit</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-test-support</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

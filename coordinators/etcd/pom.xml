@@ -20,7 +20,6 @@
     <!-- Its tests start real servers: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <tests.at.once>8</tests.at.once>
-    <tests.jar.phase>package</tests.jar.phase>
   </properties>
 
   <dependencyManagement>
@@ -80,7 +79,7 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

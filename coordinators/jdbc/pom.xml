@@ -20,7 +20,6 @@
     <!-- Its tests start real servers and processes: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <tests.at.once>5</tests.at.once>
-    <tests.jar.phase>package</tests.jar.phase>
     <hikari.version>5.1.0</hikari.version>
     <mysql.driver.version>26.10.0</mysql.driver.version>
   </properties>
@@ -47,7 +46,7 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

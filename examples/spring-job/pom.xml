@@ -61,23 +61,9 @@
       <artifactId>postgresql</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- PostgreSQL's starter, for the test. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-jdbc</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

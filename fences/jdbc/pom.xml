@@ -48,23 +48,9 @@
       <artifactId>incumbent-fence-kit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The databases' starters. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-jdbc</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

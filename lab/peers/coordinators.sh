@@ -4,7 +4,7 @@
 #   lab/peers/coordinators.sh [RUNS [SECONDS]]    5 runs unless said; none is begun after so many seconds (330)
 #
 #   INCUMBENT_TEST_CONSUL           the program consul, if it is not on the path
-#   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver; else a mock of it serves
+#   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver, likewise
 #
 # Needs etcd, mariadb and consul; what is missing is left out, with a word on stderr. Writes to target/ folders only.
 set -eu

@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.core.session.ClientAction;
 import java.time.Duration;
 import java.util.ArrayDeque;

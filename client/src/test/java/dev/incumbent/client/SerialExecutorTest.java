@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;

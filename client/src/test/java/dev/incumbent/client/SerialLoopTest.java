@@ -2,6 +2,7 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;

@@ -2,6 +2,7 @@ package dev.incumbent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -63,7 +64,7 @@ final class ObstaclesTest {
           led.complete("led");
           leadership.stopSignal().await();
         });
-    until(() -> fence.refusals.get() >= 3);
+    Await.until(() -> fence.refusals.get() >= 3);
 
     assertThat(replica.coordinator().health())
         .returns(CoordinatorHealth.State.AVAILABLE, CoordinatorHealth::state)
@@ -72,7 +73,7 @@ final class ObstaclesTest {
 
     fence.made = true;
     led.get(30, TimeUnit.SECONDS);
-    until(() -> replica.coordinator().health().why().isEmpty());
+    Await.until(() -> replica.coordinator().health().why().isEmpty());
   }
 
   @Test
@@ -91,9 +92,9 @@ final class ObstaclesTest {
 
     waiting.lead("obstructed", LeadOptions.defaults().fencedBy(fence), leadership -> {});
 
-    until(() -> waiting.coordinator().health().why().contains(WHY));
+    Await.until(() -> waiting.coordinator().health().why().contains(WHY));
     fence.made = true;
-    until(() -> waiting.coordinator().health().why().isEmpty());
+    Await.until(() -> waiting.coordinator().health().why().isEmpty());
     assertThat(logged.lines).hasSize(1);
   }
 
@@ -118,9 +119,9 @@ final class ObstaclesTest {
       try (Incumbent replica = Incumbent.connect("jdbc:h2:tcp://" + place + "/./obstructed")) {
         replica.lead("mail", leadership -> {});
 
-        until(() -> replica.coordinator().health().why().contains(place));
+        Await.until(() -> replica.coordinator().health().why().contains(place));
         int before = calls.get();
-        until(() -> calls.get() > before + 3);
+        Await.until(() -> calls.get() > before + 3);
       }
       assertThat(logged.lines).singleElement().asString().contains(place);
     }
@@ -136,7 +137,7 @@ final class ObstaclesTest {
         Incumbent replica = Incumbent.connect(url + "wrong")) {
       replica.lead("mail", leadership -> {});
 
-      until(() -> replica.coordinator().health().why().contains("Wrong user name or password"));
+      Await.until(() -> replica.coordinator().health().why().contains("Wrong user name or password"));
 
       assertThat(first.isValid(1)).isTrue();
       assertThat(logged.lines)
@@ -146,12 +147,6 @@ final class ObstaclesTest {
           .doesNotContain("PASSWORD=wrong");
     } finally {
       server.stop();
-    }
-  }
-
-  private static void until(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(10);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -24,7 +25,6 @@ import org.junit.jupiter.api.Assumptions;
  * skipped, or fails if {@code CI} is set.
  */
 public final class DevOnHosts {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final ChildProcess process;
   private final JsonObject said;
@@ -48,7 +48,7 @@ public final class DevOnHosts {
                 "-Djava.io.tmpdir=" + temporary),
             List.of("dev.incumbent.cli.Main", "dev", "--hosts", "--json"),
             lines::add);
-    await(() -> !lines.isEmpty());
+    Await.until(() -> !lines.isEmpty());
     return new DevOnHosts(process, JsonParser.parseString(lines.get(0)).getAsJsonObject());
   }
 
@@ -100,14 +100,5 @@ public final class DevOnHosts {
       rules.append(Shell.ask(List.of("nsenter", "-t", of, "-n", "iptables", "-w", "-S")).text());
     }
     return rules.toString();
-  }
-
-  /** Waits for a condition. */
-  public static void await(BooleanSupplier condition) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - start).isLessThan(PATIENCE.toNanos());
-      Thread.sleep(50);
-    }
   }
 }

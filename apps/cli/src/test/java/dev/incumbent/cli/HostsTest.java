@@ -2,6 +2,7 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cli.dev.ChildProcesses;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -32,9 +33,9 @@ class HostsTest {
 
       dev.process().signal("KILL");
 
-      DevOnHosts.await(() -> dev.networkParts().isEmpty());
-      DevOnHosts.await(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
-      DevOnHosts.await(() -> folder.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
+      Await.until(() -> dev.networkParts().isEmpty());
+      Await.until(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
+      Await.until(() -> folder.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
     }
   }
 

@@ -3,6 +3,7 @@ package dev.incumbent.cli;
 import static dev.incumbent.cli.CommandProcesses.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandProcesses.Running;
@@ -55,7 +56,7 @@ class NoQuorumTest {
     assertThat(first.exitCode()).as(first.err()).isZero();
     // Two nodes are enough to acknowledge it, and the one that is to survive may be the third.
     String survivor = "incumbent://" + cluster.address(2);
-    DevOnHosts.await(
+    Await.until(
         () -> CommandLineRun.at(survivor, "get", "k", "--stale").out().equals("first\n"));
   }
 

@@ -7,8 +7,7 @@ import java.util.ArrayDeque;
 
 /**
  * Ports that were given to servers which do not listen yet. Other processes see a claim, too: it is
- * a socket of UDP with the port's number, at an address of loopback that no server uses. So does
- * the coordinator kit, which cannot share this class.
+ * a socket of UDP with the port's number, at an address of loopback that no server uses.
  *
  * <p>Threads: safe for use by any thread.
  */

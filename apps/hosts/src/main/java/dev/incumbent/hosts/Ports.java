@@ -22,6 +22,11 @@ public final class Ports {
 
   private Ports() {}
 
+  /** Returns one port, as {@link #free(int)} does. */
+  public static int free() {
+    return free(1).get(0);
+  }
+
   /** Nobody listens there now; all differ, and are no other call's for a long time. */
   public static List<Integer> free(int count) {
     List<ServerSocket> sockets = new ArrayList<>();

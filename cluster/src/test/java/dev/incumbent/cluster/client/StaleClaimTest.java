@@ -2,6 +2,7 @@ package dev.incumbent.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;

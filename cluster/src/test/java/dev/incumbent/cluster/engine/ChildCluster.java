@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.hosts.Ports;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
@@ -103,7 +104,7 @@ final class ChildCluster implements AutoCloseable {
   }
 
   Child leader() {
-    EngineCluster.await("a child leads", () -> children().stream().anyMatch(Child::leads));
+    Await.until("a child leads", () -> children().stream().anyMatch(Child::leads));
     return children().stream().filter(Child::leads).findFirst().orElseGet(this::leader);
   }
 

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -57,22 +58,22 @@ class DurabilityTest {
       Node leader = cluster.leader();
       Node candidate = cluster.other(leader);
       long term = leader.engine().status().term();
-      EngineCluster.await("it has all", () -> candidate.machine().texts().contains("a"));
+      Await.until("it has all", () -> candidate.machine().texts().contains("a"));
       WatchedSync sync = cluster.sync(candidate.id());
       sync.hold();
       Transfer transfer = new Transfer(leader, candidate);
-      EngineCluster.await(
+      Await.until(
           "the candidate has voted and waits for its sync",
           () ->
               transfer.isTried()
                   && sync.waiting() > 0
                   && candidate.engine().status().term() > term);
       // Long enough for a request that left too early to arrive: these go to the same peers.
-      EngineCluster.await(
+      Await.until(
           "the leader writes on", () -> leader.submit("b") instanceof SubmitOutcome.Applied);
       assertTermsOfOthers(cluster, candidate, term);
       sync.release();
-      EngineCluster.await("the vote is asked for", () -> leader.engine().status().term() > term);
+      Await.until("the vote is asked for", () -> leader.engine().status().term() > term);
     }
   }
 
@@ -86,7 +87,7 @@ class DurabilityTest {
           cluster.nodes().stream().filter(node -> !node.id().equals(candidate.id())).toList();
       voters.forEach(voter -> cluster.sync(voter.id()).hold());
       Transfer transfer = new Transfer(leader, candidate);
-      EngineCluster.await(
+      Await.until(
           "every vote waits for its sync",
           () ->
               transfer.isTried()
@@ -137,7 +138,7 @@ class DurabilityTest {
           cluster.ids().stream().filter(id -> !id.equals(leader.id())).toList();
       followers.forEach(id -> cluster.sync(id).hold());
       List<CompletableFuture<SubmitOutcome>> writes = fillASegment(leader);
-      EngineCluster.await(
+      Await.until(
           "the followers' syncs wait",
           () -> followers.stream().allMatch(id -> cluster.sync(id).waiting() > 0));
       assertThat(writes.get(writes.size() - 1)).isNotDone();
@@ -156,7 +157,7 @@ class DurabilityTest {
       WatchedSync sync = cluster.sync(node.id());
       sync.hold();
       List<CompletableFuture<SubmitOutcome>> writes = fillASegment(node);
-      EngineCluster.await("the sync waits", () -> sync.waiting() > 0);
+      Await.until("the sync waits", () -> sync.waiting() > 0);
       assertThat(writes.get(writes.size() - 1)).isNotDone();
       sync.release();
       assertThat(writes)
@@ -193,7 +194,7 @@ class DurabilityTest {
       Node node = cluster.leader();
       cluster.sync("n1").fail();
       List<CompletableFuture<SubmitOutcome>> writes = fillASegment(node);
-      EngineCluster.await("it fails", () -> !node.listener().calls("failure").isEmpty());
+      Await.until("it fails", () -> !node.listener().calls("failure").isEmpty());
       assertThat(writes.get(writes.size() - 1).join()).isNotInstanceOf(SubmitOutcome.Applied.class);
       assertThat(node.engine().status().role()).isEqualTo(EngineStatus.Role.STOPPED);
     }

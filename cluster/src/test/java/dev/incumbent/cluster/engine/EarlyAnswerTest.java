@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -43,13 +44,13 @@ class EarlyAnswerTest {
       cluster.startAll(List.of("n1", "n2"));
       cluster.write("a");
       Node follower = cluster.start("n3");
-      EngineCluster.await("it follows", () -> follower.machine().texts().contains("a"));
+      Await.until("it follows", () -> follower.machine().texts().contains("a"));
       Node leader = cluster.leader();
       cluster.stop(leader.id().equals("n1") ? "n2" : "n1");
       cluster.write("b");
       cluster.sync("n3").holdLog();
       CompletableFuture<SubmitOutcome> write = submit(leader, "precious");
-      EngineCluster.await("its disk is waited for", () -> cluster.sync("n3").isLogWaiting());
+      Await.until("its disk is waited for", () -> cluster.sync("n3").isLogWaiting());
       assertNotAnsweredWhenSentAgain(proxy);
       assertThat(write.getNow(new SubmitOutcome.Unknown("not answered yet")))
           .isNotInstanceOf(SubmitOutcome.Applied.class);
@@ -68,7 +69,7 @@ class EarlyAnswerTest {
       divided.cluster.sync("n1").release();
       divided.cluster.write("b");
       Node first = divided.cluster.node("n1");
-      EngineCluster.await("it follows", () -> first.machine().texts().contains("b"));
+      Await.until("it follows", () -> first.machine().texts().contains("b"));
     }
   }
 
@@ -93,12 +94,12 @@ class EarlyAnswerTest {
       divided.toFirst.rule(message -> !message.isVote());
       cluster.stop(leader.id());
       long untilNanos = System.nanoTime() + ENOUGH.toNanos();
-      EngineCluster.await(
+      Await.until(
           "it would stand, or the library itself waits for the disk",
           () -> soundings.get() >= SOUNDINGS || System.nanoTime() - untilNanos > 0);
       assertThat(elections).as("elections in which it stood").hasValue(0);
       cluster.sync("n1").release();
-      EngineCluster.await("it leads", () -> cluster.node("n1").isReady());
+      Await.until("it leads", () -> cluster.node("n1").isReady());
       cluster.write("b");
     }
   }
@@ -121,15 +122,15 @@ class EarlyAnswerTest {
       cluster.write("a");
       // A vote from a node that has no entry at all elects nobody: its disk may have been replaced.
       for (Node node : cluster.nodes()) {
-        EngineCluster.await(
+        Await.until(
             node.id() + " has an entry", () -> node.machine().texts().contains("a"));
       }
       // Without answers to entries it may lose its office before it has written them.
-      EngineCluster.await(
+      Await.until(
           "n1 has entries that nobody else has, the last on its way to the disk",
           () -> {
             List.of(toSecond, toThird).forEach(proxy -> proxy.rule(message -> true));
-            EngineCluster.await("n1 leads", () -> leads(cluster, first));
+            Await.until("n1 leads", () -> leads(cluster, first));
             List.of(toSecond, toThird).forEach(proxy -> proxy.rule(m -> !m.hasEntries()));
             return hasWrittenAlone(cluster, first);
           });
@@ -138,7 +139,7 @@ class EarlyAnswerTest {
     /** From then on n1 is reached, and reaches nobody. */
     void letAnotherLead() {
       List.of(toFirst, toSecond, toThird).forEach(MessageProxy::cut);
-      EngineCluster.await(
+      Await.until(
           "another leads", () -> cluster.node("n2").isReady() || cluster.node("n3").isReady());
       toFirst.mend();
     }
@@ -168,14 +169,14 @@ class EarlyAnswerTest {
     for (String line : List.of("x", "y", "z")) {
       int forced = disk.logForced();
       CompletableFuture<SubmitOutcome> written = submit(leader, line);
-      EngineCluster.await("it is written", () -> disk.logForced() > forced || written.isDone());
+      Await.until("it is written", () -> disk.logForced() > forced || written.isDone());
       if (written.isDone()) {
         return false;
       }
     }
     disk.holdLog();
     CompletableFuture<SubmitOutcome> held = submit(leader, "held");
-    EngineCluster.await("its disk is waited for", () -> disk.isLogWaiting() || held.isDone());
+    Await.until("its disk is waited for", () -> disk.isLogWaiting() || held.isDone());
     if (held.isDone()) {
       disk.release();
     }
@@ -188,7 +189,7 @@ class EarlyAnswerTest {
     heartbeatsSince.set(0);
     proxy.rule(this::count);
     proxy.reset();
-    EngineCluster.await(
+    Await.until(
         "the entries are sent again, and heartbeats answered after them",
         () -> heartbeatsSince.get() >= HEARTBEATS);
     assertThat(answers).as("entries that it says it has").hasValue(0);

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.hosts.Ports;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -164,7 +165,7 @@ final class EngineCluster implements AutoCloseable {
 
   /** The node that is leader and ready. */
   Node leader() {
-    await("a leader is ready", () -> nodes().stream().anyMatch(Node::isReady));
+    Await.until("a leader is ready", () -> nodes().stream().anyMatch(Node::isReady));
     return nodes().stream().filter(Node::isReady).findFirst().orElseGet(this::leader);
   }
 
@@ -175,17 +176,9 @@ final class EngineCluster implements AutoCloseable {
 
   /** Submits to whichever node leads until it is applied. */
   void write(String line) {
-    await(
+    Await.until(
         "\"" + line + "\" is applied",
         () -> leader().submit(line) instanceof SubmitOutcome.Applied);
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + BOUND.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("within %s: %s", BOUND, what).isLessThan(deadline);
-      pause();
-    }
   }
 
   private static void pause() {

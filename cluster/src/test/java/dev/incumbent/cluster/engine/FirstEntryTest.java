@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.engine;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -31,7 +32,7 @@ class FirstEntryTest {
       cluster.reachedBy("n2", toSecond.port());
       cluster.startAll(List.of("n1", "n2"));
       Node first = cluster.node("n1");
-      EngineCluster.await("it led", () -> first.engine().status().log().last() >= 0);
+      Await.until("it led", () -> first.engine().status().log().last() >= 0);
       cluster.stop("n1");
 
       cluster.reachedBy("n2", cluster.raftPort("n2"));
@@ -39,7 +40,7 @@ class FirstEntryTest {
       cluster.write("a");
       toFirst.rule(this::entriesComeAfterHeartbeats);
       Node back = cluster.start("n1");
-      EngineCluster.await("it follows", () -> back.machine().texts().contains("a"));
+      Await.until("it follows", () -> back.machine().texts().contains("a"));
     }
   }
 
@@ -49,7 +50,7 @@ class FirstEntryTest {
       heartbeats.incrementAndGet();
     } else if (message.hasEntries() && !message.isAnswer()) {
       int enough = heartbeats.get() + HEARTBEATS;
-      EngineCluster.await("heartbeats are answered", () -> heartbeats.get() >= enough);
+      Await.until("heartbeats are answered", () -> heartbeats.get() >= enough);
     }
     return true;
   }

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -43,12 +44,12 @@ class LeaderProcessWatchTest {
     try (ServerSocket server = listen()) {
       follow(server, 1);
       try (Socket accepted = server.accept()) {
-        EngineCluster.await("the line is up", () -> ups.get() == 1);
+        Await.until("the line is up", () -> ups.get() == 1);
         stop(server);
         assertThat(accepted.isClosed()).isFalse();
       }
     }
-    EngineCluster.await("the alarm is raised", () -> alarms.get() == 1);
+    Await.until("the alarm is raised", () -> alarms.get() == 1);
   }
 
   /**
@@ -61,7 +62,7 @@ class LeaderProcessWatchTest {
       follow(server, 1);
       for (int i = 0; i < 4; i++) {
         try (Socket accepted = server.accept()) {
-          EngineCluster.await("the line is up", () -> ups.get() > 0);
+          Await.until("the line is up", () -> ups.get() > 0);
           accepted.setSoLinger(true, 0);
         }
       }
@@ -85,7 +86,7 @@ class LeaderProcessWatchTest {
     try (ServerSocket server = listen()) {
       line.follow(Optional.of(new LeaderProcessWatch.Leader("n3", 2, address(server))));
       try (Socket accepted = server.accept()) {
-        EngineCluster.await("the line is up", () -> ups.get() == 1);
+        Await.until("the line is up", () -> ups.get() == 1);
         assertThat(accepted.isClosed()).isFalse();
         assertThat(alarms).hasValue(0);
       }
@@ -98,13 +99,13 @@ class LeaderProcessWatchTest {
         ServerSocket next = listen()) {
       follow(server, 1);
       try (Socket accepted = server.accept()) {
-        EngineCluster.await("the line is up", () -> ups.get() == 1);
+        Await.until("the line is up", () -> ups.get() == 1);
         line.follow(Optional.of(new LeaderProcessWatch.Leader("n3", 2, address(next))));
         stop(server);
         assertThat(accepted.isClosed()).isFalse();
       }
       try (Socket accepted = next.accept()) {
-        EngineCluster.await("the next line is up", () -> ups.get() == 2);
+        Await.until("the next line is up", () -> ups.get() == 2);
         assertThat(accepted.isClosed()).isFalse();
         assertThat(alarms).hasValue(0);
       }

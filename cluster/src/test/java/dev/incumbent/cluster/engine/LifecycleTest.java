@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import dev.incumbent.cluster.folder.FolderLock;
 import dev.incumbent.error.RejectedException;
@@ -68,7 +69,7 @@ class LifecycleTest {
       assertThat(node.submit("a")).isInstanceOf(SubmitOutcome.Refused.class);
       assertThatThrownBy(() -> node.engine().snapshot().toCompletableFuture().join())
           .hasMessageContaining("closed");
-      EngineCluster.await(
+      Await.until(
           "the loss was told", () -> node.listener().calls("lost").equals(List.of("lost")));
       assertThat(node.listener().calls("failure")).isEmpty();
     }
@@ -80,13 +81,13 @@ class LifecycleTest {
       Node node = cluster.leader();
       cluster.write("a");
       assertThat(node.submit(LineMachine.POISON)).isInstanceOf(SubmitOutcome.Unknown.class);
-      EngineCluster.await(
+      Await.until(
           "it was told",
           () -> node.listener().calls("failure").equals(List.of("failure poisoned")));
-      EngineCluster.await(
+      Await.until(
           "it is out of service", () -> node.engine().status().role() == EngineStatus.Role.STOPPED);
       assertThat(node.machine().texts()).containsExactly("a");
-      EngineCluster.await(
+      Await.until(
           "the loss was told", () -> node.listener().calls("lost").equals(List.of("lost")));
     }
   }
@@ -99,7 +100,7 @@ class LifecycleTest {
     Node node = cluster.leader();
     CountDownLatch waitedFor = heldWhileApplied(node, LineMachine.POISON);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(node.engine()::close);
-    EngineCluster.await("the entry is waited for", () -> waitsToApply(node));
+    Await.until("the entry is waited for", () -> waitsToApply(node));
     waitedFor.countDown();
     assertEnds(cluster, closed);
   }
@@ -113,14 +114,14 @@ class LifecycleTest {
     Node node = cluster.leader();
     CountDownLatch waitedFor = heldWhileApplied(node, "a");
     var committed = node.engine().submit(bytes("b"));
-    EngineCluster.await(
+    Await.until(
         "an entry behind it is committed",
         () -> node.engine().status().log().committed() == node.engine().status().log().last());
     cluster.sync("n1").fail();
     submit(node, "x".repeat(500_000), 20);
-    EngineCluster.await("the log fails", () -> !node.listener().calls("failure").isEmpty());
+    Await.until("the log fails", () -> !node.listener().calls("failure").isEmpty());
     CompletableFuture<Void> closed = CompletableFuture.runAsync(node.engine()::close);
-    EngineCluster.await("the entries are waited for", () -> waitsToApply(node));
+    Await.until("the entries are waited for", () -> waitsToApply(node));
     waitedFor.countDown();
     assertEnds(cluster, closed);
     assertThat(node.machine().texts()).startsWith("a", "b");
@@ -137,7 +138,7 @@ class LifecycleTest {
     Thread submits = new Thread(() -> submit(node, "x".repeat(15_000), most));
     submits.setDaemon(true);
     submits.start();
-    EngineCluster.await(
+    Await.until(
         "all are submitted, or the log takes no more",
         () -> !submits.isAlive() || submits.getState() == Thread.State.TIMED_WAITING);
     assertEnds(cluster, CompletableFuture.runAsync(node.engine()::close));
@@ -154,7 +155,7 @@ class LifecycleTest {
     assertThat(CompletableFuture.runAsync(node.engine()::close)).succeedsWithin(BOUND);
     assertThat(isFree(cluster)).as("its folder, which it may still write to").isFalse();
     waitedFor.countDown();
-    EngineCluster.await("its folder is free", () -> isFree(cluster));
+    Await.until("its folder is free", () -> isFree(cluster));
   }
 
   /** Closing ends even if the library does not; the folder then stays in use. */

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
@@ -22,7 +23,7 @@ class ProcessWideTest {
     startAndClose("warm");
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     startAndClose("cold");
-    EngineCluster.await("no thread is left", () -> left(before).isEmpty());
+    Await.until("no thread is left", () -> left(before).isEmpty());
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -30,7 +31,7 @@ class QuorumTest {
       Node leader = cluster.leader();
       cluster.stop(cluster.other(leader).id());
       long heartbeat = EngineCluster.TIMINGS.electionTimeoutMin().toNanos() / 2;
-      EngineCluster.await(
+      Await.until(
           "the age falls back to less than two heartbeats",
           () -> age(cluster.leader()).orElse(Long.MAX_VALUE) < 2 * heartbeat);
       assertThat(cluster.leader().submit("b")).isInstanceOf(SubmitOutcome.Applied.class);
@@ -45,12 +46,12 @@ class QuorumTest {
       List<String> others = cluster.ids().stream().filter(id -> !id.equals(leader.id())).toList();
       others.forEach(cluster::stop);
       long bound = 2 * EngineCluster.TIMINGS.electionTimeoutMax().toNanos();
-      EngineCluster.await(
+      Await.until(
           "it knows that there is no quorum",
           () -> leader.engine().status().leaderId().isEmpty() || age(leader).orElse(0) > bound);
       CompletableFuture<SubmitOutcome> write =
           leader.engine().submit("b".getBytes(StandardCharsets.UTF_8)).toCompletableFuture();
-      EngineCluster.await("the write is answered", write::isDone);
+      Await.until("the write is answered", write::isDone);
       assertThat(write.join()).isNotInstanceOf(SubmitOutcome.Applied.class);
       cluster.startAll(others);
       cluster.write("c");
@@ -80,7 +81,7 @@ class QuorumTest {
     try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
       cluster.write("a");
       Node follower = cluster.other(cluster.leader());
-      EngineCluster.await(
+      Await.until(
           "it hears the leader",
           () ->
               age(follower).orElse(Long.MAX_VALUE)
@@ -98,8 +99,8 @@ class QuorumTest {
       cluster.stop(leader.id());
       cluster.stop(others.get(0));
       Node alone = cluster.node(others.get(1));
-      EngineCluster.await("it knows no leader", () -> alone.engine().status().leaderId().isEmpty());
-      EngineCluster.await(
+      Await.until("it knows no leader", () -> alone.engine().status().leaderId().isEmpty());
+      Await.until(
           "that was told",
           () -> {
             List<String> calls = alone.listener().calls("leader");
@@ -137,14 +138,14 @@ class QuorumTest {
       Node leader = cluster.leader();
       cluster.sync(leader.id()).holdLog();
       var unused = leader.engine().submit("b".getBytes(StandardCharsets.UTF_8));
-      EngineCluster.await(
+      Await.until(
           "another leads",
           () ->
               cluster.nodes().stream()
                   .anyMatch(node -> !node.id().equals(leader.id()) && node.isReady()));
       cluster.sync(leader.id()).release();
       cluster.write("c");
-      EngineCluster.await("it follows", () -> leader.machine().texts().contains("c"));
+      Await.until("it follows", () -> leader.machine().texts().contains("c"));
     }
   }
 

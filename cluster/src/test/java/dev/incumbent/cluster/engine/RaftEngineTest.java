@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -48,7 +49,7 @@ class RaftEngineTest {
           .allSatisfy(
               outcome -> assertThat(outcome.join()).isInstanceOf(SubmitOutcome.Applied.class));
       for (Node node : cluster.nodes()) {
-        EngineCluster.await(
+        Await.until(
             node.id() + " has applied all", () -> node.machine().texts().equals(lines));
       }
       assertThat(cluster.nodes())
@@ -62,7 +63,7 @@ class RaftEngineTest {
     try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       SubmitOutcome.Applied applied = (SubmitOutcome.Applied) leader.submit("a");
-      EngineCluster.await(
+      Await.until(
           "readiness was told",
           () -> leader.listener().calls("ready").equals(List.of("ready " + applied.term())));
       assertThat(leader.listener().calls("lost")).isEmpty();
@@ -75,14 +76,14 @@ class RaftEngineTest {
     try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       Node follower = cluster.other(leader);
-      EngineCluster.await(
+      Await.until(
           "the follower knows the leader",
           () -> follower.engine().status().leaderId().equals(Optional.of(leader.id())));
       assertThat(follower.submit("a"))
           .isInstanceOfSatisfying(
               SubmitOutcome.Refused.class,
               refused -> assertThat(refused.leaderHint()).contains(leader.id()));
-      EngineCluster.await(
+      Await.until(
           "the listener was told",
           () -> !follower.listener().calls("leader " + leader.id()).isEmpty());
     }
@@ -101,8 +102,8 @@ class RaftEngineTest {
                   .toCompletableFuture()
                   .join())
           .isTrue();
-      EngineCluster.await("the successor is ready", successor::isReady);
-      EngineCluster.await(
+      Await.until("the successor is ready", successor::isReady);
+      Await.until(
           "the loss was told", () -> leader.listener().calls("lost").equals(List.of("lost")));
       assertThat(successor.submit("b")).isInstanceOf(SubmitOutcome.Applied.class);
     }
@@ -142,7 +143,7 @@ class RaftEngineTest {
       cluster.write("a");
       cluster.write("b");
       for (Node node : cluster.nodes()) {
-        EngineCluster.await(
+        Await.until(
             node.id() + " has applied both",
             () -> node.machine().texts().equals(List.of("a", "b")));
       }

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
@@ -53,7 +54,7 @@ class ReplacedLogTest {
       writeToAll(cluster, "c");
       Node back = cluster.node(divided.id());
       assertThat(back.machine().restores()).as("snapshots that it was sent").isPositive();
-      EngineCluster.await("it leads", () -> leads(cluster, back));
+      Await.until("it leads", () -> leads(cluster, back));
 
       Node last = cluster.start(behind.id());
       writeToAll(cluster, "d");
@@ -92,11 +93,11 @@ class ReplacedLogTest {
       cluster.startAll(List.of("n1", "n2"));
       cluster.write("a");
       Node follower = cluster.start("n3");
-      EngineCluster.await("it follows", () -> follower.machine().texts().contains("a"));
+      Await.until("it follows", () -> follower.machine().texts().contains("a"));
       cluster.stop("n3");
       cluster.write("b");
       Node leader = cluster.other(cluster.leader());
-      EngineCluster.await("a new file of the log begins", () -> leads(cluster, leader));
+      Await.until("a new file of the log begins", () -> leads(cluster, leader));
       cluster.write("c");
       long snapshot = leader.engine().snapshot().toCompletableFuture().join();
 
@@ -112,11 +113,11 @@ class ReplacedLogTest {
           });
       long reached = cluster.start("n3").engine().status().log().last();
       assertThat(reached).isLessThan(snapshot);
-      EngineCluster.await("it has all entries, and the leader no answer", taken::get);
+      Await.until("it has all entries, and the leader no answer", taken::get);
       assertThat(cluster.node("n3").engine().status().log().last()).isGreaterThan(snapshot);
       cluster.stop("n3");
       applied.countDown();
-      EngineCluster.await(
+      Await.until(
           "the beginning of the log is deleted", () -> leader.engine().status().log().first() > 0);
 
       AtomicBoolean sent = new AtomicBoolean();
@@ -126,7 +127,7 @@ class ReplacedLogTest {
             return true;
           });
       Node back = cluster.start("n3");
-      EngineCluster.await("it is sent the snapshot", sent::get);
+      Await.until("it is sent the snapshot", sent::get);
       writeToAll(cluster, "e");
       assertThat(back.machine().texts()).containsExactly("a", "b", "c", "d", "e");
       assertThat(last).isCompleted();
@@ -144,7 +145,7 @@ class ReplacedLogTest {
   private static void writeToAll(EngineCluster cluster, String line) {
     cluster.write(line);
     for (Node node : cluster.nodes()) {
-      EngineCluster.await(
+      Await.until(
           node.id() + " has \"" + line + "\"", () -> node.machine().texts().contains(line));
     }
   }

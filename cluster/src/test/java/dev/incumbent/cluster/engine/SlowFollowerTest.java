@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -58,7 +59,7 @@ class SlowFollowerTest {
             !(message.isLastPiece() && message.isAnswer() && lost.compareAndSet(false, true)));
     proxy.mend();
     cluster.write("b");
-    EngineCluster.await("it follows again", () -> follower.machine().texts().contains("b"));
+    Await.until("it follows again", () -> follower.machine().texts().contains("b"));
     assertThat(lost).isTrue();
     assertThat(follower.machine().restores()).isEqualTo(1);
   }
@@ -71,8 +72,8 @@ class SlowFollowerTest {
     proxy.rule(
         message -> !(message.hasEntries() && message.isSuccess() && losses.incrementAndGet() <= 2));
     cluster.write("b");
-    EngineCluster.await("an answer is lost", () -> losses.get() >= 1);
-    EngineCluster.await("it leads", () -> handedOver(cluster.leader(), follower));
+    Await.until("an answer is lost", () -> losses.get() >= 1);
+    Await.until("it leads", () -> handedOver(cluster.leader(), follower));
   }
 
   /**
@@ -84,9 +85,9 @@ class SlowFollowerTest {
     Node leader = cluster.leader();
     proxy.rule(this::isSlowAtFirst);
     proxy.mend();
-    EngineCluster.await("heartbeats are answered", () -> heartbeats.get() > 0);
+    Await.until("heartbeats are answered", () -> heartbeats.get() > 0);
     cluster.stop(leader.id().equals("n1") ? "n2" : "n1");
-    EngineCluster.await("it has the snapshot", () -> follower.machine().restores() > 0);
+    Await.until("it has the snapshot", () -> follower.machine().restores() > 0);
     cluster.write("b");
   }
 
@@ -95,7 +96,7 @@ class SlowFollowerTest {
     count(message);
     if (message.isPiece() && !message.isAnswer() && message.pieceIndex() < 2) {
       int enough = heartbeatsOf.getOrDefault(message.term(), 0) + HEARTBEATS;
-      EngineCluster.await(
+      Await.until(
           "heartbeats go on, or another leads",
           () ->
               heartbeatsOf.getOrDefault(message.term(), 0) >= enough
@@ -113,14 +114,14 @@ class SlowFollowerTest {
     for (int i = 0; i < 20; i++) {
       cluster.write(LARGE);
     }
-    EngineCluster.await("its disk is waited for", () -> cluster.sync("n3").waiting() > 0);
+    Await.until("its disk is waited for", () -> cluster.sync("n3").waiting() > 0);
     proxy.rule(this::count);
-    EngineCluster.await("heartbeats are answered", () -> heartbeats.get() >= HEARTBEATS);
-    EngineCluster.await("it votes", () -> handedOver(leader, other) && votes.get() > 0);
+    Await.until("heartbeats are answered", () -> heartbeats.get() >= HEARTBEATS);
+    Await.until("it votes", () -> handedOver(leader, other) && votes.get() > 0);
     assertThat(cluster.sync("n3").waiting()).isPositive();
     cluster.sync("n3").release();
     cluster.write("b");
-    EngineCluster.await("it has all", () -> follower.machine().texts().contains("b"));
+    Await.until("it has all", () -> follower.machine().texts().contains("b"));
   }
 
   private static boolean handedOver(Node leader, Node to) {
@@ -149,7 +150,7 @@ class SlowFollowerTest {
     cluster.startAll(List.of("n1", "n2"));
     cluster.write("a");
     Node follower = cluster.start("n3");
-    EngineCluster.await("it follows", () -> follower.machine().texts().contains("a"));
+    Await.until("it follows", () -> follower.machine().texts().contains("a"));
     return follower;
   }
 
@@ -163,7 +164,7 @@ class SlowFollowerTest {
     for (String id : List.of("n1", "n2")) {
       var unused = cluster.node(id).engine().snapshot().toCompletableFuture().join();
     }
-    EngineCluster.await(
+    Await.until(
         "the beginning of the log is deleted",
         () -> {
           cluster.write("more");

@@ -3,8 +3,9 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
-import dev.incumbent.cluster.front.TcpProxy;
+import dev.incumbent.kit.store.TcpProxy;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -34,7 +35,7 @@ class SnapshotTest {
       node.machine().beforeWrite(() -> awaitLatch(written));
       long index = node.engine().status().log().applied();
       CompletableFuture<Long> snapshot = node.engine().snapshot().toCompletableFuture();
-      EngineCluster.await("the snapshot was begun", () -> hasUnfinishedSnapshot(cluster));
+      Await.until("the snapshot was begun", () -> hasUnfinishedSnapshot(cluster));
       cluster.write("b");
       assertThat(snapshot).isNotDone();
       assertThat(node.engine().status().log().snapshot()).isEqualTo(-1);
@@ -66,10 +67,10 @@ class SnapshotTest {
         cluster.write("line " + i);
       }
       Node node = cluster.leader();
-      EngineCluster.await(
+      Await.until(
           "the newest snapshot is at most 100 entries behind",
           () -> node.engine().status().log().snapshot() >= 300);
-      EngineCluster.await("two are kept", () -> snapshotFiles(cluster).size() == 2);
+      Await.until("two are kept", () -> snapshotFiles(cluster).size() == 2);
     }
     assertThat(restarted().texts())
         .isEqualTo(IntStream.range(0, 400).mapToObj(i -> "line " + i).toList());
@@ -88,10 +89,10 @@ class SnapshotTest {
       for (int i = 0; i < 2; i++) {
         cluster.write(LARGE);
       }
-      EngineCluster.await(
+      Await.until(
           "a snapshot is written", () -> node.engine().status().log().snapshot() >= 20);
       cluster.write("more");
-      EngineCluster.await("the log before it is deleted", () -> first(node) > 10);
+      Await.until("the log before it is deleted", () -> first(node) > 10);
     }
   }
 
@@ -109,7 +110,7 @@ class SnapshotTest {
       assertThatThrownBy(snapshot::join).hasMessageContaining("disk full");
       assertThat(node.engine().status().log().snapshot()).isEqualTo(-1);
       assertThat(snapshotFiles(cluster)).isEmpty();
-      EngineCluster.await(
+      Await.until(
           "it was told",
           () -> node.listener().calls("snapshot failed").contains("snapshot failed disk full"));
       node.machine().beforeWrite(() -> {});
@@ -138,12 +139,12 @@ class SnapshotTest {
       cluster.stop(absent);
       writePastPurge(cluster);
       Node back = cluster.start(absent);
-      EngineCluster.await(
+      Await.until(
           "the node that was away has everything",
           () -> back.machine().texts().equals(cluster.leader().machine().texts()));
       assertThat(back.machine().restores()).isPositive();
       cluster.write("b");
-      EngineCluster.await("and follows again", () -> back.machine().texts().contains("b"));
+      Await.until("and follows again", () -> back.machine().texts().contains("b"));
     }
   }
 
@@ -156,17 +157,17 @@ class SnapshotTest {
       cluster.startAll(List.of("n1", "n2"));
       cluster.write("a");
       Node behind = cluster.start("n3");
-      EngineCluster.await("it follows", () -> behind.machine().texts().contains("a"));
+      Await.until("it follows", () -> behind.machine().texts().contains("a"));
       proxy.cut();
       writePastPurge(cluster);
       assertThat(behind.machine().restores()).isZero();
       proxy.mend();
-      EngineCluster.await(
+      Await.until(
           "the follower has everything",
           () -> behind.machine().texts().equals(cluster.leader().machine().texts()));
       assertThat(behind.machine().restores()).isPositive();
       cluster.write("b");
-      EngineCluster.await("and follows again", () -> behind.machine().texts().contains("b"));
+      Await.until("and follows again", () -> behind.machine().texts().contains("b"));
       assertThat(behind.listener().calls("failure")).isEmpty();
     }
   }
@@ -193,7 +194,7 @@ class SnapshotTest {
       cluster.write(LARGE);
     }
     cluster.write("last");
-    EngineCluster.await(
+    Await.until(
         "the leader has deleted the beginning of its log",
         () -> {
           cluster.write("more");

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.front;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.wire.Keepalive;
 import dev.incumbent.cluster.wire.StreamListener;

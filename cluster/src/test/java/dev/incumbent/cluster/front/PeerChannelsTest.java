@@ -2,6 +2,7 @@ package dev.incumbent.cluster.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.membership.PeerCalls;
 import dev.incumbent.cluster.wire.StreamListener;

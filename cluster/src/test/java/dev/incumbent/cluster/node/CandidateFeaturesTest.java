@@ -3,6 +3,7 @@ package dev.incumbent.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.CampaignConfig;
@@ -84,7 +85,7 @@ class CandidateFeaturesTest {
         high.updateMetadata(Bytes.utf8("10.0.0.8")).toCompletableFuture().get(30, TimeUnit.SECONDS);
         assertThat(view(coordinator).holder().orElseThrow().metadata())
             .isEqualTo(Bytes.utf8("10.0.0.8"));
-        await("it is observed", () -> seen.contains("UPDATED high 10.0.0.8"));
+        Await.until("it is observed", () -> seen.contains("UPDATED high 10.0.0.8"));
         assertThat(seen).contains("JOINED high 10.0.0.7", "GRANTED high 10.0.0.7");
       }
     }
@@ -165,7 +166,7 @@ class CandidateFeaturesTest {
   }
 
   private static void awaitHealth(Coordinator coordinator, CoordinatorHealth.State state) {
-    await("it is " + state, () -> coordinator.health().state() == state);
+    Await.until("it is " + state, () -> coordinator.health().state() == state);
   }
 
   private static void assertServesOnlyStaleReads(FencedStore store, FencedStore.Writer writer) {
@@ -186,7 +187,7 @@ class CandidateFeaturesTest {
         FencedStore.Writer writer = FencedStore.Writer.of(held);
         coordinator.store().put(writer, "k", Bytes.utf8("v"), OptionalLong.empty()).join();
         coordinator.observeHealth(health -> states.add(health.state()));
-        await("every node has applied it", () -> haveAppliedTheSame(coordinator));
+        Await.until("every node has applied it", () -> haveAppliedTheSame(coordinator));
         cluster.stop(0);
         cluster.stop(1);
 
@@ -194,7 +195,7 @@ class CandidateFeaturesTest {
 
         assertThat(coordinator.health().why()).isNotEmpty();
         assertServesOnlyStaleReads(coordinator.store(), writer);
-        await("it was told", () -> states.contains(CoordinatorHealth.State.DEGRADED));
+        Await.until("it was told", () -> states.contains(CoordinatorHealth.State.DEGRADED));
         cluster.start(0, false);
         awaitHealth(coordinator, CoordinatorHealth.State.AVAILABLE);
         assertThat(coordinator.store().get("k", Freshness.LINEARIZABLE).join().value()).isPresent();
@@ -248,14 +249,6 @@ class CandidateFeaturesTest {
         .value()
         .orElseThrow()
         .view();
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long end = System.nanoTime() + TestCluster.BOUND.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(end - System.nanoTime()).as("waiting until " + what).isPositive();
-      LockSupport.parkNanos(1_000_000);
-    }
   }
 
   private record Noting(CompletableFuture<FencingTarget> fenced) implements FencingAction {

@@ -2,6 +2,7 @@ package dev.incumbent.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.codec.Bytes;
@@ -40,14 +41,14 @@ class IncumbentMetricsTest {
               leadership -> leadership.stopSignal().await());
       assertThat(gauge(IncumbentMetrics.LEADING)).isBetween(0.0, 1.0);
 
-      await(() -> gauge(IncumbentMetrics.LEADING) == 1);
+      Await.until(() -> gauge(IncumbentMetrics.LEADING) == 1);
       assertThat(gauge(IncumbentMetrics.LEASE_LEFT)).isBetween(0.001, 5.0);
       assertThat(registry.get(IncumbentMetrics.GRANTS).counter().count()).isEqualTo(1);
-      await(() -> registry.get(IncumbentMetrics.ELECTION_TIME).timer().count() == 1);
+      Await.until(() -> registry.get(IncumbentMetrics.ELECTION_TIME).timer().count() == 1);
 
       candidacy.close();
 
-      await(() -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
+      Await.until(() -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
       assertThat(gauge(IncumbentMetrics.LEADING)).isZero();
       assertThat(gauge(IncumbentMetrics.LEASE_LEFT)).isZero();
     }
@@ -114,13 +115,5 @@ class IncumbentMetricsTest {
         Optional.empty(),
         grantedAt,
         5_000);
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      Thread.sleep(10);
-    }
   }
 }

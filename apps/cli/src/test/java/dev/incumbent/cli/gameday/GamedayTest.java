@@ -2,6 +2,7 @@ package dev.incumbent.cli.gameday;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -57,9 +58,9 @@ class GamedayTest {
           call(
               name, "run", "nightly", "--as", name, "--ttl", "4s", "--grace", "1s", "--", "sleep",
               "600"));
-      await(() -> show("nightly").contains(name));
+      Await.until(() -> show("nightly").contains(name));
     }
-    await(() -> show("nightly").contains("\"promoted\":true"));
+    Await.until(() -> show("nightly").contains("\"promoted\":true"));
   }
 
   @AfterEach
@@ -112,7 +113,7 @@ class GamedayTest {
     ChildProcess old = leader();
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess run = act(lines, "leader-pause", "--pause", "10m", "--json");
-    await(() -> state(old) == 'T');
+    Await.until(() -> state(old) == 'T');
 
     run.signal("INT");
 
@@ -136,11 +137,11 @@ class GamedayTest {
             "--election",
             "nightly",
             "--yes");
-    await(() -> state(old) == 'T');
+    Await.until(() -> state(old) == 'T');
 
     run.signal("KILL");
 
-    await(() -> state(old) != 'T');
+    Await.until(() -> state(old) != 'T');
   }
 
   @Test
@@ -247,13 +248,5 @@ class GamedayTest {
     int at = call.contains("--") ? call.indexOf("--") : call.size();
     call.addAll(at, List.of("--coordinator", cluster.uri()));
     return children.java(name, SMALL, call, lines::add);
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - start).isLessThan(PATIENCE.toNanos());
-      Thread.sleep(50);
-    }
   }
 }

@@ -2,6 +2,7 @@ package dev.incumbent.cli.gameday;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.ClassArchive;
@@ -42,9 +43,9 @@ class PartitionScenarioTest {
     dev = DevOnHosts.start(children, folder);
     for (String name : List.of("anna", "bert")) {
       call(name, new CopyOnWriteArrayList<>(), "run nightly --as", name, "--ttl 10s -- sleep 600");
-      DevOnHosts.await(() -> show().contains(name));
+      Await.until(() -> show().contains(name));
     }
-    DevOnHosts.await(() -> show().contains("\"promoted\":true"));
+    Await.until(() -> show().contains("\"promoted\":true"));
   }
 
   @AfterEach
@@ -93,18 +94,18 @@ class PartitionScenarioTest {
   @Test
   void takesTheCutAwayEvenIfItIsKilled() throws Exception {
     ChildProcess run = partition(new CopyOnWriteArrayList<>(), "--pause 10m");
-    DevOnHosts.await(() -> dev.filters().contains("DROP"));
+    Await.until(() -> dev.filters().contains("DROP"));
 
     run.signal("KILL");
 
-    DevOnHosts.await(() -> !dev.filters().contains("incumbent-"));
+    Await.until(() -> !dev.filters().contains("incumbent-"));
   }
 
   @Test
   void aSignalTakesTheCutAway() throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess run = partition(lines, "--pause 10m --json");
-    DevOnHosts.await(() -> dev.filters().contains("DROP"));
+    Await.until(() -> dev.filters().contains("DROP"));
 
     run.signal("INT");
 

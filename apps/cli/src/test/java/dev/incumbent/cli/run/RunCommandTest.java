@@ -2,6 +2,8 @@ package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.Await;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
@@ -35,7 +37,6 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Execution(ExecutionMode.CONCURRENT)
 @ExtendWith(ClassArchive.class)
 class RunCommandTest {
-  private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   @TempDir static Path folder;
@@ -143,9 +144,9 @@ class RunCommandTest {
     ChildProcess run =
         run(election, "--as", "anna", "--", "sh", "-c", "echo $INCUMBENT_TOKEN; exec sleep 600");
     long first = awaitLeader(election, "anna");
-    await(() -> said.contains(Long.toString(first)));
+    Await.until(() -> said.contains(Long.toString(first)));
     revoke(election, first);
-    await(() -> said.size() == 2);
+    Await.until(() -> said.size() == 2);
 
     assertThat(Long.parseLong(said.get(1))).isGreaterThan(first);
     end(run);
@@ -165,9 +166,9 @@ class RunCommandTest {
             "-c",
             "trap 'exit 0' TERM; echo $INCUMBENT_TOKEN; while :; do sleep 0.1; done");
     long first = awaitLeader(election, "anna");
-    await(() -> said.contains(Long.toString(first)));
+    Await.until(() -> said.contains(Long.toString(first)));
     revoke(election, first);
-    await(() -> said.size() == 2);
+    Await.until(() -> said.size() == 2);
 
     run.signal("TERM");
     assertThat(ended(run)).isZero();
@@ -191,7 +192,7 @@ class RunCommandTest {
     ChildProcess first = run(election, "--as", "anna", "--once", "--", "sh", "-c", script);
     awaitLeader(election, "anna");
     ChildProcess second = run(election, "--as", "bert", "--once", "--", "sh", "-c", script);
-    await(() -> at("show", election).out().contains("bert"));
+    Await.until(() -> at("show", election).out().contains("bert"));
     Files.createFile(go);
 
     assertThat(List.of(ended(first), ended(second))).containsExactly(0, 0);
@@ -201,7 +202,6 @@ class RunCommandTest {
   @ParameterizedTest
   @ValueSource(strings = {"TERM", "INT", "HUP"})
   void passesSignalsOnToTheCommand(String signal) throws Exception {
-    Ignored.assumeNot(signal);
     String election = election();
     String script =
         "trap 'echo got "
@@ -210,7 +210,7 @@ class RunCommandTest {
             + signal
             + "; echo ready; while :; do sleep 0.1; done";
     ChildProcess run = run(election, "--as", "anna", "--", "sh", "-c", script);
-    await(() -> said.contains("ready"));
+    Await.until(() -> said.contains("ready"));
     run.signal(signal);
 
     assertThat(ended(run)).isEqualTo(3);
@@ -220,12 +220,11 @@ class RunCommandTest {
   @ParameterizedTest
   @CsvSource({"TERM, 143", "INT, 130", "HUP, 129"})
   void endsByASignalWhileItWaits(String signal, int code) throws Exception {
-    Ignored.assumeNot(signal);
     String election = election();
     ChildProcess leader = run(election, "--as", "anna", "--", "sleep", "600");
     awaitLeader(election, "anna");
     ChildProcess waiting = run(election, "--as", "bert", "--", "echo", "ran");
-    await(() -> at("show", election).out().contains("bert"));
+    Await.until(() -> at("show", election).out().contains("bert"));
     waiting.signal(signal);
 
     assertThat(ended(waiting)).isEqualTo(code);
@@ -239,10 +238,10 @@ class RunCommandTest {
   }
 
   private ChildProcess run(String election, String... more) {
-    List<String> call = new ArrayList<>(List.of("dev.incumbent.cli.Main", "run", election));
-    call.addAll(List.of("--coordinator", cluster.uri()));
+    List<String> call = new ArrayList<>(RunProcess.commandLine());
+    call.addAll(List.of("run", election, "--coordinator", cluster.uri()));
     call.addAll(List.of(more));
-    return children.java(election + "-" + call.hashCode(), SMALL, call, said::add);
+    return children.start(DefaultSignals.around(call), election + "-" + call.hashCode(), said::add);
   }
 
   private static CommandLineRun at(String... arguments) {
@@ -252,7 +251,7 @@ class RunCommandTest {
   /** Returns its token. */
   private static long awaitLeader(String election, String name) throws InterruptedException {
     String holder = ".*\"candidate\":\"" + name + "\".*";
-    await(
+    Await.until(
         () ->
             at("list", "--json", "--prefix", election)
                 .out()
@@ -280,13 +279,5 @@ class RunCommandTest {
 
   private static String log(ChildProcess child) throws IOException {
     return Files.readString(children.log(child.name()));
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - start).isLessThan(PATIENCE.toNanos());
-      Thread.sleep(50);
-    }
   }
 }

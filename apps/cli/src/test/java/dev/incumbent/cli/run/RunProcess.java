@@ -2,6 +2,8 @@ package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.Await;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.Main;
 import java.io.IOException;
@@ -21,7 +23,7 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
   static RunProcess start(Path said, String... arguments) throws IOException {
     List<String> line = new ArrayList<>(commandLine());
     line.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(line);
+    ProcessBuilder builder = new ProcessBuilder(DefaultSignals.around(line));
     builder.redirectErrorStream(true).redirectOutput(said.toFile());
     return new RunProcess(builder.start(), said);
   }
@@ -55,7 +57,7 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
 
   /** Waits until the file is there and holds those words. */
   static void awaitIn(Path file, String words) {
-    await(words + " in " + file, () -> read(file).contains(words));
+    Await.until(words + " in " + file, () -> read(file).contains(words));
   }
 
   private static String read(Path file) {
@@ -63,16 +65,6 @@ record RunProcess(Process process, Path said) implements AutoCloseable {
       return Files.exists(file) ? Files.readString(file) : "";
     } catch (IOException e) {
       throw new IllegalStateException(e);
-    }
-  }
-
-  private static void await(String what, BooleanSupplier condition) {
-    long startNanos = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - startNanos)
-          .as(what)
-          .isLessThan(TimeUnit.SECONDS.toNanos(BOUND_SECONDS));
-      LockSupport.parkNanos(5_000_000);
     }
   }
 

@@ -52,7 +52,6 @@ class RunProcessTest {
   @ParameterizedTest
   @ValueSource(strings = {"INT", "TERM", "HUP"})
   void passesOnASignalThatComesWhileTheCommandIsBeingStarted(String signal) throws Exception {
-    Ignored.assumeNot(signal);
     String wrapper = "read -r stat < /proc/$PPID/stat; set -- ${stat##*) }; ";
     String script = "trap 'exit 40' " + signal + "; kill -" + signal + " $2; ";
     try (RunProcess run = job("a", wrapper + script + "while :; do sleep 0.1; done")) {

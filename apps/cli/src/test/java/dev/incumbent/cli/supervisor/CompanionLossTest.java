@@ -1,9 +1,9 @@
 package dev.incumbent.cli.supervisor;
 
-import static dev.incumbent.cli.supervisor.Rig.await;
 import static dev.incumbent.cli.supervisor.Rig.inMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Unsupervised;
@@ -80,11 +80,11 @@ final class CompanionLossTest {
 
     Rig.signal("STOP", supervisor.companionPid());
     supervisor.extend(inMillis(60_000));
-    await("first deadline", () -> System.nanoTime() - firstNanos > 0);
+    Await.until("first deadline", () -> System.nanoTime() - firstNanos > 0);
     Rig.signal("CONT", supervisor.companionPid());
 
     long afterNanos = System.nanoTime() + Duration.ofMillis(300).toNanos();
-    await("runs on", () -> stamps.lastNanos() - afterNanos > 0);
+    Await.until("runs on", () -> stamps.lastNanos() - afterNanos > 0);
     assertThat(supervisor.stopping()).isNotDone();
     supervisor.stop();
     assertThat(Rig.end(supervisor))

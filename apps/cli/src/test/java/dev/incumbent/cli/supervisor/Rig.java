@@ -3,6 +3,8 @@ package dev.incumbent.cli.supervisor;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.fail;
 
+import dev.incumbent.testing.DefaultSignals;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -61,7 +63,7 @@ final class Rig {
    */
   static long settle(Supervisor supervisor, BooleanSupplier farEnough) {
     long[] deadlineNanos = {0};
-    await(
+    Await.until(
         "far enough",
         () -> {
           boolean done = farEnough.getAsBoolean();
@@ -112,7 +114,7 @@ final class Rig {
   }
 
   Talk start(ProcessBuilder builder) throws IOException {
-    Process process = builder.start();
+    Process process = builder.command(DefaultSignals.around(builder.command())).start();
     processes.add(process);
     return new Talk(process);
   }
@@ -142,16 +144,6 @@ final class Rig {
       return !stat.substring(stat.lastIndexOf(')')).startsWith(") Z");
     } catch (IOException e) {
       return false;
-    }
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    long startNanos = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNanos > BOUND.toNanos()) {
-        fail("not within " + BOUND + ": " + what);
-      }
-      LockSupport.parkNanos(1_000_000);
     }
   }
 

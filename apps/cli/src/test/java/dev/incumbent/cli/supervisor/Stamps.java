@@ -2,6 +2,7 @@ package dev.incumbent.cli.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -38,11 +39,11 @@ record Stamps(Path file) {
   }
 
   void awaitProcesses(int count) {
-    Rig.await(count + " processes write stamps", () -> pids().size() == count);
+    Await.until(count + " processes write stamps", () -> pids().size() == count);
   }
 
   void awaitAllGone() {
-    Rig.await("all of " + pids() + " gone", () -> pids().stream().noneMatch(Rig::isAlive));
+    Await.until("all of " + pids() + " gone", () -> pids().stream().noneMatch(Rig::isAlive));
   }
 
   void assertNothingAfter(long nanos) {

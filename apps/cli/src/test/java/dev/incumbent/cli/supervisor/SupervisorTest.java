@@ -3,13 +3,13 @@ package dev.incumbent.cli.supervisor;
 import static dev.incumbent.cli.supervisor.Rig.GRACE;
 import static dev.incumbent.cli.supervisor.Rig.MARGIN;
 import static dev.incumbent.cli.supervisor.Rig.SOON;
-import static dev.incumbent.cli.supervisor.Rig.await;
 import static dev.incumbent.cli.supervisor.Rig.end;
 import static dev.incumbent.cli.supervisor.Rig.inMillis;
 import static dev.incumbent.cli.supervisor.Rig.settle;
 import static dev.incumbent.cli.supervisor.Rig.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.cli.supervisor.CommandEnd.Exited;
 import dev.incumbent.cli.supervisor.CommandEnd.NotStarted;
 import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
@@ -108,7 +108,7 @@ final class SupervisorTest extends Supervised {
     Supervisor supervisor =
         rig.supervise(Perl.find(), patient(shell("kill -STOP $$; exit 5")), inMillis(FAR));
     long pid = supervisor.commandPid().orElseThrow();
-    await("stopped", () -> stateOf(pid) == 'T');
+    Await.until("stopped", () -> stateOf(pid) == 'T');
 
     supervisor.stop();
 
@@ -123,7 +123,7 @@ final class SupervisorTest extends Supervised {
 
     supervisor.extend(inMillis(FAR));
 
-    await("runs after the first deadline", () -> stamps.lastNanos() - firstNanos > 0);
+    Await.until("runs after the first deadline", () -> stamps.lastNanos() - firstNanos > 0);
     assertThat(supervisor.stopping()).isNotDone();
     supervisor.stop();
     assertThat(end(supervisor))
@@ -137,7 +137,7 @@ final class SupervisorTest extends Supervised {
 
     supervisor.extend(earlierNanos);
 
-    await("runs after it", () -> stamps.lastNanos() - earlierNanos > 0);
+    Await.until("runs after it", () -> stamps.lastNanos() - earlierNanos > 0);
     assertThat(supervisor.stopping()).isNotDone();
   }
 
@@ -158,7 +158,7 @@ final class SupervisorTest extends Supervised {
   void doesNotTakeSigtermBackWhenTheDeadlineMovesAfterIt() throws Exception {
     Supervisor supervisor = rig.supervise(inMillis(SOON), job("note", "TERM"));
     long deadlineNanos = settle(supervisor, () -> stamps.pids().size() == 1);
-    await("SIGTERM", () -> stamps.has("TERM"));
+    Await.until("SIGTERM", () -> stamps.has("TERM"));
 
     supervisor.extend(inMillis(FAR));
 
@@ -186,7 +186,7 @@ final class SupervisorTest extends Supervised {
     supervisor.forward(ForwardedSignal.INT);
     supervisor.forward(ForwardedSignal.HUP);
 
-    await("both signals", () -> stamps.has("INT") && stamps.has("HUP"));
+    Await.until("both signals", () -> stamps.has("INT") && stamps.has("HUP"));
     assertThat(supervisor.ended()).isNotDone();
   }
 

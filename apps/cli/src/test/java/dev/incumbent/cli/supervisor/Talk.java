@@ -2,6 +2,7 @@ package dev.incumbent.cli.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -55,7 +56,7 @@ final class Talk {
 
   /** The words of the first complete line that starts so, once it is there. */
   String[] line(String start) {
-    Rig.await("a line \"" + start + "\" in: " + text(), () -> find(start) != null);
+    Await.until("a line \"" + start + "\" in: " + text(), () -> find(start) != null);
     return String.valueOf(find(start)).strip().split(" ");
   }
 

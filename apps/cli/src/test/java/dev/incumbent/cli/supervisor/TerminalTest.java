@@ -24,7 +24,6 @@ final class TerminalTest {
 
   @BeforeEach
   void setUp() {
-    assumeTrue(Files.isExecutable(Path.of("/usr/bin/script")), "no /usr/bin/script here");
     rig = new Rig(folder);
   }
 

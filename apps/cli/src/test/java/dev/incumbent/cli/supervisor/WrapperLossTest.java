@@ -3,6 +3,7 @@ package dev.incumbent.cli.supervisor;
 import static dev.incumbent.cli.supervisor.Rig.MARGIN;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
@@ -62,8 +63,8 @@ final class WrapperLossTest {
 
     Rig.signal("KILL", wrapper.process.pid());
 
-    Rig.await("SIGTERM", () -> stamps.has("TERM"));
-    Rig.await("gone", () -> stamps.pids().stream().noneMatch(Rig::isAlive));
+    Await.until("SIGTERM", () -> stamps.has("TERM"));
+    Await.until("gone", () -> stamps.pids().stream().noneMatch(Rig::isAlive));
     stamps.assertNothingAfter(deadlineNanos - 20_000_000_000L);
   }
 
@@ -93,7 +94,7 @@ final class WrapperLossTest {
 
     Rig.signal("STOP", wrapper.process.pid());
     Rig.signal("STOP", companion);
-    Rig.await("deadline", () -> System.nanoTime() - deadlineNanos > 0);
+    Await.until("deadline", () -> System.nanoTime() - deadlineNanos > 0);
     Rig.signal("CONT", companion);
     long continuedNanos = System.nanoTime();
 

@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.StoreServer;
 import java.nio.file.Files;
@@ -78,7 +79,7 @@ final class ConsulAccessTest {
     helper.run("tls", "cert", "create", "-server");
     helper.run("tls", "ca", "create", "-domain", "other");
     helper.stop();
-    int port = StoreServer.freePort();
+    int port = Ports.free();
     Path files = helper.folder();
     ConsulServer server =
         ConsulServer.begin(

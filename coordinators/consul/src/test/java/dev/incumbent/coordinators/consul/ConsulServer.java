@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.consul;
 
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.ServerProgram;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.File;
@@ -24,9 +26,6 @@ import org.junit.jupiter.api.Assumptions;
 
 /** A server of Consul on ports of loopback, with its files under {@code target/}. */
 final class ConsulServer implements StoreServer {
-  /** Where the program is, if it is not on the path. */
-  private static final String PROGRAM = "INCUMBENT_TEST_CONSUL";
-
   /** With this one everything is allowed where ACLs are on. */
   static final String MASTER = "6d4f2bd0-0000-4000-8000-6e6f742d7368";
 
@@ -35,7 +34,6 @@ final class ConsulServer implements StoreServer {
 
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Path FOLDER = Path.of("target", "consul").toAbsolutePath();
-  private static final Optional<String> FOUND = find();
 
   private final Path folder;
   private final String settings;
@@ -46,36 +44,19 @@ final class ConsulServer implements StoreServer {
   private Optional<Process> process = Optional.empty();
 
   private ConsulServer(String settings, int https) throws IOException {
-    this(settings, https, StoreServer.freePort());
+    this(settings, https, Ports.free());
   }
 
   private ConsulServer(String settings, int https, int gossip) throws IOException {
     this.folder = Files.createDirectories(FOLDER.resolve(UUID.randomUUID().toString()));
     this.settings = settings;
     this.https = https;
-    this.port = StoreServer.freePort();
-    this.rpc = StoreServer.freePort();
+    this.port = Ports.free();
+    this.rpc = Ports.free();
     this.gossip = gossip;
   }
 
-  /** Few systems have the program in their archive, so its absence is no failure anywhere. */
-  private static Optional<String> find() {
-    List<String> places = new ArrayList<>();
-    Optional.ofNullable(System.getenv(PROGRAM)).ifPresent(places::add);
-    Arrays.stream(String.valueOf(System.getenv("PATH")).split(File.pathSeparator))
-        .forEach(it -> places.add(it + "/consul"));
-    Optional<String> found =
-        places.stream().filter(it -> Files.isExecutable(Path.of(it))).findFirst();
-    if (found.isEmpty()) {
-      System.err.println(
-          "SKIPPED: every test on Consul, because there is no program 'consul' on the path: install"
-              + " it (conda-forge has it), or name its file in "
-              + PROGRAM);
-    }
-    return found;
-  }
-
-  /** One server that is its own majority; skips the test where there is no Consul. */
+  /** One server that is its own majority. */
   static ConsulServer begin() throws Exception {
     return begin("");
   }
@@ -95,7 +76,6 @@ final class ConsulServer implements StoreServer {
    * @param https a port for HTTPS, too; -1 for none
    */
   static ConsulServer begin(String settings, int https) throws Exception {
-    requireProgram();
     ConsulServer server = new ConsulServer(", \"bootstrap\": true" + settings, https);
     server.start();
     return server;
@@ -103,14 +83,13 @@ final class ConsulServer implements StoreServer {
 
   /** Three servers that know each other. */
   static List<ConsulServer> three() throws Exception {
-    requireProgram();
-    int gossip = StoreServer.freePort();
+    int gossip = Ports.free();
     List<ConsulServer> servers = new ArrayList<>();
     for (int i = 0; i < 3; i++) {
       String together =
           ", \"bootstrap_expect\": 3, \"retry_interval\": \"1s\", \"retry_join\": [\"127.0.0.1:%d\"]"
               .formatted(gossip);
-      servers.add(new ConsulServer(together, -1, i == 0 ? gossip : StoreServer.freePort()));
+      servers.add(new ConsulServer(together, -1, i == 0 ? gossip : Ports.free()));
     }
     for (ConsulServer server : servers) {
       server.launch();
@@ -119,10 +98,6 @@ final class ConsulServer implements StoreServer {
       server.awaitLeader();
     }
     return servers;
-  }
-
-  private static void requireProgram() {
-    Assumptions.assumeTrue(FOUND.isPresent(), "there is no program 'consul'");
   }
 
   @Override
@@ -158,7 +133,7 @@ final class ConsulServer implements StoreServer {
     Path file = Files.writeString(folder.resolve("config.json"), config);
     Redirect log = Redirect.appendTo(folder.resolve("log").toFile());
     ProcessBuilder agent =
-        new ProcessBuilder(FOUND.orElseThrow(), "agent", "-config-file", file.toString());
+        new ProcessBuilder(ServerProgram.CONSUL.path().toString(), "agent", "-config-file", file.toString());
     agent.environment().put("TMPDIR", folder.toAbsolutePath().toString());
     process = Optional.of(agent.redirectOutput(log).redirectError(log).start());
   }
@@ -224,7 +199,7 @@ final class ConsulServer implements StoreServer {
 
   /** Runs Consul's own command line; returns what it prints. */
   String run(String... arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(FOUND.orElseThrow()));
+    List<String> command = new ArrayList<>(List.of(ServerProgram.CONSUL.path().toString()));
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
     builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + port);

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;

@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;

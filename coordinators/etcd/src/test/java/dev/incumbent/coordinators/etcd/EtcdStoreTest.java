@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderTest;
 import org.junit.jupiter.api.AfterAll;

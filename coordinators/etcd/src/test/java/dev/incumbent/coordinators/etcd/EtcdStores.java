@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoreCapabilities;

@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;

@@ -2,6 +2,8 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.StoreServer;
 import java.lang.ProcessBuilder.Redirect;
@@ -51,7 +53,7 @@ final class QuietProcessTest {
                 System.getProperty("java.class.path"),
                 QuietProcessTest.class.getName(),
                 EtcdStores.newPlace(server),
-                "etcd://127.0.0.1:" + StoreServer.freePort())
+                "etcd://127.0.0.1:" + Ports.free())
             .redirectErrorStream(true)
             .redirectOutput(Redirect.to(printed.toFile()))
             .start();

@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.hosts.Ports;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
@@ -118,7 +119,7 @@ abstract class DataSourceContract {
 
   @Test
   void saysAtOnceThatTheDatabaseCannotBeReached() throws Exception {
-    String nowhere = server().url(StoreServer.freePort());
+    String nowhere = server().url(Ports.free());
     try (HikariDataSource pool = pool(nowhere)) {
       assertThatThrownBy(() -> connect(pool, "a"))
           .isInstanceOf(UnavailableException.class)

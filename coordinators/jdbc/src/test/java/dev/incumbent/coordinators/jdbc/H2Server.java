@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -21,7 +22,7 @@ final class H2Server implements StoreServer {
   static H2Server begin() throws Exception {
     Path folder = Path.of("target", "h2-" + UUID.randomUUID()).toAbsolutePath();
     Files.createDirectories(folder);
-    return new H2Server(folder, StoreServer.freePort());
+    return new H2Server(folder, Ports.free());
   }
 
   private org.h2.tools.Server serve() throws SQLException {

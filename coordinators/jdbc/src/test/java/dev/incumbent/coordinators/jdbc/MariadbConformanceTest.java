@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;

@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.Sighting;

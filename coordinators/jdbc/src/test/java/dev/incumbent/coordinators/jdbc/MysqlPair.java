@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;

@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.PostgresServer;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;

@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;

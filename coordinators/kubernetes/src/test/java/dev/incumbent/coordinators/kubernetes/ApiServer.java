@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
@@ -20,7 +21,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A real API server over an etcd of its own: all of Kubernetes that elections need. It listens on
@@ -33,14 +33,13 @@ final class ApiServer implements StoreServer {
   private static final Path FOLDER = Path.of("target", "kubernetes").toAbsolutePath();
   private static final String TOKEN = "not-to-be-shown";
   private static final int LOOKS = 600;
-  private static final Optional<String> FOUND = find();
   private static Optional<ApiServer> shared = Optional.empty();
 
   private final String program;
   private final Path folder = FOLDER.resolve(UUID.randomUUID().toString());
-  private final int port = StoreServer.freePort();
-  private final int etcdPort = StoreServer.freePort();
-  private final String etcdPeer = "http://127.0.0.1:" + StoreServer.freePort();
+  private final int port = Ports.free();
+  private final int etcdPort = Ports.free();
+  private final String etcdPeer = "http://127.0.0.1:" + Ports.free();
   private Path data = folder.resolve("data");
   private Optional<Process> etcd = Optional.empty();
   private Optional<Process> server = Optional.empty();
@@ -55,22 +54,7 @@ final class ApiServer implements StoreServer {
     Runtime.getRuntime().addShutdownHook(new Thread(this::end));
   }
 
-  private static Optional<String> find() {
-    Optional<String> found = Optional.ofNullable(System.getenv(PROGRAM));
-    if (found.isEmpty()) {
-      System.err.println(
-          "SKIPPED: every test on an API server of its own, because "
-              + PROGRAM
-              + " does not name the program kube-apiserver");
-    }
-    return found;
-  }
-
-  static boolean isThere() {
-    return FOUND.isPresent();
-  }
-
-  /** The one of this JVM, with which it ends; skips the test where there is no program. */
+  /** The one of this JVM, with which it ends. */
   static synchronized ApiServer begin() throws Exception {
     if (shared.isEmpty()) {
       shared = Optional.of(another());
@@ -80,8 +64,12 @@ final class ApiServer implements StoreServer {
 
   /** One that its test may stop while others go on; it ends with the JVM, too. */
   static ApiServer another() throws Exception {
-    Assumptions.assumeTrue(isThere(), "there is no program 'kube-apiserver'");
-    ApiServer starting = new ApiServer(FOUND.orElseThrow());
+    String program = System.getenv(PROGRAM);
+    if (program == null) {
+      throw new IllegalStateException(
+          "kube-apiserver was not found. Set " + PROGRAM + " to its path.");
+    }
+    ApiServer starting = new ApiServer(program);
     starting.startEtcd();
     starting.start();
     starting.namespace = starting.cluster().newNamespace();

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -35,7 +36,7 @@ final class EncryptedServer implements AutoCloseable {
     Path certificate = folder.resolve("server.pem");
     keytool(folder, "-exportcert -rfc -file " + certificate + " -keystore " + keys);
     for (int i = 0; i < ATTEMPTS; i++) {
-      int port = StoreServer.freePort();
+      int port = Ports.free();
       Process process = serve(folder, keys, port);
       String bound = "bound to port " + port;
       while (process.isAlive() && !Files.readString(folder.resolve("log")).contains(bound)) {

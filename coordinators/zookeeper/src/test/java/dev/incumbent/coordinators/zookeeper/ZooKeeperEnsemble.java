@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -32,9 +33,9 @@ final class ZooKeeperEnsemble implements StoreServer, AutoCloseable {
       specs.add(
           new InstanceSpec(
               data.toFile(),
-              StoreServer.freePort(),
-              StoreServer.freePort(),
-              StoreServer.freePort(),
+              Ports.free(),
+              Ports.free(),
+              Ports.free(),
               false,
               id));
     }

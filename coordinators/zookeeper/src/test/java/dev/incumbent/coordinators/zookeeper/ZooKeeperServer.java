@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
@@ -35,7 +36,7 @@ final class ZooKeeperServer implements StoreServer, AutoCloseable {
   }
 
   static ZooKeeperServer begin() throws Exception {
-    return new ZooKeeperServer(newFolder(), StoreServer.freePort());
+    return new ZooKeeperServer(newFolder(), Ports.free());
   }
 
   static Path newFolder() {

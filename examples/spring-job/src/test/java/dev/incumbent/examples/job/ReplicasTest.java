@@ -2,7 +2,7 @@ package dev.incumbent.examples.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.coordinators.jdbc.PostgresServer;
+import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.error.StaleTokenException;
 import java.io.IOException;
 import java.nio.file.Files;

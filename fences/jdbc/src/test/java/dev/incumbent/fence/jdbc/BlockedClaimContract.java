@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
@@ -54,7 +55,7 @@ abstract class BlockedClaimContract {
         Connection second = database().dataSource().getConnection()) {
       second.setAutoCommit(false);
       Future<?> secondChecked = CompletableFuture.runAsync(() -> checkQuietly(scene, second));
-      Waiting.until(
+      Await.until(
           "both checked, or wait", () -> secondChecked.isDone() || isAnybodyWaitingFor(first));
       scene.fence(counters).claim(Scene.claim(6));
       assertThatThrownBy(first::commit).isInstanceOf(SQLException.class);
@@ -76,7 +77,7 @@ abstract class BlockedClaimContract {
       FenceDialect dialect = database().dialect().dialect();
       int waiting = dialect.sessionId(overtaken);
       Future<?> update = CompletableFuture.runAsync(() -> raiseQuietly(scene, overtaken));
-      Waiting.until("it waits", () -> isAnybodyWaitingFor(holder));
+      Await.until("it waits", () -> isAnybodyWaitingFor(holder));
       assertThat(dialect.endHolders(second, waiting, scene.scope(), 6)).isEmpty();
       scene.write(holder, "unharmed", 7);
       assertThat(dialect.endHolders(second, waiting, scene.scope(), 8))
@@ -151,11 +152,11 @@ abstract class BlockedClaimContract {
     try (Connection holder = scene.openTransactionOfToken5()) {
       Thread claimer = new Thread(() -> outcome.set(outcome(fence, Scene.claim(6))));
       claimer.start();
-      Waiting.until("the claim waits", () -> isAnybodyWaitingFor(holder));
+      Await.until("the claim waits", () -> isAnybodyWaitingFor(holder));
       claimer.interrupt();
       claimer.join();
       assertThat(outcome.get()).isEqualTo(InterruptedException.class);
-      Waiting.until("the claim's statement is gone", () -> !isAnybodyWaitingFor(holder));
+      Await.until("the claim's statement is gone", () -> !isAnybodyWaitingFor(holder));
       holder.commit();
     }
     assertThat(scene.fenceToken()).isEqualTo(5);

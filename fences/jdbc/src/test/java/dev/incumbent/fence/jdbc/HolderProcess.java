@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -48,7 +49,7 @@ final class HolderProcess implements AutoCloseable {
   /** Stops it, and makes sure that it did. */
   void stop() throws Exception {
     signal("-STOP");
-    Waiting.until("the holder is stopped", () -> state() == 'T');
+    Await.until("the holder is stopped", () -> state() == 'T');
   }
 
   /** Its state, as the kernel tells it: T is stopped. */

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Set;
@@ -65,7 +66,7 @@ final class Interleaving {
       oldLeader.checkAndWrite(scene, a);
       CompletableFuture<Set<String>> readByB =
           CompletableFuture.supplyAsync(() -> claimAndRead(scene, levels.ofB(), newLeader), thread);
-      Waiting.until(
+      Await.until(
           "B is done" + (pace == Pace.WHEN_B_WAITS ? " or waits" : ""),
           () ->
               readByB.isDone()

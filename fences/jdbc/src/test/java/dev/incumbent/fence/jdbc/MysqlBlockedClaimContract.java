@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -82,7 +83,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
       int session = database().sessionId(holder);
       splitThePageOf(scene.scope(), other);
       new Thread(claim, "claim").start();
-      Waiting.until("the claim waits", () -> database().isAnybodyWaitingFor(session));
+      Await.until("the claim waits", () -> database().isAnybodyWaitingFor(session));
       holder.commit();
     }
     claim.get();

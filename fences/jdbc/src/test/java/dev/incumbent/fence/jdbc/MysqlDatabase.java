@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.coordinators.jdbc.MysqlServer;
+import dev.incumbent.testing.MysqlServer;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;

@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.PrintWriter;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Proxy;
@@ -55,7 +56,7 @@ final class OneConnectionPool implements DataSource, AutoCloseable {
   /** It came back, with no transaction open, in the mode it had, with no setting of ours left. */
   void assertClean() throws Exception {
     // Who looks for a holder while a claim waits may borrow it for a moment after the claim.
-    Waiting.until("it is given back", () -> !lent.get());
+    Await.until("it is given back", () -> !lent.get());
     assertThat(connection.getAutoCommit()).isEqualTo(autocommit);
     switch (SqlDialect.of(connection)) {
       case POSTGRESQL ->

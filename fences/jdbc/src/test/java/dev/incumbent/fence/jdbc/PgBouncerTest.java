@@ -3,7 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.coordinators.jdbc.PgBouncer;
+import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.error.StaleTokenException;
 import java.sql.Connection;
 import java.sql.ResultSet;

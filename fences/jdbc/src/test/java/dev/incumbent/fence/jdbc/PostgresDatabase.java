@@ -1,7 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.coordinators.jdbc.PgBouncer;
-import dev.incumbent.coordinators.jdbc.PostgresServer;
+import dev.incumbent.testing.PgBouncer;
+import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

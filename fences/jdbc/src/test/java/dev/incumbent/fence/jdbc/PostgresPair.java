@@ -1,6 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.coordinators.jdbc.PostgresServer;
+import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;

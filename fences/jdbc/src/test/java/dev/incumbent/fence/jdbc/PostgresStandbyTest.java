@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
@@ -45,9 +46,9 @@ final class PostgresStandbyTest {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> claim = claiming(scene, Scene.claim(6));
-    Waiting.until("it waits", () -> pair.cancelWaits() > 0);
-    Waiting.until("everybody sees its row", () -> scene.fenceToken() == 6);
-    Waiting.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
+    Await.until("it waits", () -> pair.cancelWaits() > 0);
+    Await.until("everybody sees its row", () -> scene.fenceToken() == 6);
+    Await.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
     assertThat(claim).isNotDone();
     pair.bringStandbyBack();
     claim.join();
@@ -59,9 +60,9 @@ final class PostgresStandbyTest {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> claim = claiming(scene, Scene.claim(6));
-    Waiting.until("it waits", pair::isAnybodyWaiting);
+    Await.until("it waits", pair::isAnybodyWaiting);
     pair.restartPrimary();
-    Waiting.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
+    Await.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
     assertThat(claim).isNotDone();
     assertThat(scene.fenceToken()).isEqualTo(6);
     pair.bringStandbyBack();
@@ -80,7 +81,7 @@ final class PostgresStandbyTest {
           .isInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("standby");
     }
-    Waiting.until("none of them waits", () -> !pair.isAnybodyWaiting());
+    Await.until("none of them waits", () -> !pair.isAnybodyWaiting());
   }
 
   @Test
@@ -90,7 +91,7 @@ final class PostgresStandbyTest {
     CompletableFuture<Void> write =
         CompletableFuture.runAsync(
             () -> Writes.writeOrThrow(scene.fence(), scene, Scene.writer(5)));
-    Waiting.until("it waits", () -> pair.cancelWaits() > 0);
+    Await.until("it waits", () -> pair.cancelWaits() > 0);
     assertThatThrownBy(write::join)
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(OutcomeUnknownException.class)
@@ -103,7 +104,7 @@ final class PostgresStandbyTest {
     pair.cutStandbyOff();
     for (int i = 0; i < 2; i++) {
       CompletableFuture<Void> creation = CompletableFuture.runAsync(() -> create(scene));
-      Waiting.until("its waits are cancelled", () -> pair.cancelWaits() == 0 && creation.isDone());
+      Await.until("its waits are cancelled", () -> pair.cancelWaits() == 0 && creation.isDone());
       assertThatThrownBy(creation::join).hasCauseInstanceOf(OutcomeUnknownException.class);
     }
     pair.bringStandbyBack();

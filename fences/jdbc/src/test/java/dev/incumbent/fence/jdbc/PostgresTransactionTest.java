@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
 import java.sql.Connection;
@@ -132,7 +133,7 @@ final class PostgresTransactionTest extends TransactionContract {
 
   private void untilEnded(int session) {
     try {
-      Waiting.until("the server ended the session", () -> !isThere(session));
+      Await.until("the server ended the session", () -> !isThere(session));
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }

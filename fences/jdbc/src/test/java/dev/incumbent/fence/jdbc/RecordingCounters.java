@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.spi.Counters;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
@@ -20,7 +21,7 @@ final class RecordingCounters implements Counters {
 
   /** Waits for a count that another thread keeps. */
   void await(String name, long atLeast) throws Exception {
-    Waiting.until(name + " is " + atLeast, () -> of(name) >= atLeast);
+    Await.until(name + " is " + atLeast, () -> of(name) >= atLeast);
   }
 
   long of(String name) {

@@ -3,6 +3,7 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.testing.Await;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import java.sql.Connection;
@@ -55,7 +56,7 @@ abstract class RefusalContract {
       int session = database().sessionId(claiming);
       CompletableFuture<Void> write =
           CompletableFuture.runAsync(() -> Writes.writeOrThrow(fence, scene, Scene.writer(5)));
-      Waiting.until("the write waits", () -> database().isAnybodyWaitingFor(session));
+      Await.until("the write waits", () -> database().isAnybodyWaitingFor(session));
       claiming.commit();
       assertThatThrownBy(write::join)
           .isInstanceOf(CompletionException.class)

@@ -1,5 +1,6 @@
 package dev.incumbent.lab.peers;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.BufferedReader;
 import java.io.File;
@@ -48,9 +49,8 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
    */
   static Optional<CoordinatorServer> start(String module, String type, String method, Path log)
       throws IOException {
-    String server = "dev.incumbent.coordinators." + module + "." + type;
     List<String> command =
-        java("coordinators/" + module, ServerStarter.class.getName(), server, method);
+        java("coordinators/" + module, ServerStarter.class.getName(), type, method);
     Process process =
         new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
     // Not closed: the process may say more.
@@ -68,7 +68,7 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
   /** ZooKeeper with its sample configuration, which says how long a session may be. */
   static CoordinatorServer startZooKeeper(Path folder, Path log)
       throws IOException, InterruptedException {
-    int port = StoreServer.freePort();
+    int port = Ports.free();
     Path data = Files.createTempDirectory(folder, "zookeeper");
     List<String> settings =
         List.of(

@@ -107,7 +107,7 @@ final class CoordinatorTimes {
   /** Those with the longest leases first: they have the longest way to go. */
   private void addSides() throws IOException, InterruptedException {
     List<Side> ours = new ArrayList<>();
-    Optional<CoordinatorServer> etcd = server("etcd", "EtcdServer", "begin");
+    Optional<CoordinatorServer> etcd = server("etcd", "dev.incumbent.testing.EtcdServer", "begin");
     etcd.ifPresent(it -> sides.add(Side.of("etcd", "jetcd's Election", etcdCandidate(it))));
     etcd.ifPresent(it -> ours.add(ours("etcd", "etcd", it)));
 
@@ -116,20 +116,19 @@ final class CoordinatorTimes {
     sides.add(Side.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
     ours.add(ours("ZooKeeper", "zookeeper", zookeeper));
 
-    Optional<CoordinatorServer> consul = server("consul", "ConsulServer", "begin");
+    Optional<CoordinatorServer> consul = server("consul", "dev.incumbent.coordinators.consul.ConsulServer", "begin");
     consul.ifPresent(it -> sides.add(Side.of("Consul", "`consul lock`", consulLock(it))));
     consul.ifPresent(it -> ours.add(ours("Consul", "consul", it)));
 
-    boolean isReal = System.getenv("INCUMBENT_TEST_KUBE_APISERVER") != null;
     Optional<CoordinatorServer> kubernetes =
-        server("kubernetes", isReal ? "ApiServer" : "MockCluster", "begin");
+        server("kubernetes", "dev.incumbent.coordinators.kubernetes.ApiServer", "begin");
     kubernetes.ifPresent(
         it -> sides.add(Side.of("Kubernetes", "fabric8's LeaderElector", elector(it))));
     kubernetes.ifPresent(it -> ours.add(ours("Kubernetes", "kubernetes", it)));
 
-    server("jdbc", "PostgresServer", "begin")
+    server("jdbc", "dev.incumbent.testing.PostgresServer", "begin")
         .ifPresent(it -> ours.add(ours("PostgreSQL", "jdbc", it)));
-    server("jdbc", "MysqlServer", "mariadb").ifPresent(it -> ours.add(ours("MariaDB", "jdbc", it)));
+    server("jdbc", "dev.incumbent.testing.MysqlServer", "mariadb").ifPresent(it -> ours.add(ours("MariaDB", "jdbc", it)));
     sides.addAll(ours);
   }
 

@@ -38,9 +38,7 @@ public interface StoreServer {
     while (true) {
       int port = ThreadLocalRandom.current().nextInt(12_000, 32_000);
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
-        if (PortClaims.claim(port)) {
-          return socket.getLocalPort();
-        }
+        return socket.getLocalPort();
       } catch (BindException e) {
         // Somebody listens there: another one, then.
       }

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.coordinators.run.RunContract;
 import dev.incumbent.kit.store.StoreServer;
 

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.coordinators.run.RunContract;
 import dev.incumbent.kit.store.StoreServer;
 

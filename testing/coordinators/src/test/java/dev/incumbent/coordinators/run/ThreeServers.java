@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.run;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -19,8 +20,8 @@ final class ThreeServers implements StoreServer {
   private ThreeServers(Path folder) throws IOException {
     this.folder = folder;
     for (int i = 0; i < SERVERS; i++) {
-      ports.add(StoreServer.freePort());
-      raftPorts.add(StoreServer.freePort());
+      ports.add(Ports.free());
+      raftPorts.add(Ports.free());
     }
   }
 

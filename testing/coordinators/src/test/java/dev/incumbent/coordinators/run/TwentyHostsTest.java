@@ -2,8 +2,8 @@ package dev.incumbent.coordinators.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.coordinators.etcd.EtcdServer;
-import dev.incumbent.coordinators.jdbc.PostgresServer;
+import dev.incumbent.testing.EtcdServer;
+import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;

@@ -1,5 +1,6 @@
 package dev.incumbent.kit.store;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.store.StoredRecord;
@@ -56,7 +57,7 @@ final class RecordServer implements StoreServer {
 
   RecordServer(StoreLie lie) throws IOException {
     this.lie = lie;
-    this.listener = listen(StoreServer.freePort());
+    this.listener = listen(Ports.free());
     this.port = listener.getLocalPort();
   }
 
@@ -214,7 +215,7 @@ final class RecordServer implements StoreServer {
   /** The same records are served at another port, and not at the old one any more. */
   void failOver() throws IOException {
     stop();
-    listener = listen(StoreServer.freePort());
+    listener = listen(Ports.free());
     port = listener.getLocalPort();
   }
 

@@ -1,5 +1,6 @@
-package dev.incumbent.coordinators.etcd;
+package dev.incumbent.testing;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.File;
 import java.io.IOException;
@@ -20,8 +21,8 @@ public final class EtcdServer implements StoreServer {
   private static final long PATIENCE_SECONDS = 60;
 
   /** How a member is started, and how it is asked. */
-  record Setup(String scheme, List<String> serverFlags, List<String> clientFlags) {
-    static final Setup PLAIN = new Setup("http", List.of(), List.of());
+  public record Setup(String scheme, List<String> serverFlags, List<String> clientFlags) {
+    public static final Setup PLAIN = new Setup("http", List.of(), List.of());
   }
 
   private final Setup setup;
@@ -45,19 +46,17 @@ public final class EtcdServer implements StoreServer {
     return begin(Setup.PLAIN);
   }
 
-  /** Skips the test where etcd is not installed, but never in the build's CI. */
-  static EtcdServer begin(Setup setup) throws Exception {
+  public static EtcdServer begin(Setup setup) throws Exception {
     return cluster(1, setup).get(0);
   }
 
   /** So many members, which are all up. */
-  static List<EtcdServer> cluster(int members, Setup setup) throws Exception {
-    requireInstalled();
+  public static List<EtcdServer> cluster(int members, Setup setup) throws Exception {
     List<Integer> ports = new ArrayList<>();
     List<String> peers = new ArrayList<>();
     for (int i = 0; i < members; i++) {
-      ports.add(StoreServer.freePort());
-      ports.add(StoreServer.freePort());
+      ports.add(Ports.free());
+      ports.add(Ports.free());
       peers.add("m" + i + "=http://127.0.0.1:" + ports.get(2 * i + 1));
     }
     List<EtcdServer> servers = new ArrayList<>();
@@ -74,41 +73,19 @@ public final class EtcdServer implements StoreServer {
     return servers;
   }
 
-  private static void requireInstalled() {
-    boolean installed = isInstalled("etcd") && isInstalled("etcdctl");
-    if (!installed) {
-      System.err.println(
-          "SKIPPED: every test on etcd, because it is not installed: apt-get install etcd-server"
-              + " etcd-client");
-    }
-    if (!installed && "true".equals(System.getenv("CI"))) {
-      throw new IllegalStateException("etcd is not installed, and with CI=true it must be");
-    }
-    Assumptions.assumeTrue(installed, "etcd is not installed");
-  }
-
-  private static boolean isInstalled(String program) {
-    for (String folder : System.getenv("PATH").split(File.pathSeparator, -1)) {
-      if (Files.isExecutable(Path.of(folder, program))) {
-        return true;
-      }
-    }
-    return false;
-  }
-
   private static Path newFolder() {
     return FOLDER.resolve("data-" + UUID.randomUUID());
   }
 
   /** Starts it, and does not wait: one of several is healthy only with the others. */
-  void launch() throws IOException {
+  public void launch() throws IOException {
     Files.createDirectories(FOLDER);
     String client = setup.scheme() + "://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + peerPort;
     List<String> command =
         new ArrayList<>(
             List.of(
-                "etcd",
+                ServerProgram.ETCD.path().toString(),
                 "--name=" + name,
                 "--data-dir=" + data,
                 "--listen-client-urls=" + client,
@@ -128,7 +105,7 @@ public final class EtcdServer implements StoreServer {
     Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
   }
 
-  void awaitHealth() throws Exception {
+  public void awaitHealth() throws Exception {
     long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (tryCtl(List.of("endpoint", "health")).isEmpty()) {
       if (!process.orElseThrow().isAlive() || System.nanoTime() - untilNanos > 0) {
@@ -139,13 +116,13 @@ public final class EtcdServer implements StoreServer {
   }
 
   /** Runs {@code etcdctl} against this member; returns what it printed. */
-  String ctl(String... arguments) throws Exception {
+  public String ctl(String... arguments) throws Exception {
     return tryCtl(List.of(arguments))
         .orElseThrow(() -> new IllegalStateException("etcdctl failed: " + List.of(arguments)));
   }
 
   private Optional<String> tryCtl(List<String> arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of("etcdctl", "--endpoints=127.0.0.1:" + port));
+    List<String> command = new ArrayList<>(List.of(ServerProgram.ETCDCTL.path().toString(), "--endpoints=127.0.0.1:" + port));
     command.addAll(setup.clientFlags());
     command.addAll(arguments);
     Redirect log = Redirect.appendTo(FOLDER.resolve("etcdctl.log").toFile());
@@ -158,21 +135,21 @@ public final class EtcdServer implements StoreServer {
   }
 
   /** Saves a snapshot; returns its file. */
-  Path save() throws Exception {
+  public Path save() throws Exception {
     Path file = FOLDER.resolve("snapshot-" + UUID.randomUUID());
     ctl("snapshot", "save", file.toString());
     return file;
   }
 
   /** Puts it back to that snapshot, in the place of what it has. */
-  void restore(Path snapshot) throws Exception {
+  public void restore(Path snapshot) throws Exception {
     stop();
     putBack(snapshot);
     start();
   }
 
   /** The same for one that is stopped, and stays so. */
-  void putBack(Path snapshot) throws Exception {
+  public void putBack(Path snapshot) throws Exception {
     data = newFolder();
     ctl(
         "snapshot",
@@ -185,11 +162,11 @@ public final class EtcdServer implements StoreServer {
   }
 
   /** Stands still, as on a machine that hangs, until it goes on. */
-  void pause() throws Exception {
+  public void pause() throws Exception {
     signal("STOP");
   }
 
-  void resume() throws Exception {
+  public void resume() throws Exception {
     signal("CONT");
   }
 

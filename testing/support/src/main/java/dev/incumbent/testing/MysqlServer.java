@@ -1,5 +1,6 @@
-package dev.incumbent.coordinators.jdbc;
+package dev.incumbent.testing;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -25,9 +26,6 @@ public final class MysqlServer implements StoreServer {
 
   public static final String PASSWORD = "not-to-be-shown";
 
-  /** Names the program of a real MySQL, which few systems have in their archive. */
-  private static final String MYSQLD = "MYSQLD";
-
   private static final Path FOLDER = Path.of("target", "mysql").toAbsolutePath();
   private static final int LOOKS = 1_200;
 
@@ -48,7 +46,7 @@ public final class MysqlServer implements StoreServer {
   private MysqlServer(Path program, String scheme) throws Exception {
     this.program = program;
     this.scheme = scheme;
-    this.port = StoreServer.freePort();
+    this.port = Ports.free();
     Files.createDirectories(FOLDER);
     Files.writeString(FOLDER.resolve("set-up.sql"), SET_UP);
     makeData();
@@ -57,43 +55,17 @@ public final class MysqlServer implements StoreServer {
 
   /** MariaDB, by its own driver. */
   public static MysqlServer mariadb() throws Exception {
-    return new MysqlServer(programOfMariadb(), "mariadb");
+    return new MysqlServer(ServerProgram.MARIADBD.path(), "mariadb");
   }
 
   /** MariaDB, by MySQL's driver. */
   public static MysqlServer mysql() throws Exception {
-    return new MysqlServer(programOfMariadb(), "mysql");
+    return new MysqlServer(ServerProgram.MARIADBD.path(), "mysql");
   }
 
-  /**
-   * The MySQL that {@code $MYSQLD} names, by its own driver; skips the test where it names none.
-   */
+  /** MySQL, by its own driver. */
   public static MysqlServer realMysql() throws Exception {
-    String named = System.getenv(MYSQLD);
-    if (named == null) {
-      String missing = "MYSQLD does not name the program mysqld";
-      System.err.println("SKIPPED: every test on a real MySQL, because " + missing);
-      Assumptions.abort(missing);
-    }
-    return new MysqlServer(Path.of(named), "mysql");
-  }
-
-  /** Skips the test where there is none on this machine, but never in the build's CI. */
-  private static Path programOfMariadb() {
-    Optional<Path> found =
-        Stream.of("/usr/sbin/mariadbd", "/usr/bin/mariadbd", "/usr/local/bin/mariadbd")
-            .map(Path::of)
-            .filter(Files::isExecutable)
-            .findFirst();
-    if (found.isEmpty()) {
-      String missing = "no MariaDB here: apt-get install mariadb-server-core mariadb-client-core";
-      if ("true".equals(System.getenv("CI"))) {
-        throw new IllegalStateException(missing);
-      }
-      System.err.println("SKIPPED: every test on MySQL and MariaDB, because there is " + missing);
-      Assumptions.abort(missing);
-    }
-    return found.orElseThrow();
+    return new MysqlServer(ServerProgram.MYSQLD.path(), "mysql");
   }
 
   private void makeData() throws Exception {

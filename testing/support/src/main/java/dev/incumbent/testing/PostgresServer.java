@@ -1,5 +1,6 @@
-package dev.incumbent.coordinators.jdbc;
+package dev.incumbent.testing;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.io.OutputStream;
@@ -25,10 +26,6 @@ public final class PostgresServer implements StoreServer {
   private static final Path FOLDER = Path.of("target", "postgres").toAbsolutePath();
   private static final int LOOKS = 2_400;
 
-  /** Debian's newest, or else the one on the path. */
-  private static final String FIND =
-      "{ ls -d /usr/lib/postgresql/*/bin/initdb | sort -Vr; command -v initdb; } | head -n 1";
-
   /**
    * Ends the server by the signal that it is told, and at once when this JVM is gone: its stdin
    * ends then. In a session of its own it outlives what ends the JVM.
@@ -52,8 +49,6 @@ public final class PostgresServer implements StoreServer {
           // Files of its folder, which are nobody's to clean up.
           "dynamic_shared_memory_type=mmap");
 
-  private static final String MISSING = "no PostgreSQL here: apt-get install postgresql";
-  private static final Optional<Path> INITDB = findInitdb();
   private static Optional<Path> template = Optional.empty();
 
   private final Path data;
@@ -63,26 +58,21 @@ public final class PostgresServer implements StoreServer {
 
   private PostgresServer(Path data, List<String> settings) throws Exception {
     this.data = data;
-    this.port = StoreServer.freePort();
+    this.port = Ports.free();
     this.settings = settings;
     this.guard = serve();
   }
 
-  /** Skips the test where there is none on this machine, but never in the build's CI. */
   public static PostgresServer begin() throws Exception {
     return begin(List.of());
   }
 
   /**
-   * The same, with settings of one's own.
+   * Starts a server with additional settings.
    *
    * @param settings each as {@code name=value}
    */
   public static PostgresServer begin(List<String> settings) throws Exception {
-    if (INITDB.isEmpty() && "true".equals(System.getenv("CI"))) {
-      throw new IllegalStateException(MISSING);
-    }
-    Assumptions.assumeTrue(INITDB.isPresent(), MISSING);
     return new PostgresServer(newData(), settings);
   }
 
@@ -95,7 +85,7 @@ public final class PostgresServer implements StoreServer {
   }
 
   /** Another server, with all that this one has now and nothing that it is told later. */
-  PostgresServer lagging() throws Exception {
+  public PostgresServer lagging() throws Exception {
     Path copy = newFolder();
     String from = "host=127.0.0.1 port=%d user=postgres".formatted(port);
     run(program("pg_basebackup", "--pgdata=" + copy, "--dbname=" + from, "--checkpoint=fast"));
@@ -136,23 +126,9 @@ public final class PostgresServer implements StoreServer {
       command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
       command.addAll(List.of("--inh-caps=+dac_override", "--ambient-caps=+dac_override"));
     }
-    command.add(INITDB.orElseThrow().resolveSibling(name).toString());
+    command.add(ServerProgram.INITDB.path().resolveSibling(name).toString());
     command.addAll(List.of(arguments));
     return command;
-  }
-
-  private static Optional<Path> findInitdb() {
-    try {
-      Process search = new ProcessBuilder("sh", "-c", FIND).redirectError(Redirect.DISCARD).start();
-      String found = new String(search.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-      if (found.isEmpty()) {
-        System.err.println("SKIPPED: every test on PostgreSQL, because there is " + MISSING);
-        return Optional.empty();
-      }
-      return Optional.of(Path.of(found.strip()));
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
   }
 
   private static void run(List<String> command) throws Exception {

@@ -1,5 +1,6 @@
-package dev.incumbent.coordinators.jdbc;
+package dev.incumbent.testing;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
@@ -27,30 +28,14 @@ public final class PgBouncer implements AutoCloseable {
   }
 
   /**
-   * Skips the test where there is none on this machine, but never in the build's CI.
+   * Starts one.
    *
    * @param server the port of the PostgreSQL behind it
    */
   public static PgBouncer before(int server) throws Exception {
-    Optional<Path> program =
-        Stream.of("/usr/sbin/pgbouncer", "/usr/bin/pgbouncer", "/usr/local/bin/pgbouncer")
-            .map(Path::of)
-            .filter(Files::isExecutable)
-            .findFirst();
-    if (program.isEmpty()) {
-      String missing = "no PgBouncer here: apt-get install pgbouncer";
-      if ("true".equals(System.getenv("CI"))) {
-        throw new IllegalStateException(missing);
-      }
-      System.err.println("SKIPPED: every test behind a pooler, because there is " + missing);
-      Assumptions.abort(missing);
-    }
-    return start(program.orElseThrow(), server);
-  }
-
-  private static PgBouncer start(Path program, int server) throws Exception {
+    Path program = ServerProgram.PGBOUNCER.path();
     Files.createDirectories(FOLDER);
-    int port = StoreServer.freePort();
+    int port = Ports.free();
     Path settings = FOLDER.resolve(UUID.randomUUID() + ".ini");
     // It refuses to serve as root.
     String user = System.getProperty("user.name").equals("root") ? "user = nobody\n" : "";

@@ -1,0 +1,24 @@
+package dev.incumbent.testing;
+
+import java.util.List;
+import java.util.stream.Stream;
+
+/**
+ * Starts processes with default signal handling.
+ *
+ * <p>A child inherits ignored signals: INT and QUIT below a shell's {@code &}, HUP below {@code
+ * nohup}. Neither a shell nor a JVM can undo that, so a test of signals would depend on how the
+ * build was started.
+ */
+public final class DefaultSignals {
+  private static final String RESET_AND_EXEC =
+      "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT TERM TSTP TTIN TTOU);"
+          + " exec {$ARGV[0]} @ARGV or die \"$ARGV[0]: $!\\n\"";
+
+  private DefaultSignals() {}
+
+  /** Returns a command that resets the signals and then becomes {@code command}. */
+  public static List<String> around(List<String> command) {
+    return Stream.concat(Stream.of("perl", "-e", RESET_AND_EXEC, "--"), command.stream()).toList();
+  }
+}

@@ -1,0 +1,79 @@
+package dev.incumbent.testing;
+
+import java.io.File;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Objects;
+import java.util.stream.Stream;
+
+/** The servers that tests start. A missing one fails the test: it is never skipped. */
+public enum ServerProgram {
+  INITDB("initdb", "INCUMBENT_TEST_INITDB", "postgresql"),
+  PGBOUNCER("pgbouncer", "INCUMBENT_TEST_PGBOUNCER", "postgresql"),
+  MARIADBD("mariadbd", "INCUMBENT_TEST_MARIADBD", "mariadb"),
+  MYSQLD("mysqld", "MYSQLD", "mysql"),
+  ETCD("etcd", "INCUMBENT_TEST_ETCD", "etcd"),
+  ETCDCTL("etcdctl", "INCUMBENT_TEST_ETCDCTL", "etcd"),
+  CONSUL("consul", "INCUMBENT_TEST_CONSUL", "consul"),
+  KUBE_APISERVER("kube-apiserver", "INCUMBENT_TEST_KUBE_APISERVER", "kubernetes");
+
+  /** Set by plain {@code ./verify}, which must pass on a machine without servers. */
+  private static final String FORBIDDEN = "incumbent.test.no.servers";
+
+  private static final Path DEBIAN_POSTGRESQL = Path.of("/usr/lib/postgresql");
+
+  private final String file;
+  private final String variable;
+  private final String suite;
+
+  ServerProgram(String file, String variable, String suite) {
+    this.file = file;
+    this.variable = variable;
+    this.suite = suite;
+  }
+
+  /** Returns the file that the environment variable names, or else the installed one. */
+  public Path path() {
+    if (Boolean.getBoolean(FORBIDDEN)) {
+      throw new IllegalStateException(
+          "This test starts %s but belongs to no suite. Add @Tag(\"%s\").".formatted(file, suite));
+    }
+    String named = System.getenv(variable);
+    Stream<Path> candidates = named == null ? installed() : Stream.of(Path.of(named));
+    return candidates
+        .filter(Files::isExecutable)
+        .findFirst()
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "%s was not found. Run ./verify %s, which installs it, or set %s to its path."
+                        .formatted(named == null ? file : named, suite, variable)));
+  }
+
+  private Stream<Path> installed() {
+    // On Debian, the mysqld on the PATH is MariaDB.
+    if (this == MYSQLD) {
+      return Stream.empty();
+    }
+    String path = Objects.toString(System.getenv("PATH"), "") + File.pathSeparator + "/usr/sbin";
+    return Stream.concat(
+            debianPostgresql().stream(), Stream.of(path.split(File.pathSeparator)).map(Path::of))
+        .map(directory -> directory.resolve(file));
+  }
+
+  /** Debian keeps each version's programs off the PATH. Returns the newest first. */
+  private static List<Path> debianPostgresql() {
+    if (!Files.isDirectory(DEBIAN_POSTGRESQL)) {
+      return List.of();
+    }
+    try (Stream<Path> versions = Files.list(DEBIAN_POSTGRESQL)) {
+      return versions.sorted(Comparator.reverseOrder()).map(it -> it.resolve("bin")).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+}
