@@ -20,7 +20,6 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
-import org.junit.jupiter.api.Assumptions;
 
 /**
  * A real API server over an etcd of its own: all of Kubernetes that elections need. It listens on
@@ -33,7 +32,6 @@ final class ApiServer implements StoreServer {
   private static final Path FOLDER = Path.of("target", "kubernetes").toAbsolutePath();
   private static final String TOKEN = "not-to-be-shown";
   private static final int LOOKS = 600;
-  private static final Optional<String> FOUND = find();
   private static Optional<ApiServer> shared = Optional.empty();
 
   private final String program;
@@ -55,22 +53,7 @@ final class ApiServer implements StoreServer {
     Runtime.getRuntime().addShutdownHook(new Thread(this::end));
   }
 
-  private static Optional<String> find() {
-    Optional<String> found = Optional.ofNullable(System.getenv(PROGRAM));
-    if (found.isEmpty()) {
-      System.err.println(
-          "SKIPPED: every test on an API server of its own, because "
-              + PROGRAM
-              + " does not name the program kube-apiserver");
-    }
-    return found;
-  }
-
-  static boolean isThere() {
-    return FOUND.isPresent();
-  }
-
-  /** The one of this JVM, with which it ends; skips the test where there is no program. */
+  /** The one of this JVM, with which it ends. */
   static synchronized ApiServer begin() throws Exception {
     if (shared.isEmpty()) {
       shared = Optional.of(another());
@@ -80,8 +63,12 @@ final class ApiServer implements StoreServer {
 
   /** One that its test may stop while others go on; it ends with the JVM, too. */
   static ApiServer another() throws Exception {
-    Assumptions.assumeTrue(isThere(), "there is no program 'kube-apiserver'");
-    ApiServer starting = new ApiServer(FOUND.orElseThrow());
+    String program = System.getenv(PROGRAM);
+    if (program == null) {
+      throw new IllegalStateException(
+          "kube-apiserver was not found. Set " + PROGRAM + " to its path.");
+    }
+    ApiServer starting = new ApiServer(program);
     starting.startEtcd();
     starting.start();
     starting.namespace = starting.cluster().newNamespace();

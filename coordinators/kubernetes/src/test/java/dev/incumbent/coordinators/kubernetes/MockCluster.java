@@ -8,7 +8,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.store.StoredRecord;
-import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.server.mock.KubernetesMockServer;
 import io.fabric8.mockwebserver.Context;
 import io.fabric8.mockwebserver.MockWebServer;
@@ -23,7 +22,7 @@ import java.util.function.UnaryOperator;
 import java.util.logging.Level;
 import java.util.logging.Logger;
 
-/** fabric8's API server in memory, which keeps what it has while it is stopped. */
+/** fabric8's in-memory API server, for faults that a real one cannot be made to produce. */
 final class MockCluster implements StoreServer, Cluster {
   private static final Logger REQUESTS = Logger.getLogger("io.fabric8.mockwebserver");
 
@@ -74,12 +73,6 @@ final class MockCluster implements StoreServer, Cluster {
 
   private static String path(String namespace, String lease) {
     return "/apis/coordination.k8s.io/v1/namespaces/" + namespace + "/leases/" + lease;
-  }
-
-  void delete(ElectionName election) {
-    try (KubernetesClient client = client()) {
-      client.leases().inNamespace(NAMESPACE).withName(LeaseNames.of(election)).delete();
-    }
   }
 
   /** Returns what puts the Lease back to what it is now. */

@@ -3,24 +3,16 @@ package dev.incumbent.coordinators.kubernetes;
 import io.fabric8.kubernetes.api.model.AuthInfoBuilder;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.NamespaceBuilder;
-import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.io.IOException;
 import java.net.URI;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import org.junit.jupiter.api.Assumptions;
 
-/**
- * A real Kubernetes: the tests' own {@link ApiServer}, or else the cluster that $KUBECONFIG names,
- * if its API server listens on loopback, as those of kind, minikube and k3d do. Each test has a
- * namespace of its own there, which it deletes.
- */
+/** The tests' own {@link ApiServer}. Each test has a namespace there, which it deletes. */
 final class RealCluster implements Cluster {
   private final String kubeconfig;
   private final URI server;
@@ -31,23 +23,8 @@ final class RealCluster implements Cluster {
     this.server = server;
   }
 
-  /** Skips the tests where there is none: the mock has passed them then. */
   static RealCluster begin() throws Exception {
-    if (ApiServer.isThere()) {
-      return ApiServer.begin().cluster();
-    }
-    String file = System.getenv("KUBECONFIG");
-    if (file == null || !Files.isRegularFile(Path.of(file))) {
-      System.err.println(
-          "SKIPPED: every test on a real Kubernetes, because $KUBECONFIG names no file either");
-      Assumptions.abort("$KUBECONFIG names no file");
-    }
-    String kubeconfig = Files.readString(Path.of(file));
-    URI server = URI.create(Config.fromKubeconfig(kubeconfig).getMasterUrl());
-    Assumptions.assumeTrue(
-        List.of("127.0.0.1", "localhost").contains(server.getHost()),
-        "the API server of $KUBECONFIG is not on loopback");
-    return new RealCluster(kubeconfig, server);
+    return ApiServer.begin().cluster();
   }
 
   @Override

@@ -1,4 +1,4 @@
-/** Tests of elections in Leases, on fabric8's mock API server and on a real one. */
+/** Tests of elections in Leases, on a real API server; some faults need fabric8's mock. */
 @NullMarked
 package dev.incumbent.coordinators.kubernetes;
 
