@@ -66,8 +66,8 @@
     <!-- Every archive entry carries this time, so that one source gives one jar. -->
     <project.build.outputTimestamp>2026-01-01T00:00:00Z</project.build.outputTimestamp>
 
-    <!-- The format gate runs here; the profiles `jar` and `fix` move it out of the way. -->
-    <format.check.phase>process-sources</format.check.phase>
+    <!-- The format gate runs last, so that it keeps no test from running. The profiles `jar` and `fix` turn it off. -->
+    <format.check.phase>verify</format.check.phase>
     <lint.sources>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR</lint.sources>
     <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -XepDisableAllWarnings</lint.tests>
     <!-- Automatic-Module-Name; each module overrides it. -->
@@ -81,22 +81,17 @@
     <maven.deploy.skip>false</maven.deploy.skip>
     <!-- A module whose tests gain nothing on a second JDK sets this to true. -->
     <newest.jvm.skip>false</newest.jvm.skip>
-    <!-- The same for some of a module's test classes. -->
-    <newest.jvm.left.out>none</newest.jvm.left.out>
     <!-- Tests are over before the optimizing compiler has paid off: without it they take half the processor time. On
          the second JDK they have it. The sizes spare them full collections, which stop every node and client of a
          test at once: on a busy machine for longer than an election timeout. -->
     <test.jvm.quick>-XX:TieredStopAtLevel=1 -XX:+UseSerialGC -XX:MetaspaceSize=256m -Xms1g -Xmn128m</test.jvm.quick>
-    <!-- How many test classes run side by side in a module's JVM: more where tests wait, not compute. -->
+    <!-- How many test classes run at once in a module's JVM. ./verify raises it for suites, which mostly wait. -->
     <tests.at.once>2</tests.at.once>
     <!-- Ends a test that hangs, unless it has a timeout of its own. -->
     <tests.timeout>5m</tests.timeout>
-    <!-- Tags: what is long by nature waits for the option all of ./verify, whole benchmarks for its option bench. -->
+    <!-- JUnit tag expressions. A test without a tag needs no server and no real timer; CONTRIBUTING.md has the tags. -->
     <tests.only />
-    <tests.left.out>long,bench</tests.left.out>
-    <!-- For modules whose tests only compute, and wait for no clock: ./verify, which lists them, runs their long tests
-         beside the real faults, on the processor time that those leave. -->
-    <tests.that.compute.later>false</tests.that.compute.later>
+    <tests.left.out>any()</tests.left.out>
     <!-- A module whose tests others use, such as its servers' starters, sets this to package. -->
     <tests.jar.phase>none</tests.jar.phase>
 
@@ -762,10 +757,8 @@
                   <argLine>${test.jvm.options}</argLine>
                   <skip>${newest.jvm.skip}</skip>
                   <groups combine.self="override" />
-                  <excludedGroups>long</excludedGroups>
-                  <excludes>
-                    <exclude>${newest.jvm.left.out}</exclude>
-                  </excludes>
+                  <!-- What a server answers does not depend on the JDK. -->
+                  <excludedGroups>long,postgresql,mariadb,mysql</excludedGroups>
                   <reportsDirectory>${project.build.directory}/surefire-reports-newest-jvm</reportsDirectory>
                 </configuration>
               </execution>

@@ -17,6 +17,5 @@
 
   <properties>
     <module.name>dev.incumbent.api</module.name>
-    <skipTests>${tests.that.compute.later}</skipTests>
   </properties>
 </project>

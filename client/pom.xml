@@ -19,7 +19,6 @@
     <module.name>dev.incumbent.client</module.name>
     <!-- Core's tests run on the second JDK; what these add there is minutes. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>6</tests.at.once>
   </properties>
 
   <dependencies>

@@ -19,7 +19,6 @@
     <module.name>dev.incumbent.cluster</module.name>
     <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>6</tests.at.once>
   </properties>
 
   <dependencies>

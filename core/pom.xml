@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.core</module.name>
-    <skipTests>${tests.that.compute.later}</skipTests>
   </properties>
 
   <dependencies>

@@ -21,7 +21,6 @@
     <module.name>dev.incumbent.cli</module.name>
     <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>5</tests.at.once>
     <!-- Its tests' way to run commands serves those of the laboratory, too. -->
     <tests.jar.phase>package</tests.jar.phase>
   </properties>

@@ -19,7 +19,6 @@
     <module.name>dev.incumbent.coordinators.etcd</module.name>
     <!-- Its tests start real servers: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>8</tests.at.once>
   </properties>
 
   <dependencyManagement>

@@ -19,7 +19,6 @@
     <module.name>dev.incumbent.coordinators.jdbc</module.name>
     <!-- Its tests start real servers and processes: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>5</tests.at.once>
     <hikari.version>5.1.0</hikari.version>
     <mysql.driver.version>26.10.0</mysql.driver.version>
   </properties>

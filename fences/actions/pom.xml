@@ -17,7 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.fence.actions</module.name>
-    <tests.at.once>4</tests.at.once>
   </properties>
 
   <dependencies>

@@ -17,9 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.fence.jdbc</module.name>
-    <tests.at.once>4</tests.at.once>
-    <!-- What a server answers does not depend on who asks: H2 and SQLite, which run in the JVM, do for the second. -->
-    <newest.jvm.left.out>%regex[.*/(Mariadb|Mysql|Postgres)[A-Za-z]*Test.*]</newest.jvm.left.out>
     <hikari.version>7.1.0</hikari.version>
     <!-- The last that needs no newer Java than 17. -->
     <jooq.version>3.19.40</jooq.version>

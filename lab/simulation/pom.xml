@@ -21,7 +21,6 @@
     <module.name>dev.incumbent.lab.simulation</module.name>
     <!-- A thousand worlds, for a minute: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <skipTests>${tests.that.compute.later}</skipTests>
   </properties>
 
   <dependencies>

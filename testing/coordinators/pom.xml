@@ -21,7 +21,6 @@
     <module.name>dev.incumbent.coordinators.run</module.name>
     <!-- Its tests start real servers and processes, and mostly wait for leases: on one JDK, all side by side. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>8</tests.at.once>
   </properties>
 
   <dependencies>

@@ -21,7 +21,6 @@
     <module.name>dev.incumbent.model</module.name>
     <!-- The models know nothing of our code: a second JVM would tell nothing new. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <skipTests>${tests.that.compute.later}</skipTests>
   </properties>
 
   <dependencies>

@@ -2,8 +2,8 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionEvent;
@@ -10,6 +9,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.session.SessionId;
+import dev.incumbent.testing.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

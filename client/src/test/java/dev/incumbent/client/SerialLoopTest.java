@@ -2,12 +2,12 @@ package dev.incumbent.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClientSettings;
 import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Three processes over a database server, each of which throws now and then. */
+@Tag("client")
 @Tag("long")
 @Isolated
 final class FaultyReplicasTest {

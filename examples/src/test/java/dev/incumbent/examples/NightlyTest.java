@@ -15,6 +15,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -26,6 +27,7 @@ class NightlyTest {
   @TempDir private Path folder;
 
   @Test
+  @Tag("client")
   void runsOnceUnderAToken() throws Exception {
     int port = freePort();
     String address = "127.0.0.1:" + port;

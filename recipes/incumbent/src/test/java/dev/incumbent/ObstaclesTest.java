@@ -2,12 +2,12 @@ package dev.incumbent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -19,18 +19,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What keeps a replica from leading is said: at once in its health, and once in the log. */
+@Tag("client")
 @Timeout(60)
 final class ObstaclesTest {
   private static final String WHY =
@@ -137,7 +138,8 @@ final class ObstaclesTest {
         Incumbent replica = Incumbent.connect(url + "wrong")) {
       replica.lead("mail", leadership -> {});
 
-      Await.until(() -> replica.coordinator().health().why().contains("Wrong user name or password"));
+      Await.until(
+          () -> replica.coordinator().health().why().contains("Wrong user name or password"));
 
       assertThat(first.isValid(1)).isTrue();
       assertThat(logged.lines)

@@ -21,11 +21,13 @@ import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The table of exit codes, at a real node and at none. */
+@Tag("cli")
 @Timeout(180)
 class ExitCodeTest {
   @TempDir Path folder;

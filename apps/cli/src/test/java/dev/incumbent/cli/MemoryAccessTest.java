@@ -10,11 +10,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A JVM that denies {@code sun.misc.Unsafe}, which takes Java 24 or later. */
+@Tag("cli")
 @Timeout(180)
 class MemoryAccessTest {
   private static final int FIRST_THAT_DENIES = 24;

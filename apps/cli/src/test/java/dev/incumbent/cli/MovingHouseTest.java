@@ -19,12 +19,14 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
 /** A live election goes from one coordinator to another, by the steps of {@code docs/moving.md}. */
+@Tag("cli")
 @Timeout(180)
 class MovingHouseTest {
   private static final ElectionName ORDERS = new ElectionName("orders");

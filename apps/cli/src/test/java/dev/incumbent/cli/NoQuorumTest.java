@@ -3,19 +3,20 @@ package dev.incumbent.cli;
 import static dev.incumbent.cli.CommandProcesses.assertFailed;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandProcesses.Running;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.LocalCluster;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,6 +24,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Exit code 3 on real processes: two of three nodes are down. */
+@Tag("cli")
 @Order(1) // It waits long: begun late, it would end alone.
 @Timeout(240)
 @ExtendWith(ClassArchive.class)
@@ -56,8 +58,7 @@ class NoQuorumTest {
     assertThat(first.exitCode()).as(first.err()).isZero();
     // Two nodes are enough to acknowledge it, and the one that is to survive may be the third.
     String survivor = "incumbent://" + cluster.address(2);
-    Await.until(
-        () -> CommandLineRun.at(survivor, "get", "k", "--stale").out().equals("first\n"));
+    Await.until(() -> CommandLineRun.at(survivor, "get", "k", "--stale").out().equals("first\n"));
   }
 
   @AfterEach

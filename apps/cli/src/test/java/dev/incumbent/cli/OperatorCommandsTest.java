@@ -22,11 +22,13 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What an operator commands, at a real node. */
+@Tag("cli")
 @Timeout(180)
 class OperatorCommandsTest {
   @TempDir Path folder;

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Servers and candidates as a service manager, a load balancer and Prometheus see them. */
+@Tag("cli")
 @Tag("long")
 @Timeout(240)
 @ExtendWith(ClassArchive.class)

@@ -18,6 +18,7 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Order;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -29,6 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
  * <p>A client learns its node's own address, and would go around any proxy. So the node has a name
  * that means one loopback address to itself, and to a client that is to be watched another.
  */
+@Tag("cli")
 @Order(1) // It waits long: begun late, it would end alone.
 @Timeout(240)
 @ExtendWith(ClassArchive.class)

@@ -8,8 +8,10 @@ import java.nio.file.Files;
 import java.nio.file.StandardOpenOption;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class LabRegistryTest {
   private final LabRegistry registry = LabRegistry.open("test-" + ProcessHandle.current().pid());
   private final Process process = start();

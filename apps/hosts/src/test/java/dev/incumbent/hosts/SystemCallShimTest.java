@@ -9,10 +9,12 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.time.Instant;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a preloaded library bends, as a process sees it; skipped where no compiler is. */
+@Tag("lab")
 class SystemCallShimTest {
   @TempDir private Path folder;
 

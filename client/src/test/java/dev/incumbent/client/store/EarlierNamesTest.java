@@ -26,10 +26,12 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Records of an earlier version, which took each form of a name for another one. */
+@Tag("client")
 @Timeout(60)
 final class EarlierNamesTest {
   private static final ElectionName COMPOSED = new ElectionName("Caf\u00e9");

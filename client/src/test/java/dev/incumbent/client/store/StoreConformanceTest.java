@@ -6,8 +6,10 @@ import dev.incumbent.kit.coordinator.SideBySide;
 import dev.incumbent.kit.store.CuttableStores;
 import dev.incumbent.kit.store.MemoryRecords;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 
 /** Records in memory, found out about by polling. */
+@Tag("client")
 @SideBySide
 final class StoreConformanceTest extends CoordinatorKit {
   private final CuttableStores stores =

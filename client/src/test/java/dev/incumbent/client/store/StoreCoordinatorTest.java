@@ -29,10 +29,12 @@ import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A client's private node and its store: what the threads around the decisions do. */
+@Tag("client")
 @Timeout(60)
 final class StoreCoordinatorTest {
   private static final ElectionName ELECTION = new ElectionName("orders");

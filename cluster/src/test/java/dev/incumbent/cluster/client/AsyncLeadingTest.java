@@ -3,18 +3,20 @@ package dev.incumbent.cluster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Work that needs no thread while it goes on. */
+@Tag("cluster")
 class AsyncLeadingTest extends ScriptedCoordinator {
   private static boolean hasThread() {
     return Thread.getAllStackTraces().values().stream()

@@ -3,7 +3,6 @@ package dev.incumbent.cluster.client;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.SessionEvent;
@@ -13,11 +12,14 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 class EndingTest extends ScriptedCoordinator {
   private static CompletableFuture<Integer> callThatWaits(
       Leadership held, CountDownLatch inside, CountDownLatch let) {

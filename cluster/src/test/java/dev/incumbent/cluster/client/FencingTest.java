@@ -2,7 +2,6 @@ package dev.incumbent.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.EndReason;
@@ -13,12 +12,15 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Predecessor;
 import dev.incumbent.session.SessionId;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** S-4: predecessors are fenced by action before the work starts, each action in time and order. */
+@Tag("cluster")
 class FencingTest extends ScriptedCoordinator {
   private static final Duration LONG = Duration.ofSeconds(30);
 

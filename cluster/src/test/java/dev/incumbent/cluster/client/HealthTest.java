@@ -2,7 +2,6 @@ package dev.incumbent.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.Candidacy;
@@ -15,15 +14,18 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
 import dev.incumbent.fencing.Incarnation;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What a candidacy and an application are told of their own health and of the coordinator's. */
+@Tag("cluster")
 class HealthTest extends ScriptedCoordinator {
   private final AtomicBoolean healthy = new AtomicBoolean(true);
 

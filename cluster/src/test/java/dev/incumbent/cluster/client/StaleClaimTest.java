@@ -2,13 +2,15 @@ package dev.incumbent.cluster.client;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.error.Failure;
+import dev.incumbent.testing.Await;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** S-1, the floor: what a promotion makes of fences that have seen larger tokens. */
+@Tag("cluster")
 class StaleClaimTest extends ScriptedCoordinator {
   @Test
   void s1_asksEveryFenceAndThenForATokenAboveTheHighest() {

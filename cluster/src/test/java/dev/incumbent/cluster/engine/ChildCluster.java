@@ -1,7 +1,7 @@
 package dev.incumbent.cluster.engine;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;

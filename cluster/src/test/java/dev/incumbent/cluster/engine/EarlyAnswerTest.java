@@ -2,8 +2,8 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,11 +12,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** S-8: a follower says of no entry that it has it before its disk does, however often it comes. */
+@Tag("cluster")
 @Timeout(180)
 class EarlyAnswerTest {
 
@@ -122,8 +124,7 @@ class EarlyAnswerTest {
       cluster.write("a");
       // A vote from a node that has no entry at all elects nobody: its disk may have been replaced.
       for (Node node : cluster.nodes()) {
-        Await.until(
-            node.id() + " has an entry", () -> node.machine().texts().contains("a"));
+        Await.until(node.id() + " has an entry", () -> node.machine().texts().contains("a"));
       }
       // Without answers to entries it may lose its office before it has written them.
       Await.until(

@@ -1,16 +1,18 @@
 package dev.incumbent.cluster.engine;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A new cluster's first leader can lose its office before anybody has its first entry. */
+@Tag("cluster")
 @Timeout(180)
 class FirstEntryTest {
 

@@ -3,10 +3,10 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import dev.incumbent.cluster.folder.FolderLock;
 import dev.incumbent.error.RejectedException;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetSocketAddress;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 @Timeout(180)
 class LifecycleTest {
 
@@ -69,8 +70,7 @@ class LifecycleTest {
       assertThat(node.submit("a")).isInstanceOf(SubmitOutcome.Refused.class);
       assertThatThrownBy(() -> node.engine().snapshot().toCompletableFuture().join())
           .hasMessageContaining("closed");
-      Await.until(
-          "the loss was told", () -> node.listener().calls("lost").equals(List.of("lost")));
+      Await.until("the loss was told", () -> node.listener().calls("lost").equals(List.of("lost")));
       assertThat(node.listener().calls("failure")).isEmpty();
     }
   }
@@ -87,8 +87,7 @@ class LifecycleTest {
       Await.until(
           "it is out of service", () -> node.engine().status().role() == EngineStatus.Role.STOPPED);
       assertThat(node.machine().texts()).containsExactly("a");
-      Await.until(
-          "the loss was told", () -> node.listener().calls("lost").equals(List.of("lost")));
+      Await.until("the loss was told", () -> node.listener().calls("lost").equals(List.of("lost")));
     }
   }
 

@@ -12,11 +12,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HexFormat;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a node says on its Raft address to somebody who is no peer of its version. */
+@Tag("cluster")
 @Timeout(180)
 class PeerProtocolTest {
   /** Length, kind 1, call 0, magic, versions. */

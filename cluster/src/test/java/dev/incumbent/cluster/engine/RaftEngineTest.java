@@ -2,8 +2,8 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -13,12 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("cluster")
 @Timeout(180)
 class RaftEngineTest {
 
@@ -49,8 +51,7 @@ class RaftEngineTest {
           .allSatisfy(
               outcome -> assertThat(outcome.join()).isInstanceOf(SubmitOutcome.Applied.class));
       for (Node node : cluster.nodes()) {
-        Await.until(
-            node.id() + " has applied all", () -> node.machine().texts().equals(lines));
+        Await.until(node.id() + " has applied all", () -> node.machine().texts().equals(lines));
       }
       assertThat(cluster.nodes())
           .allSatisfy(

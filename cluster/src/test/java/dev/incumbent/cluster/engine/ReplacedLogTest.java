@@ -2,8 +2,8 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -14,11 +14,13 @@ import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a follower's log still has when a leader's snapshot takes its place. */
+@Tag("cluster")
 @Timeout(240)
 class ReplacedLogTest {
 
@@ -145,8 +147,7 @@ class ReplacedLogTest {
   private static void writeToAll(EngineCluster cluster, String line) {
     cluster.write(line);
     for (Node node : cluster.nodes()) {
-      Await.until(
-          node.id() + " has \"" + line + "\"", () -> node.machine().texts().contains(line));
+      Await.until(node.id() + " has \"" + line + "\"", () -> node.machine().texts().contains(line));
     }
   }
 

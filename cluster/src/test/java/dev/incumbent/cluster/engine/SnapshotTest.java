@@ -3,9 +3,9 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cluster.engine.EngineCluster.Node;
 import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -15,10 +15,12 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("cluster")
 @Timeout(180)
 class SnapshotTest {
 
@@ -89,8 +91,7 @@ class SnapshotTest {
       for (int i = 0; i < 2; i++) {
         cluster.write(LARGE);
       }
-      Await.until(
-          "a snapshot is written", () -> node.engine().status().log().snapshot() >= 20);
+      Await.until("a snapshot is written", () -> node.engine().status().log().snapshot() >= 20);
       cluster.write("more");
       Await.until("the log before it is deleted", () -> first(node) > 10);
     }

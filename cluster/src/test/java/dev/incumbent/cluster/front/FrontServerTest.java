@@ -3,7 +3,6 @@ package dev.incumbent.cluster.front;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.wire.Keepalive;
 import dev.incumbent.cluster.wire.StreamListener;
@@ -13,6 +12,7 @@ import dev.incumbent.core.codec.CodecException;
 import dev.incumbent.core.codec.WireFormat;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.kit.store.TcpProxy;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -25,11 +25,13 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("cluster")
 @Timeout(60)
 class FrontServerTest {
   private static final long BOUND_SECONDS = 20;

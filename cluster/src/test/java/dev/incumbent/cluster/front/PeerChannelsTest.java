@@ -2,20 +2,22 @@ package dev.incumbent.cluster.front;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.membership.PeerCalls;
 import dev.incumbent.cluster.wire.StreamListener;
 import dev.incumbent.cluster.wire.WireStream;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.kit.store.TcpProxy;
 import java.io.IOException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
+@Tag("cluster")
 @Timeout(60)
 class PeerChannelsTest {
   private static final long BOUND_SECONDS = 20;

@@ -3,7 +3,6 @@ package dev.incumbent.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.CampaignConfig;
@@ -33,6 +32,7 @@ import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.session.NodeView;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -42,13 +42,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What candidates and applications have of real nodes. */
+@Tag("cluster")
 @Timeout(180)
 class CandidateFeaturesTest {
   private static final ElectionName ELECTION = new ElectionName("nightly");

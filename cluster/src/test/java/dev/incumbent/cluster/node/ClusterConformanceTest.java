@@ -8,9 +8,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Three real nodes in this process. */
+@Tag("cluster")
+@Tag("ci")
 @SideBySide
 final class ClusterConformanceTest extends CoordinatorKit {
   @TempDir static Path folder;

@@ -31,10 +31,12 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.LongStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The bounds of a node's queues, reached. */
+@Tag("cluster")
 @Timeout(60)
 class NodeBoundsTest {
   private static final CoordinatorState EMPTY = CoordinatorState.empty(StateConfig.defaults());

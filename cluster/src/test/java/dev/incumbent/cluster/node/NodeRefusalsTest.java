@@ -19,11 +19,13 @@ import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What a real node of one says when it must not start, and that it leaves nothing behind. */
+@Tag("cluster")
 @Timeout(120)
 class NodeRefusalsTest {
   @TempDir Path folder;

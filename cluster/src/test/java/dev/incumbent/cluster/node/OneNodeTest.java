@@ -23,11 +23,13 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A cluster of one real node, asked message by message. */
+@Tag("cluster")
 @Isolated("it looks for threads that are left")
 class OneNodeTest {
   private static final SessionId SESSION = new SessionId(1, 2);

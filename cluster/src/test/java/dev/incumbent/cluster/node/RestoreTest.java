@@ -30,11 +30,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** S-1, restore: real nodes go on from a backup of a cluster that is gone. */
+@Tag("cluster")
 @Timeout(180)
 class RestoreTest {
   private static final ElectionName ORDERS = new ElectionName("orders");

@@ -13,11 +13,13 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** L-1: a real node finds the silence of a session whose stream is open. */
+@Tag("cluster")
 @Timeout(60)
 class SilenceTest {
   private static final long PERIOD_MILLIS = 20;

@@ -5,10 +5,13 @@ import dev.incumbent.kit.fence.FenceUnderTest;
 import java.nio.file.Path;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The key-value storage of a real node: one election a check, whose grants are its claims. */
+@Tag("cluster")
+@Tag("ci")
 @Timeout(120)
 final class StoreFenceConformanceTest extends FenceKit {
   @TempDir static Path folder;

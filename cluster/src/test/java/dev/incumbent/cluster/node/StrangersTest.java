@@ -18,11 +18,13 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Two clusters with one id: one was restored from the other's backup while that still runs. */
+@Tag("cluster")
 @Timeout(180)
 class StrangersTest {
   @TempDir Path folder;

@@ -18,11 +18,13 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A cluster of three real nodes in this process. */
+@Tag("cluster")
 @Timeout(180)
 class ThreeNodesTest {
   @TempDir Path folder;

@@ -15,10 +15,12 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What an {@link Error} costs that befalls the one thread of many connections: its own one. */
+@Tag("cluster")
 @Timeout(60)
 class WireErrorsTest {
   private static final Keepalive PATIENT =

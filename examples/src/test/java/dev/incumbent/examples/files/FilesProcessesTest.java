@@ -20,11 +20,13 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the kit cannot show, since all its clients are in one process. */
+@Tag("client")
 @Timeout(120)
 final class FilesProcessesTest {
   private static final ElectionName ELECTION = new ElectionName("nightly");

@@ -5,9 +5,11 @@ import dev.incumbent.kit.store.StoreUnderTest;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The store itself: every answer that the protocol relies on. */
+@Tag("client")
 final class FilesStoreTest extends LeaseStoreKit {
   @TempDir private Path folders;
 

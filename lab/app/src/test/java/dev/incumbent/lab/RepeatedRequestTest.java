@@ -10,8 +10,10 @@ import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentLinkedQueue;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class RepeatedRequestTest {
   private final Queue<CompletableFuture<String>> answers = new ConcurrentLinkedQueue<>();
 

@@ -2,7 +2,6 @@ package dev.incumbent.micrometer;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.codec.Bytes;
@@ -15,13 +14,15 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.session.SessionId;
+import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("client")
 class IncumbentMetricsTest {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final CandidateName CANDIDATE = new CandidateName("a");
@@ -48,7 +49,8 @@ class IncumbentMetricsTest {
 
       candidacy.close();
 
-      Await.until(() -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
+      Await.until(
+          () -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
       assertThat(gauge(IncumbentMetrics.LEADING)).isZero();
       assertThat(gauge(IncumbentMetrics.LEASE_LEFT)).isZero();
     }

@@ -11,10 +11,12 @@ import dev.incumbent.election.StopSignal.Cause;
 import dev.incumbent.spi.ClientConfig;
 import java.time.Duration;
 import java.util.Arrays;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 
+@Tag("client")
 @Timeout(60)
 @ExtendWith(IncumbentExtension.class)
 final class TestCoordinatorTest {

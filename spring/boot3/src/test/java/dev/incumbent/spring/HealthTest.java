@@ -7,10 +7,12 @@ import java.util.Map;
 import java.util.Objects;
 import org.h2.tools.Server;
 import org.jspecify.annotations.Nullable;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.springframework.beans.BeanWrapperImpl;
 
+@Tag("spring")
 class HealthTest {
   @Test
   void aReplicaOnStandbyIsToldFromOneThatIsCutOff(@TempDir Path folder) throws Exception {

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.provider.CsvSource;
  * The whole command, from the packed jar, with one class broken: the checker names the rule. Where
  * this machine can make no lab it is skipped, or fails if {@code CI} is set.
  */
+@Tag("lab")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 @Tag("long")
 class RedGatesTest {

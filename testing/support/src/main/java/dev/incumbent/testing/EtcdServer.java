@@ -2,7 +2,6 @@ package dev.incumbent.testing;
 
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
-import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
@@ -13,7 +12,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** One member of etcd, as the machine has it installed, on loopback. */
 public final class EtcdServer implements StoreServer {
@@ -122,7 +120,9 @@ public final class EtcdServer implements StoreServer {
   }
 
   private Optional<String> tryCtl(List<String> arguments) throws Exception {
-    List<String> command = new ArrayList<>(List.of(ServerProgram.ETCDCTL.path().toString(), "--endpoints=127.0.0.1:" + port));
+    List<String> command =
+        new ArrayList<>(
+            List.of(ServerProgram.ETCDCTL.path().toString(), "--endpoints=127.0.0.1:" + port));
     command.addAll(setup.clientFlags());
     command.addAll(arguments);
     Redirect log = Redirect.appendTo(FOLDER.resolve("etcdctl.log").toFile());

@@ -1,18 +1,14 @@
 package dev.incumbent.testing;
 
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** A real PgBouncer in transaction mode, with one connection to the server that all share. */
 public final class PgBouncer implements AutoCloseable {

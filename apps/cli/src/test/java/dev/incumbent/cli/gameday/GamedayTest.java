@@ -2,7 +2,6 @@ package dev.incumbent.cli.gameday;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
@@ -13,6 +12,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.LocalCluster;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -32,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Game days on a real cluster, with {@code run} candidates as real processes. */
+@Tag("cli")
 @Timeout(300)
 @Tag("long")
 @ExtendWith(ClassArchive.class)

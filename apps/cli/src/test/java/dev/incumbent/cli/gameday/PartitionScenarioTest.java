@@ -2,7 +2,6 @@ package dev.incumbent.cli.gameday;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.ClassArchive;
@@ -10,6 +9,7 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.DevOnHosts;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -25,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Game days on the hosts of {@code dev --hosts}: the partition, and the crash of a node there. */
+@Tag("cli")
 @Timeout(300)
 @Tag("long")
 @ExtendWith(ClassArchive.class)

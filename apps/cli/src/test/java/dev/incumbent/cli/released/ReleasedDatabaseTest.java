@@ -4,7 +4,6 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonObject;
-import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StaleTokenException;
@@ -13,6 +12,7 @@ import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
+import dev.incumbent.testing.PostgresServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -21,6 +21,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -57,6 +58,8 @@ final class ReleasedDatabaseTest {
   }
 
   @Test
+  @Tag("postgresql")
+  @Tag("ci")
   void opensElectionsAndFencesInPostgres() throws Exception {
     PostgresServer server = PostgresServer.begin();
     try {

@@ -24,12 +24,14 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** Whether a run is due, by what an election shows. */
+@Tag("cli")
 class CompletedRunsTest {
   private static final ElectionName ELECTION = new ElectionName("backup");
   private static final Duration HOUR = Duration.ofHours(1);

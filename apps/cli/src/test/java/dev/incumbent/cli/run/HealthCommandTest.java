@@ -7,10 +7,12 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A shell command is a health check by its exit code. */
+@Tag("cli")
 final class HealthCommandTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** {@code run --every}, started by several hosts as their schedulers do, over one SQLite file. */
+@Tag("cli")
 @Timeout(240)
 @Tag("long")
 @ExtendWith(ClassArchive.class)

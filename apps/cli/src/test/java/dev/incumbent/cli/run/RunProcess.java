@@ -2,18 +2,16 @@ package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.DefaultSignals;
-import dev.incumbent.testing.Await;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.Main;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.DefaultSignals;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
-import java.util.function.BooleanSupplier;
 
 /** A process of the command line's own, and what it said. */
 record RunProcess(Process process, Path said) implements AutoCloseable {

@@ -11,9 +11,11 @@ import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collections;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What is told of a command that ended by itself, or never began. */
+@Tag("cli")
 final class CommandEndsTest extends Supervised {
   @Test
   void passesExitCodeZeroOn() throws Exception {

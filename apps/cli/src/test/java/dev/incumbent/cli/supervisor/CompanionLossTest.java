@@ -3,10 +3,10 @@ package dev.incumbent.cli.supervisor;
 import static dev.incumbent.cli.supervisor.Rig.inMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Unsupervised;
+import dev.incumbent.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the wrapper does when somebody kills or stops its companion. */
+@Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class CompanionLossTest {
   @TempDir Path folder;

@@ -11,11 +11,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the command gets of the wrapper's: streams, environment, arguments, signals, folder. */
+@Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class InheritanceTest {
   private static final long FAR = 60_000;

@@ -1,10 +1,9 @@
 package dev.incumbent.cli.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.fail;
 
-import dev.incumbent.testing.DefaultSignals;
 import dev.incumbent.testing.Await;
+import dev.incumbent.testing.DefaultSignals;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.file.Files;
@@ -15,7 +14,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /** Real processes for the supervisor's tests: starts them, signals them, reads what they left. */

@@ -9,19 +9,21 @@ import static dev.incumbent.cli.supervisor.Rig.settle;
 import static dev.incumbent.cli.supervisor.Rig.shell;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.cli.supervisor.CommandEnd.Exited;
 import dev.incumbent.cli.supervisor.CommandEnd.NotStarted;
 import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Stuck;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cli")
 final class SupervisorTest extends Supervised {
   @Test
   void isAvailableHere() throws Exception {

@@ -1,7 +1,6 @@
 package dev.incumbent.cli.supervisor;
 
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -9,11 +8,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** The command at a terminal, which {@code script} (Debian: bsdutils, essential) provides. */
+@Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class TerminalTest {
   private static final String INTERRUPT = "\u0003";

@@ -14,9 +14,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** What the supervisor does when the wall clock moves otherwise than the monotonic one. */
+@Tag("cli")
 final class WallClockTest extends Supervised {
   @Test
   void doesNotStartWhenTheWallClockGainedSinceTheRenewal() throws Exception {

@@ -8,11 +8,13 @@ import java.nio.file.Path;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What becomes of the command when the wrapper, a JVM of its own here, is killed or stopped. */
+@Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class WrapperLossTest {
   @TempDir Path folder;

@@ -20,10 +20,12 @@ import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The test is the peer: it accepts the line's connections and answers by hand. */
+@Tag("cluster")
 @Timeout(60)
 class PeerLineTest {
   private static final int MAX_BODY = 1_000;

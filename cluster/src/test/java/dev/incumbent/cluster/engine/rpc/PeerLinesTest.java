@@ -10,10 +10,12 @@ import java.nio.channels.SocketChannel;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The test is the peer: it accepts connections and answers nothing. */
+@Tag("cluster")
 @Timeout(60)
 class PeerLinesTest {
   private static final int MAX_BODY = 1_000;

@@ -3,9 +3,8 @@ package dev.incumbent.coordinators.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.hosts.Ports;
 import dev.incumbent.error.UnavailableException;
-import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.hosts.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Tag;
@@ -14,8 +13,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens and certificates, against a Consul that asks for them. */
+@Tag("consul")
 @Timeout(120)
-@Tag("long")
 final class ConsulAccessTest {
   private static final String ACLS =
       ", \"acl\": {\"enabled\": true, \"default_policy\": \"deny\", \"tokens\": {\"master\": \""

@@ -10,8 +10,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** Elections in a real Consul. */
+@Tag("consul")
 @SideBySide
-@Tag("long")
 final class ConsulConformanceTest extends CoordinatorKit {
   private static ConsulServer server;
 

@@ -11,8 +11,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** Three servers, of which the one that leads them is killed. */
+@Tag("consul")
 @Timeout(300)
-@Tag("long")
 final class ConsulFailoverTest {
   /** Longer than Consul takes to find a new leader, also on a busy machine. */
   private static final Duration TTL = Duration.ofSeconds(40);

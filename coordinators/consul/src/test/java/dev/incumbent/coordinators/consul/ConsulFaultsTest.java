@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Three servers of Consul, and wires to them, that fail. */
+@Tag("consul")
 @SideBySide
 @Tag("long")
 @Isolated

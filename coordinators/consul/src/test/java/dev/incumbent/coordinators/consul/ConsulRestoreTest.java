@@ -21,8 +21,8 @@ import org.junit.jupiter.api.Timeout;
 /**
  * A storage that goes back: restored backups, deleted keys, a new Consul in the old one's place.
  */
+@Tag("consul")
 @Timeout(300)
-@Tag("long")
 final class ConsulRestoreTest {
   private static final String KEY = "/v1/kv/place/elections/orders";
   private static final Duration TTL = Duration.ofSeconds(4);

@@ -1,10 +1,9 @@
 package dev.incumbent.coordinators.consul;
 
-import dev.incumbent.hosts.Ports;
-import dev.incumbent.testing.ServerProgram;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
-import java.io.File;
+import dev.incumbent.testing.ServerProgram;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.URI;
@@ -17,12 +16,10 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import org.junit.jupiter.api.Assumptions;
 
 /** A server of Consul on ports of loopback, with its files under {@code target/}. */
 final class ConsulServer implements StoreServer {
@@ -133,7 +130,8 @@ final class ConsulServer implements StoreServer {
     Path file = Files.writeString(folder.resolve("config.json"), config);
     Redirect log = Redirect.appendTo(folder.resolve("log").toFile());
     ProcessBuilder agent =
-        new ProcessBuilder(ServerProgram.CONSUL.path().toString(), "agent", "-config-file", file.toString());
+        new ProcessBuilder(
+            ServerProgram.CONSUL.path().toString(), "agent", "-config-file", file.toString());
     agent.environment().put("TMPDIR", folder.toAbsolutePath().toString());
     process = Optional.of(agent.redirectOutput(log).redirectError(log).start());
   }

@@ -8,7 +8,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** Records in a real Consul, each place a prefix of its own. */
-@Tag("long")
+@Tag("consul")
 final class ConsulStoreTest extends LeaseStoreKit {
   private static ConsulServer server;
 

@@ -14,8 +14,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** A proxy before Consul that sends each write twice, and passes the second answer on. */
+@Tag("consul")
 @Timeout(120)
-@Tag("long")
 final class SentTwiceTest {
   @Test
   void aWriteThatWasSentTwiceIsNotTakenForRefused() throws Exception {

@@ -3,7 +3,6 @@ package dev.incumbent.coordinators.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.IncumbentException;
@@ -11,6 +10,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.testing.EtcdServer;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -20,11 +20,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** An etcd that wants to know who asks: by certificate, and by user and password. */
+@Tag("etcd")
 @Timeout(240)
 final class EtcdAccessTest {
   private static final ElectionName ORDERS = Leading.ORDERS;

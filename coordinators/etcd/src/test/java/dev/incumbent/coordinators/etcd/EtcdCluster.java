@@ -1,9 +1,9 @@
 package dev.incumbent.coordinators.etcd;
 
-import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.EtcdServer;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;

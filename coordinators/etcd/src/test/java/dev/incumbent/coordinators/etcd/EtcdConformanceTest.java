@@ -1,15 +1,17 @@
 package dev.incumbent.coordinators.etcd;
 
-import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;
 import dev.incumbent.kit.store.WiredClients;
+import dev.incumbent.testing.EtcdServer;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Elections in a real etcd, told of changes. */
+@Tag("etcd")
 @SideBySide
 final class EtcdConformanceTest extends CoordinatorKit {
   private static EtcdServer server;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Elections in a cluster of three to which everything happens. */
+@Tag("etcd")
 @SideBySide
 @Tag("long")
 @Isolated

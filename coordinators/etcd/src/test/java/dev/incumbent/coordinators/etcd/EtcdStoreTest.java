@@ -2,12 +2,14 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderTest;
+import dev.incumbent.testing.EtcdServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("etcd")
 final class EtcdStoreTest extends LeaseStoreKit {
   private static EtcdServer server;
 

@@ -1,10 +1,10 @@
 package dev.incumbent.coordinators.etcd;
 
-import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.EtcdServer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

@@ -2,7 +2,6 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
@@ -11,6 +10,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.EtcdServer;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -19,10 +19,12 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** That changes are told, whatever became of the watch. */
+@Tag("etcd")
 @Timeout(240)
 final class EtcdWatchTest {
   private static final ClientConfig PATIENT =

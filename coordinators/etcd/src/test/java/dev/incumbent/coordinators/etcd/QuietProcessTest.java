@@ -2,20 +2,21 @@ package dev.incumbent.coordinators.etcd;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.error.UnavailableException;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.EtcdServer;
-import dev.incumbent.error.UnavailableException;
-import dev.incumbent.kit.store.StoreServer;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the libraries do to a process that uses them: keep it alive, or fill its log. */
+@Tag("etcd")
 @Timeout(240)
 final class QuietProcessTest {
   private static final int CALLS = 20;

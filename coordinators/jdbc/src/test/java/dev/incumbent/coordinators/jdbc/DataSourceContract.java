@@ -3,11 +3,11 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.hosts.Ports;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.spi.ClientConfig;
 import java.sql.Connection;

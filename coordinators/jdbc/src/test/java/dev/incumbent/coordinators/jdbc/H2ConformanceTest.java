@@ -7,8 +7,10 @@ import dev.incumbent.kit.store.WiredClients;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Elections in a real H2 server, polled. */
+@Tag("h2")
 @SideBySide
 final class H2ConformanceTest extends CoordinatorKit {
   private static H2Server server;

@@ -8,8 +8,10 @@ import dev.incumbent.spi.ClientConfig;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("h2")
 final class H2DataSourceTest extends DataSourceContract {
   private static H2Server server;
 

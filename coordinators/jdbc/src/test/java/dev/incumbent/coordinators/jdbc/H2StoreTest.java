@@ -10,8 +10,10 @@ import java.time.Duration;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("h2")
 final class H2StoreTest extends StoreContract {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static H2Server server;

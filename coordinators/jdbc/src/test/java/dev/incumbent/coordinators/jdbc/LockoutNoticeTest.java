@@ -24,12 +24,14 @@ import java.util.logging.Logger;
 import java.util.logging.SimpleFormatter;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a process says that may not write, because another one was stopped within its write. */
+@Tag("sqlite")
 @Timeout(120)
 @Isolated("it listens to what the module logs")
 final class LockoutNoticeTest {

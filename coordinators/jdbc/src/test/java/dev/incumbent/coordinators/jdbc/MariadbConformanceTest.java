@@ -1,15 +1,17 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;
 import dev.incumbent.kit.store.WiredClients;
+import dev.incumbent.testing.MysqlServer;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Elections in a real MariaDB, polled. */
+@Tag("mariadb")
 @SideBySide
 final class MariadbConformanceTest extends CoordinatorKit {
   private static MysqlServer server;

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Elections in a real MariaDB whose wire and server fail. */
+@Tag("mariadb")
 @SideBySide
 @Tag("long")
 @Isolated

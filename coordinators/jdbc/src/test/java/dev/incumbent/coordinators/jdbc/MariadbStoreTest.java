@@ -3,7 +3,9 @@ package dev.incumbent.coordinators.jdbc;
 import dev.incumbent.testing.MysqlServer;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("mariadb")
 final class MariadbStoreTest extends MysqlContract {
   private static MysqlServer server;
 

@@ -1,10 +1,10 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;
 import dev.incumbent.kit.store.WiredClients;
+import dev.incumbent.testing.MysqlServer;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -14,6 +14,7 @@ import org.junit.jupiter.api.Tag;
  * Elections in a real MySQL, by its own driver. What the driver does differently in MariaDB is
  * {@link MysqlStoreTest}'s.
  */
+@Tag("mariadb")
 @SideBySide
 @Tag("long")
 final class MysqlConformanceTest extends CoordinatorKit {

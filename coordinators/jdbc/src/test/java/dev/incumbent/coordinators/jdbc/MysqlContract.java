@@ -3,10 +3,10 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.Sighting;
+import dev.incumbent.testing.MysqlServer;
 import java.net.URI;
 import java.sql.Connection;
 import java.sql.DriverManager;

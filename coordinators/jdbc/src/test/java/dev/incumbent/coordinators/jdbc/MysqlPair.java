@@ -1,10 +1,10 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.testing.MysqlServer;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.MysqlServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;

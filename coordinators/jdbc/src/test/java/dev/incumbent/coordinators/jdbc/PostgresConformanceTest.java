@@ -1,15 +1,18 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.kit.coordinator.CoordinatorKit;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest;
 import dev.incumbent.kit.coordinator.SideBySide;
 import dev.incumbent.kit.store.WiredClients;
+import dev.incumbent.testing.PostgresServer;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Elections in a real PostgreSQL, told of changes. */
+@Tag("postgresql")
+@Tag("ci")
 @SideBySide
 final class PostgresConformanceTest extends CoordinatorKit {
   private static PostgresServer server;

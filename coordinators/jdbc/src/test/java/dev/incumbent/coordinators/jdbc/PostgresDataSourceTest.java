@@ -2,19 +2,21 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.PostgresServer;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.Statement;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.postgresql.ds.PGSimpleDataSource;
 
+@Tag("postgresql")
 final class PostgresDataSourceTest extends DataSourceContract {
   private static final String END_ALL_OTHERS =
       "SELECT pg_terminate_backend(pid) FROM pg_stat_activity"

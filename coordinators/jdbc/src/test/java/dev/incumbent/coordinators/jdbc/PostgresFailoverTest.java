@@ -2,7 +2,6 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
@@ -12,14 +11,17 @@ import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.testing.PostgresServer;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** S-2 over a failover of PostgreSQL to a replica that lagged behind. */
+@Tag("postgresql")
 @Timeout(240)
 final class PostgresFailoverTest {
   private static final Duration TTL = Duration.ofSeconds(5);

@@ -3,7 +3,6 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
@@ -12,6 +11,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.PreparedStatement;
@@ -25,8 +25,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("postgresql")
 final class PostgresStoreTest extends StoreContract {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static final ClientConfig PATIENT =

@@ -5,7 +5,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("mysql")
 final class RealMysqlStoreTest extends MysqlContract {
   private static MysqlServer server;
 

@@ -6,9 +6,11 @@ import dev.incumbent.kit.coordinator.SideBySide;
 import dev.incumbent.spi.Coordinators;
 import java.nio.file.Path;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Elections in a file, polled. There is no wire to cut, and nothing to restart. */
+@Tag("sqlite")
 @SideBySide
 final class SqliteConformanceTest extends CoordinatorKit {
   @TempDir static Path folder;

@@ -28,12 +28,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** S-1, S-2: what people do to a file that holds elections, while somebody leads by it. */
+@Tag("sqlite")
 @Timeout(240)
 @Isolated("it sets a property of the whole process")
 final class SqliteFileTest {

@@ -1,9 +1,10 @@
 package dev.incumbent.coordinators.kubernetes;
 
-import dev.incumbent.hosts.Ports;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.ServerProgram;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
@@ -27,9 +28,6 @@ import java.util.function.BooleanSupplier;
  * loopback, and has its files under {@code target/}. To stop it is to kill it; etcd goes on.
  */
 final class ApiServer implements StoreServer {
-  /** Names the program's file. */
-  static final String PROGRAM = "INCUMBENT_TEST_KUBE_APISERVER";
-
   private static final Path FOLDER = Path.of("target", "kubernetes").toAbsolutePath();
   private static final String TOKEN = "not-to-be-shown";
   private static final int LOOKS = 600;
@@ -64,12 +62,7 @@ final class ApiServer implements StoreServer {
 
   /** One that its test may stop while others go on; it ends with the JVM, too. */
   static ApiServer another() throws Exception {
-    String program = System.getenv(PROGRAM);
-    if (program == null) {
-      throw new IllegalStateException(
-          "kube-apiserver was not found. Set " + PROGRAM + " to its path.");
-    }
-    ApiServer starting = new ApiServer(program);
+    ApiServer starting = new ApiServer(ServerProgram.KUBE_APISERVER.path().toString());
     starting.startEtcd();
     starting.start();
     starting.namespace = starting.cluster().newNamespace();

@@ -9,8 +9,8 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
 /** Elections in a real Kubernetes of this test's own. */
+@Tag("kubernetes")
 @SideBySide
-@Tag("long")
 final class ApiServerConformanceTest extends CoordinatorKit {
   private static ApiServer server;
 

@@ -21,6 +21,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Credentials that are renewed, or asked of a program, while a process runs. */
+@Tag("kubernetes")
 @Timeout(300)
 final class CredentialsTest {
   private static final ElectionName ORDERS = new ElectionName("orders");

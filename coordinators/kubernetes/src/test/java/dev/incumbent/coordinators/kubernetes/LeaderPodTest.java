@@ -11,10 +11,12 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The label by which a Service finds the leader's pod. */
+@Tag("kubernetes")
 @Timeout(300)
 final class LeaderPodTest {
   private static final String LABEL = "leader.incumbent.dev/orders";

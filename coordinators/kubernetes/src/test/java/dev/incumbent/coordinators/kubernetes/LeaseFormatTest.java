@@ -8,8 +8,10 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.utils.Serialization;
 import java.util.List;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("kubernetes")
 final class LeaseFormatTest {
   /** As client-go's elector makes it. A real API server adds nothing to what is not there. */
   @Test

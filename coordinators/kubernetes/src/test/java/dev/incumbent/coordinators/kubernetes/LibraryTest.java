@@ -11,10 +11,12 @@ import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The library in a process of its own, with what the module's pom has of it and no more. */
+@Tag("kubernetes")
 @Timeout(300)
 final class LibraryTest {
   private static final Pattern LEFT_OUT =

@@ -18,10 +18,12 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The manifests beside the page match what the code asks of the API server. */
+@Tag("kubernetes")
 @Timeout(300)
 final class ManifestsTest {
   private static final Path FOLDER = Path.of("..", "..", "docs", "coordinators", "kubernetes");

@@ -2,10 +2,10 @@ package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.hosts.Ports;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.store.StoredRecord;

@@ -20,10 +20,12 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What one election's record does to the other elections of a client: nothing. */
+@Tag("kubernetes")
 @Timeout(300)
 final class OtherRecordsTest {
   private static final ElectionName SPOILT = new ElectionName("spoilt");

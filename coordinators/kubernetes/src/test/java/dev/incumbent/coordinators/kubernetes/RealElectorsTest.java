@@ -26,8 +26,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** One Lease between candidates of ours and electors that are not. */
+@Tag("kubernetes")
 @Timeout(400)
-@Tag("long")
 final class RealElectorsTest {
   private static RealCluster cluster;
 

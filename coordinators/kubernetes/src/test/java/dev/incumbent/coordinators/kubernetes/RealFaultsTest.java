@@ -9,6 +9,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** An API server that is killed, an etcd that is put back, and wires to them that fail. */
+@Tag("kubernetes")
 @SideBySide
 @Tag("long")
 @Isolated

@@ -20,8 +20,8 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** The manifests beside the page, as a real API server takes them, and what they allow there. */
+@Tag("kubernetes")
 @Timeout(300)
-@Tag("long")
 final class RealRightsTest {
   private static RealCluster cluster;
 

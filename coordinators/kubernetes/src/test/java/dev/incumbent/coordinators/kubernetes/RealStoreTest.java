@@ -6,7 +6,7 @@ import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("kubernetes")
 final class RealStoreTest extends LeaseStoreKit {
   private static RealCluster cluster;
 

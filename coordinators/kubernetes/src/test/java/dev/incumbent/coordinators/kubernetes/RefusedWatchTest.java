@@ -15,10 +15,12 @@ import java.util.logging.Handler;
 import java.util.logging.Level;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** An API server that answers a watch with an error, as one does whose etcd cannot serve it. */
+@Tag("kubernetes")
 @Isolated("it listens to the library's log")
 final class RefusedWatchTest {
   private static final Logger LIBRARY = Logger.getLogger("io.fabric8.kubernetes.client");

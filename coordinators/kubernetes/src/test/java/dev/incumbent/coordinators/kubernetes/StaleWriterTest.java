@@ -17,9 +17,11 @@ import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Writes that were computed from a record that is not there any more, though it looks like it. */
+@Tag("kubernetes")
 final class StaleWriterTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static MockCluster cluster;

@@ -1,7 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

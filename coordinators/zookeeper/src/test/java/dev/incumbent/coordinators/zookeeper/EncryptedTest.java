@@ -10,10 +10,12 @@ import dev.incumbent.store.StoredRecord;
 import java.nio.file.Path;
 import java.time.Duration;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** TLS by the JDK's own, without the native parts that ZooKeeper brings for it. */
+@Tag("zookeeper")
 final class EncryptedTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
 

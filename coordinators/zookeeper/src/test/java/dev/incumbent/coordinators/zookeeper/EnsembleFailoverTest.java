@@ -27,9 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.curator.test.TestingZooKeeperServer;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The ensemble's own leader stops while clients write. */
+@Tag("zookeeper")
 final class EnsembleFailoverTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static final ElectionName COUNTED = new ElectionName("counted");

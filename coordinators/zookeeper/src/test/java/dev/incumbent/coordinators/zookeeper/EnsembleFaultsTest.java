@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Elections in an ensemble of three, whose own leader fails. */
+@Tag("zookeeper")
 @SideBySide
 @Tag("long")
 @Isolated

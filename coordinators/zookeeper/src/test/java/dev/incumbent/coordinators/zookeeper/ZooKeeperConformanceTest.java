@@ -7,8 +7,10 @@ import dev.incumbent.kit.store.WiredClients;
 import java.time.Duration;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
 /** Elections in a real ZooKeeper. */
+@Tag("zookeeper")
 @SideBySide
 final class ZooKeeperConformanceTest extends CoordinatorKit {
   private static ZooKeeperServer server;

@@ -31,13 +31,7 @@ final class ZooKeeperEnsemble implements StoreServer, AutoCloseable {
       Path data = ZooKeeperServer.newFolder();
       Files.createDirectories(data);
       specs.add(
-          new InstanceSpec(
-              data.toFile(),
-              Ports.free(),
-              Ports.free(),
-              Ports.free(),
-              false,
-              id));
+          new InstanceSpec(data.toFile(), Ports.free(), Ports.free(), Ports.free(), false, id));
     }
     ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(new TestingCluster(specs));
     ensemble.cluster.start();

@@ -10,6 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** Elections in one ZooKeeper server, while wires and records fail. */
+@Tag("zookeeper")
 @SideBySide
 @Tag("long")
 @Isolated

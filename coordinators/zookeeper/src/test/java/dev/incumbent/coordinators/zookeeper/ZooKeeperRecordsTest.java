@@ -24,9 +24,11 @@ import org.apache.zookeeper.data.Id;
 import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Records that people delete, restore or guard, and sessions that are lost. */
+@Tag("zookeeper")
 final class ZooKeeperRecordsTest {
   /** Longer than a busy machine takes. */
   private static final Duration PATIENT = Duration.ofSeconds(80);

@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.zookeeper;
 
-import dev.incumbent.hosts.Ports;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;

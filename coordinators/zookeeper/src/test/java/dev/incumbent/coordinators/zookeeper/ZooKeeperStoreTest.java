@@ -5,7 +5,9 @@ import dev.incumbent.kit.store.StoreUnderTest;
 import java.util.UUID;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 
+@Tag("zookeeper")
 final class ZooKeeperStoreTest extends LeaseStoreKit {
   private static ZooKeeperServer server;
 

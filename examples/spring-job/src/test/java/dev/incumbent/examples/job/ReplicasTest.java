@@ -2,8 +2,8 @@ package dev.incumbent.examples.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.testing.PostgresServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -34,6 +34,7 @@ import org.junit.jupiter.api.parallel.Isolated;
  *
  * <p>{@code -Dminutes=10} makes it last longer.
  */
+@Tag("spring")
 @Tag("long")
 @Isolated
 @Timeout(3_600)

@@ -10,10 +10,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /** A command fences by its exit code, and does not outlive its time. */
+@Tag("client")
 final class CommandActionTest {
   private static final Duration LONG = Duration.ofSeconds(30);
   private static final Incarnation PROCESS =

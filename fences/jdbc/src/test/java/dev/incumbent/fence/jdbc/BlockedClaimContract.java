@@ -3,13 +3,13 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;

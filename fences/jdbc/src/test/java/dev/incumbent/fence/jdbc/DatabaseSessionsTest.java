@@ -16,9 +16,11 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The sessions that a predecessor marked are ended, and no others. */
+@Tag("postgresql")
 final class DatabaseSessionsTest {
   private static final GrantId OLD = new GrantId(11, 12);
   private static final GrantId OTHER = new GrantId(11, 13);

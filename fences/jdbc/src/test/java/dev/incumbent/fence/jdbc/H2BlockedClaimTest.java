@@ -1,7 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 
+@Tag("h2")
 final class H2BlockedClaimTest extends BlockedClaimContract {
   @Override
   Database database() {

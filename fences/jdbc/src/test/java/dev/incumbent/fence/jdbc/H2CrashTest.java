@@ -12,12 +12,14 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
  * A server of its own, whose process dies: H2 answers a commit half a second before it writes it.
  */
+@Tag("h2")
 final class H2CrashTest {
   private static final Pattern RUNNING = Pattern.compile("tcp://[^ ]*:(\\d+)");
 

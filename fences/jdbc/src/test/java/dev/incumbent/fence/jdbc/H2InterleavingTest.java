@@ -4,8 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.fence.jdbc.Interleaving.Levels;
 import dev.incumbent.fence.jdbc.Interleaving.Verdict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("h2")
 final class H2InterleavingTest extends InterleavingContract {
   @Override
   Database database() {

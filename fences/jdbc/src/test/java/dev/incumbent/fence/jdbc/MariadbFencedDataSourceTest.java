@@ -1,7 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("mariadb")
 final class MariadbFencedDataSourceTest extends FencedSessionsContract {
   @Override
   Database database() {

@@ -10,12 +10,14 @@ import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.kit.store.TcpProxy;
 import java.sql.SQLException;
 import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * MariaDB's driver, told of several servers, connects anew by itself when a connection was lost,
  * and says so in words of its own.
  */
+@Tag("mariadb")
 final class MariadbReconnectTest {
   /** Where every answer comes, no slow one may pass for a lost connection. */
   private static final String PATIENT = "&socketTimeout=30000";

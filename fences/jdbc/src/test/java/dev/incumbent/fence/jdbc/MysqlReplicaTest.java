@@ -5,10 +5,12 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.UnavailableException;
 import java.sql.SQLException;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** A replica that an administrator may write to, and where nobody's claim arrives in time. */
+@Tag("mariadb")
 @Isolated("it makes the server that others use read-only")
 final class MysqlReplicaTest {
   @Test

@@ -3,15 +3,17 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.PgBouncer;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.testing.PgBouncer;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** A server connection is shared with other programs there, and so are names and settings on it. */
+@Tag("postgresql")
 final class PgBouncerTest {
   private static final int NAMES = 40;
 

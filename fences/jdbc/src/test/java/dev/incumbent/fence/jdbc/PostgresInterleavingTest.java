@@ -4,11 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.fence.jdbc.Interleaving.Levels;
 import dev.incumbent.fence.jdbc.Interleaving.Verdict;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
+@Tag("postgresql")
 final class PostgresInterleavingTest extends InterleavingContract {
   @Override
   Database database() {

@@ -2,7 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("mysql")
 final class RealMysqlTransactionTest extends MysqlTransactionContract {
   @Override
   Database database() {

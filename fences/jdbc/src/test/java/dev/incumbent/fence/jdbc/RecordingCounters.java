@@ -1,7 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.spi.Counters;
+import dev.incumbent.testing.Await;
 import java.util.Map;
 import java.util.concurrent.ConcurrentSkipListMap;
 

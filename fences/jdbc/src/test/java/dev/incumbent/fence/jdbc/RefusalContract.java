@@ -3,9 +3,9 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.testing.Await;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.List;

@@ -8,8 +8,10 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import java.sql.Connection;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sqlite")
 final class SqliteClaimTest extends ClaimContract {
   @Override
   Database database() {

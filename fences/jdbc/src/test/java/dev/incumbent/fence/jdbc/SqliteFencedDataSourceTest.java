@@ -2,8 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("sqlite")
 final class SqliteFencedDataSourceTest extends FencedDataSourceContract {
   @Override
   Database database() {

@@ -9,12 +9,14 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** What SQLite does differently from a database with a server. */
+@Tag("sqlite")
 final class SqliteTransactionTest {
   private static final SqliteDatabase DATABASE = SqliteDatabase.WRITE_AHEAD_LOG;
 

@@ -11,9 +11,11 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("lab")
 class PromiseWatchTest {
   private static final Duration PATIENCE = Duration.ofMillis(500);
   private static final Duration MOST = Duration.ofSeconds(1);

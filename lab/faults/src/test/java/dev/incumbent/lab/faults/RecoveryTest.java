@@ -9,9 +9,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.FutureTask;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("lab")
 class RecoveryTest {
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final Duration SETTLING = Duration.ofSeconds(6);

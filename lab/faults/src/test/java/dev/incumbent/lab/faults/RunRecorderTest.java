@@ -8,9 +8,11 @@ import dev.incumbent.history.HistoryEvent.RegisterUse;
 import dev.incumbent.history.HistoryFile;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
+@Tag("lab")
 class RunRecorderTest {
   @TempDir private Path folder;
 

@@ -8,8 +8,10 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("lab")
 class SteadyWriterTest {
   private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
   private final Semaphore writes = new Semaphore(0);

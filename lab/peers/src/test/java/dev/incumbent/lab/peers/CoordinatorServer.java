@@ -1,7 +1,6 @@
 package dev.incumbent.lab.peers;
 
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.kit.store.StoreServer;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;

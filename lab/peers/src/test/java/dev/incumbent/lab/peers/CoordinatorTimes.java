@@ -116,7 +116,8 @@ final class CoordinatorTimes {
     sides.add(Side.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
     ours.add(ours("ZooKeeper", "zookeeper", zookeeper));
 
-    Optional<CoordinatorServer> consul = server("consul", "dev.incumbent.coordinators.consul.ConsulServer", "begin");
+    Optional<CoordinatorServer> consul =
+        server("consul", "dev.incumbent.coordinators.consul.ConsulServer", "begin");
     consul.ifPresent(it -> sides.add(Side.of("Consul", "`consul lock`", consulLock(it))));
     consul.ifPresent(it -> ours.add(ours("Consul", "consul", it)));
 
@@ -128,7 +129,8 @@ final class CoordinatorTimes {
 
     server("jdbc", "dev.incumbent.testing.PostgresServer", "begin")
         .ifPresent(it -> ours.add(ours("PostgreSQL", "jdbc", it)));
-    server("jdbc", "dev.incumbent.testing.MysqlServer", "mariadb").ifPresent(it -> ours.add(ours("MariaDB", "jdbc", it)));
+    server("jdbc", "dev.incumbent.testing.MysqlServer", "mariadb")
+        .ifPresent(it -> ours.add(ours("MariaDB", "jdbc", it)));
     sides.addAll(ours);
   }
 

@@ -17,7 +17,8 @@ class SimulationTest {
   }
 
   @Test
-  @Tag("long")
+  @Tag("simulation")
+  @Tag("ci")
   void violatesNothingInAThousandSeedsThatExerciseEverything() {
     SimSoak soak = violatesNothingIn(SEEDS);
 

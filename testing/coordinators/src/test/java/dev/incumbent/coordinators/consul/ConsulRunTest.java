@@ -4,7 +4,8 @@ import dev.incumbent.coordinators.run.RunContract;
 import dev.incumbent.kit.store.StoreServer;
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("consul")
+@Tag("ci")
 final class ConsulRunTest extends RunContract {
   @Override
   protected StoreServer begin() throws Exception {

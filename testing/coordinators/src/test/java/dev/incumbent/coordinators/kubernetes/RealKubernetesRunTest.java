@@ -4,7 +4,7 @@ import dev.incumbent.coordinators.run.RunContract;
 import dev.incumbent.kit.store.StoreServer;
 import org.junit.jupiter.api.Tag;
 
-@Tag("long")
+@Tag("kubernetes")
 final class RealKubernetesRunTest extends RunContract {
   @Override
   protected StoreServer begin() throws Exception {

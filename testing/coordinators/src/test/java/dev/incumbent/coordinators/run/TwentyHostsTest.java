@@ -2,9 +2,9 @@ package dev.incumbent.coordinators.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.testing.EtcdServer;
 import dev.incumbent.testing.PostgresServer;
-import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -20,6 +20,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /** A job that the schedulers of twenty hosts start within ten seconds; a server is restarted. */
+@Tag("cli")
 @Tag("long")
 @Timeout(900)
 @Isolated("it takes the whole machine")

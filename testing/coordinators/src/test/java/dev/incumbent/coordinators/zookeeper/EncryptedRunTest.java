@@ -5,11 +5,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.coordinators.run.RunnableJar;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** ZooKeeper's client speaks TLS by Netty, which the runnable jar has in the version of etcd's. */
+@Tag("zookeeper")
 @Timeout(300)
 final class EncryptedRunTest {
   @TempDir Path folder;

@@ -2,7 +2,10 @@ package dev.incumbent.coordinators.zookeeper;
 
 import dev.incumbent.coordinators.run.RunContract;
 import dev.incumbent.kit.store.StoreServer;
+import org.junit.jupiter.api.Tag;
 
+@Tag("zookeeper")
+@Tag("ci")
 final class ZooKeeperRunTest extends RunContract {
   @Override
   protected StoreServer begin() throws Exception {

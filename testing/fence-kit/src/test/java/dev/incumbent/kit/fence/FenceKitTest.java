@@ -11,12 +11,14 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The kit itself: it acquits the honest, and convicts each liar by exactly the right checks. */
+@Tag("kits")
 class FenceKitTest {
   private static final Set<String> CHECKS =
       Arrays.stream(FenceKit.class.getMethods())

@@ -11,11 +11,13 @@ import dev.incumbent.spi.ClientConfig;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Named;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** The kit convicts no polled store for passing over who is late for its turn (L-4). */
+@Tag("kits")
 final class LateSuccessorTest {
   /** Each call of the second client takes longer than its turn of 100 ms. */
   private static final class SlowSecondClient extends CoordinatorKit {

@@ -8,8 +8,10 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.kit.coordinator.Patience;
 import dev.incumbent.spi.ClientConfig;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("kits")
 final class KitContestantTest {
   private final Patience patience = new Patience(Duration.ofSeconds(30));
   private final WitnessedSuccession succession = new WitnessedSuccession();

@@ -1,8 +1,10 @@
 package dev.incumbent.kit.store;
 
 import dev.incumbent.kit.KitTrial;
+import org.junit.jupiter.api.Tag;
 
 /** The kit for stores, on trial. */
+@Tag("kits")
 final class LeaseStoreKitTest extends KitTrial {
   private static final int AT_ONCE = 4;
 

@@ -1,7 +1,7 @@
 package dev.incumbent.kit.store;
 
-import dev.incumbent.hosts.Ports;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.store.StoredRecord;
 import java.io.DataInputStream;

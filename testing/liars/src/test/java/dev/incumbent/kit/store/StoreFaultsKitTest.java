@@ -5,6 +5,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** The kit of faults, on trial. */
+@Tag("kits")
 @Tag("long")
 @Isolated
 final class StoreFaultsKitTest extends KitTrial {

@@ -12,13 +12,13 @@ import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
-/** What is measured when something fails: each once, on real processes, and judged. */
+/** One run of each benchmark of the command line ends with a clean verdict. */
 @Tag("bench")
 @Isolated("beside another benchmark its leader starves, and is replaced")
-class FailoverBenchTest {
+class SingleRunTest {
   @ParameterizedTest
-  @ValueSource(strings = {"crash-embedded", "crash-after-lease"})
-  void measuresACrashOfOursAndJudgesIt(String benchmark) {
+  @ValueSource(strings = {"handover", "crash-embedded", "crash-after-lease", "restart"})
+  void hasACleanVerdict(String benchmark) {
     JsonObject object = bench(benchmark);
 
     assertThat(ours(object).get("median").getAsDouble()).isPositive();

@@ -1,0 +1,81 @@
+# shellcheck shell=sh disable=SC2154 # root and failed are set by the script that sources this one
+# Sourced by ./verify after setup.sh: installs the servers and tools that a suite needs, or says how to.
+
+# from_debian PROGRAM PACKAGE…: installs the packages unless the program is there.
+from_debian() {
+  wanted=$1
+  shift
+  has_program "$wanted" && return
+  if may_install; then
+    mkdir -p "$root/target"
+    apt_install "$root/target/setup.log" "$@" || tail -n 20 "$root/target/setup.log" >&2
+  fi
+  has_program "$wanted" && return
+  say "$wanted is not installed. On Debian, run: apt-get install $*"
+  exit "$failed"
+}
+
+# has_program NAME|PATTERN: on the PATH, in /usr/sbin, or matching an absolute pattern.
+has_program() {
+  # shellcheck disable=SC2086 # may be a pattern
+  for found in $1 "/usr/sbin/$1" "$(command -v "$1")"; do
+    case $found in /*) [ ! -e "$found" ] || return 0 ;; esac
+  done
+  return 1
+}
+
+# from_conda VARIABLE PROGRAM PACKAGE: exports the path of a server that Debian lacks, installed below target/servers.
+from_conda() {
+  [ -z "$(printenv "$1")" ] || return 0
+  prefix=$root/target/servers/$3
+  if [ ! -x "$prefix/bin/$2" ] && [ -z "${INCUMBENT_NO_INSTALL:-}" ] && command -v micromamba >/dev/null; then
+    say "installing $3 with micromamba"
+    mkdir -p "$root/target"
+    micromamba create -y -p "$prefix" -c conda-forge "$3" >"$root/target/setup.log" 2>&1 </dev/null ||
+      tail -n 20 "$root/target/setup.log" >&2
+  fi
+  if [ ! -x "$prefix/bin/$2" ]; then
+    say "$2 is not installed. Set $1 to its path, or run: micromamba create -p $prefix -c conda-forge $3"
+    exit "$failed"
+  fi
+  export "$1=$prefix/bin/$2"
+}
+
+# need_servers SUITE…
+need_servers() {
+  for needing; do
+    case $needing in
+      postgresql | spring)
+        has_program initdb || from_debian '/usr/lib/postgresql/*/bin/initdb' postgresql
+        from_debian pgbouncer pgbouncer
+        ;;
+      mariadb)
+        from_debian mariadbd mariadb-server-core
+        from_debian mariadb mariadb-client-core
+        ;;
+      mysql) from_conda MYSQLD mysqld mysql-server ;;
+      etcd)
+        from_debian etcd etcd-server
+        from_debian etcdctl etcd-client
+        ;;
+      consul) from_conda INCUMBENT_TEST_CONSUL consul consul ;;
+      kubernetes)
+        need_servers etcd
+        from_conda INCUMBENT_TEST_KUBE_APISERVER kube-apiserver kubernetes-server
+        ;;
+      cli) from_debian script bsdutils ;;
+      lab)
+        from_debian gcc gcc
+        from_debian /usr/include/stdio.h libc6-dev
+        ;;
+      long)
+        need_servers postgresql etcd lab
+        from_debian '/usr/lib/*/faketime/libfaketime.so.1' libfaketime
+        from_debian ip iproute2
+        from_debian iptables iptables
+        from_debian /usr/include/libnetfilter_queue libnetfilter-queue-dev
+        ;;
+      ci) need_servers postgresql mariadb etcd consul ;;
+    esac
+  done
+}
