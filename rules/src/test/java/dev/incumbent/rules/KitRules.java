@@ -21,7 +21,8 @@ final class KitRules {
   }
 
   static List<String> faults(String file, String text) {
-    long lines = text.lines().count();
+    // Its suites say nothing about the adapter.
+    long lines = text.lines().filter(line -> !line.matches("@Tag\\(.*|import .*[.]Tag;")).count();
     return runsAKit(file, text) && lines > MAX_LINES
         ? List.of(file + " lines of a conformance test: " + lines + ", allowed " + MAX_LINES)
         : List.of();

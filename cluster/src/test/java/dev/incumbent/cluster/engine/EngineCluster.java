@@ -1,6 +1,5 @@
 package dev.incumbent.cluster.engine;
 
-
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
