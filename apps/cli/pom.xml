@@ -21,7 +21,6 @@
     <module.name>dev.incumbent.cli</module.name>
     <!-- Its tests start real nodes and processes, for minutes: on one JDK. Those of core run on both. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>5</tests.at.once>
     <!-- Its tests' way to run commands serves those of the laboratory, too. -->
     <tests.jar.phase>package</tests.jar.phase>
   </properties>
@@ -124,23 +123,9 @@
       <artifactId>slf4j-jdk14</artifactId>
       <scope>runtime</scope>
     </dependency>
-    <!-- PostgreSQL's starter. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-jdbc</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
   </dependencies>

@@ -12,11 +12,14 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cluster")
 class EndingTest extends ScriptedCoordinator {
   private static CompletableFuture<Integer> callThatWaits(
       Leadership held, CountDownLatch inside, CountDownLatch let) {

@@ -1,12 +1,12 @@
 package dev.incumbent.cli.supervisor;
 
-import static dev.incumbent.cli.supervisor.Rig.await;
 import static dev.incumbent.cli.supervisor.Rig.inMillis;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Unsupervised;
+import dev.incumbent.testing.Await;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -15,11 +15,13 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What the wrapper does when somebody kills or stops its companion. */
+@Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class CompanionLossTest {
   @TempDir Path folder;
@@ -80,11 +82,11 @@ final class CompanionLossTest {
 
     Rig.signal("STOP", supervisor.companionPid());
     supervisor.extend(inMillis(60_000));
-    await("first deadline", () -> System.nanoTime() - firstNanos > 0);
+    Await.until("first deadline", () -> System.nanoTime() - firstNanos > 0);
     Rig.signal("CONT", supervisor.companionPid());
 
     long afterNanos = System.nanoTime() + Duration.ofMillis(300).toNanos();
-    await("runs on", () -> stamps.lastNanos() - afterNanos > 0);
+    Await.until("runs on", () -> stamps.lastNanos() - afterNanos > 0);
     assertThat(supervisor.stopping()).isNotDone();
     supervisor.stop();
     assertThat(Rig.end(supervisor))

@@ -4,6 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.EtcdServer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

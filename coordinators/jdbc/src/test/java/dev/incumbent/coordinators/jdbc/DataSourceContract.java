@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.spi.ClientConfig;
 import java.sql.Connection;
@@ -118,7 +119,7 @@ abstract class DataSourceContract {
 
   @Test
   void saysAtOnceThatTheDatabaseCannotBeReached() throws Exception {
-    String nowhere = server().url(StoreServer.freePort());
+    String nowhere = server().url(Ports.free());
     try (HikariDataSource pool = pool(nowhere)) {
       assertThatThrownBy(() -> connect(pool, "a"))
           .isInstanceOf(UnavailableException.class)
