@@ -88,9 +88,9 @@ public final class MysqlServer implements StoreServer {
     return program.endsWith("mariadbd");
   }
 
-  private Process serve() throws Exception {
-    Process started =
-        start(
+  private Process serve(String... options) throws Exception {
+    List<String> command =
+        new ArrayList<>(
             List.of(
                 program.toString(),
                 "--no-defaults",
@@ -106,6 +106,8 @@ public final class MysqlServer implements StoreServer {
                 "--loose-mysqlx=OFF",
                 "--skip-log-bin",
                 "--init-file=" + FOLDER.resolve("set-up.sql")));
+    command.addAll(List.of(options));
+    Process started = start(command);
     for (int i = 0; i < LOOKS && started.isAlive(); i++) {
       try {
         DriverManager.getConnection(url()).close();
@@ -158,5 +160,12 @@ public final class MysqlServer implements StoreServer {
   @Override
   public void start() throws Exception {
     process = serve();
+  }
+
+  /** Shuts the server down cleanly and starts it with further command-line options. */
+  public void restartWith(String... options) throws Exception {
+    process.destroy();
+    process.waitFor();
+    process = serve(options);
   }
 }
