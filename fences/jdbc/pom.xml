@@ -22,6 +22,9 @@
     <jooq.version>3.19.40</jooq.version>
     <spring.version>7.1.0</spring.version>
     <mysql.driver.version>26.10.0</mysql.driver.version>
+    <flyway.version>11.7.2</flyway.version>
+    <!-- Liquibase 4 has the Apache license; version 5 does not. -->
+    <liquibase.version>4.31.1</liquibase.version>
   </properties>
 
   <dependencies>
@@ -78,6 +81,36 @@
           <artifactId>protobuf-java</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- The migration files of the elections, and the tools that apply them. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-jdbc</artifactId>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>*</groupId>
+          <artifactId>*</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-database-postgresql</artifactId>
+      <version>${flyway.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.flywaydb</groupId>
+      <artifactId>flyway-mysql</artifactId>
+      <version>${flyway.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.liquibase</groupId>
+      <artifactId>liquibase-core</artifactId>
+      <version>${liquibase.version}</version>
+      <scope>test</scope>
     </dependency>
     <!-- What applications write with, as they configure it. -->
     <dependency>

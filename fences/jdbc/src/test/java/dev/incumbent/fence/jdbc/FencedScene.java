@@ -28,12 +28,14 @@ record FencedScene(
   }
 
   static FencedScene created(Database database, DataSource application) throws SQLException {
+    return created(
+        database, FencedDataSource.builder(application).claimsThrough(database.dataSource()));
+  }
+
+  static FencedScene created(Database database, FencedDataSource.Builder builder)
+      throws SQLException {
     RecordingCounters counters = new RecordingCounters();
-    FencedDataSource fenced =
-        FencedDataSource.builder(application)
-            .claimsThrough(database.dataSource())
-            .counters(counters)
-            .build();
+    FencedDataSource fenced = builder.counters(counters).build();
     Scene ledger = Scene.bare(database);
     fenced.create();
     return new FencedScene(

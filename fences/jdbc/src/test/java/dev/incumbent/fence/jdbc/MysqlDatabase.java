@@ -96,6 +96,11 @@ final class MysqlDatabase implements Database {
     return "23000";
   }
 
+  DataSource createDatabase(String name) throws SQLException {
+    run("CREATE DATABASE " + name);
+    return address(name).dataSource();
+  }
+
   /** A user with the rights that claims and writes need; the tables must be there. */
   DataSource user(String name) throws SQLException {
     run(

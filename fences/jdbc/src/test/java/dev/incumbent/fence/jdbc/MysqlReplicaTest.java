@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.testing.MysqlServer;
 import java.sql.SQLException;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -31,5 +33,27 @@ final class MysqlReplicaTest {
     }
     assertThat(scene.ledger()).containsExactly("past the fence");
     assertThat(scene.fenceToken()).isEqualTo(5);
+  }
+
+  /** Some managed replicas leave {@code read_only} off. */
+  @Test
+  void s3_refusesAServerWhoseStorageEngineIsReadOnly() throws Exception {
+    MysqlServer server = MysqlServer.mariadb();
+    try {
+      String url = server.url(server.port(), "elections");
+      DataSource database =
+          new Database.Address(url, MysqlServer.USER, MysqlServer.PASSWORD).dataSource();
+      JdbcFence fence = JdbcFence.of(database, "orders", "ledger");
+      fence.create();
+      fence.createScope(Scene.SPACE);
+      fence.claim(Scene.claim(5));
+      server.restartWith("--innodb-read-only");
+      assertThatThrownBy(() -> fence.transaction(Scene.writer(5), connection -> true))
+          .hasMessageContaining("needs the primary");
+      assertThatThrownBy(() -> fence.claim(Scene.claim(5)))
+          .hasMessageContaining("needs the primary");
+    } finally {
+      server.stop();
+    }
   }
 }

@@ -77,8 +77,14 @@ final class PostgresDatabase implements Database {
     return "SELECT pg_terminate_backend(" + session + ")";
   }
 
+  DataSource createDatabase(String name) throws SQLException {
+    run("CREATE DATABASE " + name);
+    String url = "jdbc:postgresql://127.0.0.1:" + port() + "/" + name;
+    return new Address(url, "postgres", "postgres").dataSource();
+  }
+
   /** A role with the rights that claims and writes need; the tables must be there. */
-  DataSource user(String name) throws SQLException {
+  synchronized DataSource user(String name) throws SQLException {
     run(
         "DO $$ BEGIN CREATE ROLE "
             + name

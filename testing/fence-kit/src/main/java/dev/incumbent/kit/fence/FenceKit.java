@@ -44,11 +44,12 @@ import org.junit.jupiter.api.Test;
  * a storage that the half-way write of {@link FenceUnderTest#halfWrites} does not stop at; these
  * are each adapter's own tests.
  *
- * <p>Threads and time: nothing sleeps. What must happen is waited for within {@link
+ * <p>Threads and time: only one write pauses, for 100 ms. What must happen is waited for within {@link
  * FenceUnderTest#patience}; a claim is given {@value #CHANCE_MILLIS} ms to do what it must not.
  */
 public abstract class FenceKit extends ClaimChecks {
   private static final long CHANCE_MILLIS = 200;
+  private static final Duration SHORT_LEASE = Duration.ofMillis(20);
   private static final int RACES = 5;
   private static final int RACING_CLAIMS = 4;
   private static final int RACING_WRITERS = 3;
@@ -74,6 +75,16 @@ public abstract class FenceKit extends ClaimChecks {
         .as("what took effect of a write that passed its check before the claim")
         .isEqualTo(overtook ? atTheClaim : expected);
     write(current, "of the new leader");
+  }
+
+  /** The lease is renewed all the time: the same short time is always left. */
+  @Test
+  public final void s4_writeLastsAsLongAsItsLeadership() throws Exception {
+    Claim current = claimed();
+    Claim renewed = new Claim(current.space(), current.token(), current.grant(), () -> SHORT_LEASE);
+    Step half = halfWrite(renewed, "slow");
+    TimeUnit.MILLISECONDS.sleep(5 * SHORT_LEASE.toMillis());
+    assertThat(takesEffect(half)).as("a valid leader's write that paused took effect").isTrue();
   }
 
   @Test

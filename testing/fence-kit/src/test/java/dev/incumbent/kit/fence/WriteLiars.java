@@ -5,6 +5,7 @@ import static dev.incumbent.kit.fence.Liar.that;
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.util.List;
 import java.util.stream.Stream;
 
@@ -65,6 +66,7 @@ final class WriteLiars {
             "s3_takesWhatTheCurrentGrantWrites",
             "s1_repeatsTheClaimOfTheSameGrant",
             "s3_nothingOfTheOldLandsAfterTheClaim"),
+        that("ignores renewals during a write", IgnoresRenewals::new, "s4_writeLastsAsLongAsItsLeadership"),
         that(
             "swaps the tokens of a stale write",
             SwapsTokens::new,
@@ -141,6 +143,20 @@ final class WriteLiars {
         }
         drops = !drops;
       }
+    }
+  }
+
+  private static final class IgnoresRenewals extends MemoryFence {
+    @Override
+    Step beginWrite(Claim writer, String effect) {
+      long deadline = System.nanoTime() + writer.remaining().get().toNanos();
+      Step finish = super.beginWrite(writer, effect);
+      return () -> {
+        if (System.nanoTime() - deadline > 0) {
+          throw new IllegalStateException("idle for too long");
+        }
+        finish.run();
+      };
     }
   }
 

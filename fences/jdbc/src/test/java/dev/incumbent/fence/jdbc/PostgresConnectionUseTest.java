@@ -1,0 +1,76 @@
+package dev.incumbent.fence.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.error.RejectedException;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+@Tag("postgresql")
+final class PostgresConnectionUseTest extends ConnectionUseContract {
+  @Override
+  Database database() {
+    return PostgresDatabase.require();
+  }
+
+  @Test
+  void runsCopyVacuumAndACommittingProcedureOnlyInsideTheOptOut() throws Exception {
+    FencedScene scene = FencedScene.created(database());
+    scene.claim(5);
+    database().run("CREATE OR REPLACE PROCEDURE commits() LANGUAGE plpgsql AS 'BEGIN COMMIT; END'");
+    try (Connection connection = scene.dataSource().getConnection()) {
+      for (String command : List.of("VACUUM ledger", "CALL commits()")) {
+        Callable<Boolean> work = () -> connection.createStatement().execute(command);
+        assertThatThrownBy(() -> scene.lead(5, work)).isInstanceOf(SQLException.class);
+        scene.lead(5, () -> FencedDataSource.withoutFence(work));
+      }
+      StringReader row = new StringReader(scene.ledger().scope() + "\tcopied\t5\n");
+      Callable<Long> copy =
+          () -> ((PGConnection) connection).getCopyAPI().copyIn("COPY ledger FROM STDIN", row);
+      assertThatThrownBy(() -> scene.lead(5, copy))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("withoutFence");
+      scene.lead(5, () -> FencedDataSource.withoutFence(copy));
+    }
+    assertThat(scene.entries()).containsExactly("copied");
+  }
+
+  @Test
+  void warnsOnceOfTheTableInAnotherSchemaUnlessOneWasNamed() throws Exception {
+    database().run("CREATE DATABASE twice");
+    String url = database().address().url().replaceFirst("/postgres$", "/twice");
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(ClaimSurvey.class.getName());
+    log.setFilter(it -> it.getMessage().contains("schema rival.") && !warnings.add(it.getMessage()));
+    try {
+      claimTwice(builder(url).schema("rival"), 1);
+      claimTwice(builder(url).schema("public"), 1);
+      claimTwice(builder(url + "?currentSchema=public"), 3);
+      assertThat(warnings).isEmpty();
+      claimTwice(builder(url), 5);
+      assertThat(warnings).singleElement().asString().contains("in schema public,");
+    } finally {
+      log.setFilter(null);
+    }
+  }
+
+  private static FencedDataSource.Builder builder(String url) {
+    return FencedDataSource.builder(new Database.Address(url, "postgres", "postgres").dataSource());
+  }
+
+  private static void claimTwice(FencedDataSource.Builder builder, long token) throws Exception {
+    FencedDataSource fenced = builder.build();
+    fenced.create();
+    fenced.fence().claim(Scene.claim(token));
+    fenced.fence().claim(Scene.claim(token + 1));
+  }
+}

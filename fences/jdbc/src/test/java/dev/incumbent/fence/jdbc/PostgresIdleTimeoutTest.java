@@ -1,0 +1,147 @@
+package dev.incumbent.fence.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PgBouncer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.UUID;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** The idle timeout is set only where a claim cannot end the writer's session. */
+@Tag("postgresql")
+final class PostgresIdleTimeoutTest {
+  private static final String LIMIT = "idle_in_transaction_session_timeout";
+  private static final FencedWriter WRITER = Writes.writer(() -> Duration.ofSeconds(40));
+
+  private final PostgresDatabase database = PostgresDatabase.require();
+
+  /** Each verdict is compared with what PostgreSQL then permits. */
+  @ParameterizedTest
+  @CsvSource({
+    "'', true",
+    "GRANT {writer} TO {claimer}, false",
+    "GRANT pg_signal_backend TO {claimer}, false",
+    "ALTER ROLE {claimer} SUPERUSER; ALTER ROLE {writer} SUPERUSER, false",
+    "GRANT pg_signal_backend TO {claimer}; ALTER ROLE {writer} SUPERUSER, true",
+    "ALTER ROLE {claimer} NOINHERIT; GRANT pg_signal_backend TO {claimer}, true"
+  })
+  void s4_limitsIdlingOnlyWhereTheClaimerCannotEndTheWriter(String grants, boolean isLimited)
+      throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    String id = UUID.randomUUID().toString().substring(0, 8);
+    DataSource writer = database.user("writer_" + id);
+    DataSource claimer = database.user("claimer_" + id);
+    database.run(grants.replace("{writer}", "writer_" + id).replace("{claimer}", "claimer_" + id));
+    JdbcFence fence = JdbcFence.of(config(scene, writer).claimsThrough(claimer).build());
+    fence.claim(Scene.claim(5));
+
+    assertThat(limitOf(fence)).isEqualTo(isLimited ? "40s" : "0");
+    assertThat(fence.findEvictionProblem().isPresent()).isEqualTo(isLimited);
+    assertThat(canEnd(claimer, writer)).isEqualTo(!isLimited);
+  }
+
+  @Test
+  void s4_setsNoLimitForAnOrdinaryRoleThatAlsoClaims() throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    JdbcFence fence = JdbcFence.of(config(scene, database.user("ordinary")).build());
+    assertThat(limitOf(fence)).isEqualTo("0");
+    assertThat(fence.findEvictionProblem()).isEmpty();
+  }
+
+  @Test
+  void s4_limitsIdlingBehindAPoolerUnlessClaimsBypassIt() throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    try (PgBouncer pooler = PgBouncer.before(database.port())) {
+      DataSource pooled = PostgresDatabase.behind(pooler, "");
+      JdbcFence behind = JdbcFence.of(config(scene, pooled).build());
+      assertThat(limitOf(behind)).isEqualTo("40s");
+      assertThat(behind.findEvictionProblem().orElseThrow()).contains("pooler", "stays idle");
+
+      JdbcFence bypassing =
+          JdbcFence.of(config(scene, pooled).claimsThrough(database.dataSource()).build());
+      bypassing.claim(Scene.claim(5));
+      assertThat(limitOf(bypassing)).isEqualTo("0");
+      try (Connection holder = pooled.getConnection()) {
+        holder.setAutoCommit(false);
+        bypassing.check(holder, WRITER);
+        bypassing.claim(Scene.claim(6));
+        assertThatThrownBy(holder::commit).isInstanceOf(SQLException.class);
+      }
+    }
+  }
+
+  @Test
+  void endsATransactionThatIdlesBeyondTheLeaseWhereTheLimitIsKept() throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    SqlWork<Boolean> idles =
+        connection -> {
+          scene.write(connection, "half done", 5);
+          int session = database.sessionId(connection);
+          Await.until("the server ended the session", () -> !isThere(session));
+          scene.write(connection, "too late", 5);
+          return true;
+        };
+    FencedWriter writer = Writes.writer(() -> Duration.ofMillis(50));
+    assertThatThrownBy(() -> keeping(scene).transaction(writer, idles))
+        .isInstanceOf(LeadershipLostException.class)
+        .hasMessageContaining("idled");
+    assertThat(scene.ledger()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0, 40s", "1h, 40s", "30s, 30s", "2500ms, 2500ms"})
+  void keepsASmallerLimitOfTheApplication(String before, String during) throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    try (Connection connection = database.dataSource().getConnection()) {
+      UnnamedStatements.execute(connection, "SET " + LIMIT + " = '" + before + "'");
+      String outside = limit(connection);
+      connection.setAutoCommit(false);
+      keeping(scene).check(connection, WRITER);
+      assertThat(limit(connection)).isEqualTo(during);
+      connection.commit();
+      assertThat(limit(connection)).isEqualTo(outside);
+    }
+  }
+
+  private JdbcFence keeping(Scene scene) {
+    return JdbcFence.of(config(scene, database.dataSource()).keepIdleTimeout(true).build());
+  }
+
+  private static JdbcFenceConfig.Builder config(Scene scene, DataSource writes) {
+    return JdbcFenceConfig.of(writes, scene.scope(), "ledger");
+  }
+
+  private static String limitOf(JdbcFence fence) throws SQLException {
+    return fence.transaction(WRITER, PostgresIdleTimeoutTest::limit);
+  }
+
+  private static String limit(Connection connection) throws SQLException {
+    return UnnamedStatements.column(connection, "SHOW " + LIMIT).get(0);
+  }
+
+  private boolean canEnd(DataSource claimer, DataSource writer) throws SQLException {
+    try (Connection claims = claimer.getConnection();
+        Connection writes = writer.getConnection()) {
+      return UnnamedStatements.isTrue(claims, database.endSession(database.sessionId(writes)));
+    } catch (SQLException e) {
+      assertThat(e.getSQLState()).isEqualTo("42501");
+      return false;
+    }
+  }
+
+  private boolean isThere(int session) throws SQLException {
+    try (Connection connection = database.dataSource().getConnection()) {
+      return UnnamedStatements.isTrue(
+          connection, "SELECT true FROM pg_stat_activity WHERE pid = " + session);
+    }
+  }
+}

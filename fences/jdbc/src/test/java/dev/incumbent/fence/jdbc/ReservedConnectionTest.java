@@ -1,0 +1,100 @@
+package dev.incumbent.fence.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.kit.fence.FenceUnderTest.Step;
+import dev.incumbent.testing.Await;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import javax.sql.DataSource;
+import org.h2.jdbcx.JdbcDataSource;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+@Tag("h2")
+final class ReservedConnectionTest {
+  private static final Duration NEVER = Duration.ofDays(1);
+
+  private final ExecutorService threads = Executors.newCachedThreadPool();
+  private final List<Connection> opened = new CopyOnWriteArrayList<>();
+  private volatile boolean isDown;
+  private final GatedDataSource pool = new GatedDataSource(recording());
+
+  private DataSource recording() {
+    JdbcDataSource memory = new JdbcDataSource();
+    memory.setURL("jdbc:h2:mem:");
+    return new DataSourceAround(memory) {
+      @Override
+      Connection changed(Connection connection) throws SQLException {
+        if (isDown) {
+          connection.close();
+          throw new SQLException("down");
+        }
+        opened.add(connection);
+        return connection;
+      }
+    };
+  }
+
+  @AfterEach
+  void endThreads() {
+    threads.shutdownNow();
+  }
+
+  @Test
+  void servesAWaiterFromThePoolOrTheReserveWhicheverIsFirst() throws Exception {
+    ReservedConnection reserved = ReservedConnection.take(pool, threads, NEVER);
+    Step reopen = pool.shut();
+    Connection first = reserved.borrow();
+    Future<Connection> second = threads.submit(reserved::borrow);
+    Await.until("it has asked the pool", () -> opened.size() == 2);
+    first.close();
+    try (Connection passedOn = second.get(30, TimeUnit.SECONDS)) {
+      assertThat(passedOn.unwrap(Connection.class)).isSameAs(opened.get(0));
+      reopen.run();
+      reserved.borrow().close();
+    }
+    closeAndAwaitRelease(reserved);
+  }
+
+  @Test
+  void replacesADeadConnectionAndReportsThePoolsFailure() throws Exception {
+    ReservedConnection reserved = ReservedConnection.take(pool, threads, NEVER);
+    opened.get(0).close();
+    isDown = true;
+    assertThatThrownBy(reserved::borrow).isInstanceOf(SQLException.class).hasMessage("down");
+    isDown = false;
+    try (Connection fresh = reserved.borrow()) {
+      assertThat(fresh.isValid(1)).isTrue();
+      fresh.abort(Runnable::run);
+    }
+    Await.until("the aborted one is replaced", () -> opened.size() == 3);
+    closeAndAwaitRelease(reserved);
+  }
+
+  @Test
+  void exchangesItsConnectionRegularly() throws Exception {
+    ReservedConnection reserved = ReservedConnection.take(pool, threads, Duration.ofMillis(5));
+    Await.until("the first has gone back", () -> opened.get(0).isClosed());
+    closeAndAwaitRelease(reserved);
+  }
+
+  private void closeAndAwaitRelease(ReservedConnection reserved) throws Exception {
+    reserved.close();
+    threads.shutdown();
+    assertThat(threads.awaitTermination(30, TimeUnit.SECONDS)).isTrue();
+    for (Connection connection : opened) {
+      assertThat(connection.isClosed()).isTrue();
+    }
+  }
+}
