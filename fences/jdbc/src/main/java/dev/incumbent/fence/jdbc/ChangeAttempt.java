@@ -111,8 +111,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
 
   /** The claim that follows makes the row as durable as itself. */
   private boolean makeRow(Connection connection, FenceTable table) throws SQLException {
-    if (!change.makesRow()
-        || !table.insertIfAllowed(connection, config.scope(), change.space())) {
+    if (!change.makesRow() || !table.insertIfAllowed(connection, config.scope(), change.space())) {
       return false;
     }
     LOG.log(

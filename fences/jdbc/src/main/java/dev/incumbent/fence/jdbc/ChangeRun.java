@@ -37,8 +37,7 @@ final class ChangeRun {
   private final ChangeAttempt attempt;
   private final HolderEviction eviction;
 
-  ChangeRun(
-      JdbcFenceConfig config, FenceDatabase database, FenceChange change) {
+  ChangeRun(JdbcFenceConfig config, FenceDatabase database, FenceChange change) {
     this.config = config;
     this.threads = database.threads();
     this.change = change;

@@ -91,7 +91,8 @@ final class ConnectionTransaction {
       return;
     }
     requireWhole();
-    if (writer != null && !(writer.space().equals(worker.space()) && writer.grant().equals(worker.grant()))) {
+    if (writer != null
+        && !(writer.space().equals(worker.space()) && writer.grant().equals(worker.grant()))) {
       throw FenceRefusals.secondLeadership(writer, worker).toException();
     }
     LockedFence unused = lock(worker);

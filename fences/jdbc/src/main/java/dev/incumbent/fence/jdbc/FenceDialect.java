@@ -10,8 +10,8 @@ import java.util.Set;
 /**
  * What one database says differently.
  *
- * <p>Threads: it keeps nothing of a connection's; safe for use by any thread; every method blocks
- * on the database.
+ * <p>Threads: one instance serves all connections of a fence; safe for use by any thread; every
+ * method blocks on the database.
  */
 sealed interface FenceDialect
     permits PostgresFenceDialect, H2FenceDialect, SqliteFenceDialect, MysqlFenceDialect {
@@ -28,8 +28,8 @@ sealed interface FenceDialect
   boolean isGenuine(String version);
 
   /**
-   * Locks the fence row against claims until the transaction ends, then reads it. The limit
-   * applies only where {@link #limitsIdling}.
+   * Locks the fence row against claims until the transaction ends, then reads it. The limit applies
+   * only where {@link #limitsIdling}.
    */
   LockedFence hold(Connection connection, String scope, IdleLimit idle) throws SQLException;
 
@@ -81,15 +81,26 @@ sealed interface FenceDialect
 
   /**
    * Whether the transaction in which {@code held} was locked is still the current one: the work may
-   * have ended it, through the connection behind its statement or by a statement.
+   * have ended it, through the connection behind its statement or by a statement. Always true where
+   * {@link #commit} finds that out itself.
    */
-  boolean isStillHeld(Connection connection, LockedFence held) throws SQLException;
+  default boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
+    return true;
+  }
 
   /**
-   * Commits, and returns when the transaction surely took effect, as durably as the database was
-   * told to make it.
+   * Commits, and returns true when the transaction surely took effect, as durably as the database
+   * was told to make it.
+   *
+   * @return false if it found another transaction than that of {@code held}, and did not commit
+   * @throws CommitInDoubt if {@link #wasRolledBack} can tell more
    */
-  void commit(Connection connection) throws SQLException;
+  boolean commit(Connection connection, LockedFence held) throws SQLException;
+
+  /** Whether the transaction of a {@link CommitInDoubt} is known to have been rolled back. */
+  default boolean wasRolledBack(Connection other, String transaction) throws SQLException {
+    return false;
+  }
 
   /** The number by which this database knows the connection's session. */
   int sessionId(Connection connection) throws SQLException;

@@ -61,16 +61,6 @@ final class FenceRowCheck {
     return held;
   }
 
-  /** Whether the transaction in which {@code held} was locked is still the connection's. */
-  boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
-    return dialects.of(connection).isStillHeld(connection, held);
-  }
-
-  /** Commits: see {@link FenceDialect#commit}. */
-  void commit(Connection connection) throws SQLException {
-    dialects.of(connection).commit(connection);
-  }
-
   /**
    * Returns if the row is the writer's.
    *

@@ -54,7 +54,14 @@ public final class FencedDataSource implements DataSource {
     this.name = builder.name;
     this.table =
         JdbcFence.of(
-            new JdbcFenceConfig(FenceTable.ANY_SCOPE, name, application, builder.claims, builder.counters, builder.schema, builder.keepIdleTimeout));
+            new JdbcFenceConfig(
+                FenceTable.ANY_SCOPE,
+                name,
+                application,
+                builder.claims,
+                builder.counters,
+                builder.schema,
+                builder.keepIdleTimeout));
     this.rows = new ElectionRows(table);
   }
 

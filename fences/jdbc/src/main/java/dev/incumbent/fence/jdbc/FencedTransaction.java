@@ -58,8 +58,7 @@ final class FencedTransaction {
     return check.hold(
         connection,
         writer,
-        (dialect, same, scope, idle) ->
-            dialect.holdOrRead(same, scope, idle, mayBeReadOnly));
+        (dialect, same, scope, idle) -> dialect.holdOrRead(same, scope, idle, mayBeReadOnly));
   }
 
   /**
@@ -79,10 +78,10 @@ final class FencedTransaction {
   /** Commits the transaction in which the row was locked, if it still is and there is time. */
   void commit(Connection connection, LockedFence held) throws SQLException {
     requireTimeLeft("the transaction was rolled back");
-    if (!check.isStillHeld(connection, held)) {
+    FenceDialect dialect = dialects.of(connection);
+    if (!dialect.isStillHeld(connection, held) || !commit(dialect, connection, held)) {
       throw new OutcomeUnknownException(endedEarly());
     }
-    commit(connection);
   }
 
   /** Throws the refusal if the committed row is not the writer's; ends no transaction. */
@@ -90,11 +89,12 @@ final class FencedTransaction {
     check.requireOwn(read(connection), writer, Optional.of(cause));
   }
 
-  private void commit(Connection connection) throws SQLException {
+  private boolean commit(FenceDialect dialect, Connection connection, LockedFence held)
+      throws SQLException {
     try {
-      check.commit(connection);
+      return dialect.commit(connection, held);
     } catch (SQLException e) {
-      if (SqlStates.surelyRolledBack(e)) {
+      if (e instanceof CommitInDoubt || SqlStates.surelyRolledBack(e)) {
         throw e;
       }
       throw unknown(e);
@@ -113,7 +113,8 @@ final class FencedTransaction {
   }
 
   /** The error as it is, unless the fence tells more: then the refusal is thrown instead. */
-  SQLException explained(SQLException e) {
+  SQLException explained(SQLException error) {
+    SQLException e = error instanceof CommitInDoubt doubt ? requireRolledBack(doubt) : error;
     if (SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e)) {
       requireOwn(e);
     }
@@ -128,11 +129,21 @@ final class FencedTransaction {
     return e;
   }
 
+  /** Returns the driver's error if the commit surely had no effect. */
+  private SQLException requireRolledBack(CommitInDoubt doubt) {
+    SqlWork<Optional<Boolean>> question =
+        other -> Optional.of(dialects.of(other).wasRolledBack(other, doubt.transaction()));
+    if (!ask(question, doubt.loss()).orElse(false)) {
+      throw unknown(doubt.loss());
+    }
+    return doubt.loss();
+  }
+
   /**
    * Throws the refusal if another connection can be had, and reads a row that is not the writer's.
    */
   void requireOwn(Exception cause) {
-    readFence(cause)
+    ask(this::read, cause)
         .ifPresent(row -> check.requireOwn(Optional.of(row), writer, Optional.of(cause)));
   }
 
@@ -140,14 +151,14 @@ final class FencedTransaction {
    * Where sessions were ended, a pool may hand out another dead connection or two. And H2 locks its
    * catalog for a while for who creates a table, also against who only connects.
    */
-  private Optional<FenceRecord> readFence(Exception reason) {
+  private <T> Optional<T> ask(SqlWork<Optional<T>> question, Exception reason) {
     for (int attempt = 1; ; attempt++) {
       try (BorrowedConnection borrowed = BorrowedConnection.of(config.writes(), dialects, true)) {
-        return read(borrowed.connection());
+        return question.run(borrowed.connection());
       } catch (SQLException e) {
         if (attempt == LOOKS || !(SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e))) {
           reason.addSuppressed(e);
-          LOG.log(Level.DEBUG, "The fence row could not be read to explain an error", e);
+          LOG.log(Level.DEBUG, "The database could not be asked to explain an error", e);
           return Optional.empty();
         }
       }

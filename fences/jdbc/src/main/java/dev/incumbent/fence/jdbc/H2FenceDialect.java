@@ -29,9 +29,7 @@ final class H2FenceDialect implements FenceDialect {
   private static final Logger LOG = System.getLogger(H2FenceDialect.class.getName());
 
   private static final String HOLD =
-      "SELECT "
-          + FenceTable.COLUMNS
-          + ", TRANSACTION_ID() FROM {table} WHERE scope = ? FOR UPDATE";
+      "SELECT " + FenceTable.COLUMNS + ", TRANSACTION_ID() FROM {table} WHERE scope = ? FOR UPDATE";
 
   private static final String START_CLAIM =
       "SELECT "
@@ -82,8 +80,7 @@ final class H2FenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
-      throws SQLException {
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(table.sql(HOLD))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
@@ -144,10 +141,11 @@ final class H2FenceDialect implements FenceDialect {
    * session is asked once more.
    */
   @Override
-  public void commit(Connection connection) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held) throws SQLException {
     connection.commit();
     try {
       int unused = sessionId(connection);
+      return true;
     } catch (SQLException e) {
       throw new SQLException(
           "the session ended at about the time of the commit: " + e.getMessage(),

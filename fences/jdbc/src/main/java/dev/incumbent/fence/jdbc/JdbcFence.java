@@ -26,7 +26,8 @@ import javax.sql.DataSource;
  * <p>NOT guaranteed: anything about a write that goes past this class, or about one that the work
  * commits itself after it has ended the transaction (a {@code COMMIT} sent as text): that is found
  * out, but what is committed stays; that a transaction ends with the lease: until somebody claims,
- * one that passed its check may commit late, and no harm is done; and until then a vanished host's transaction keeps its locks.
+ * one that passed its check may commit late, and no harm is done; and until then a vanished host's
+ * transaction keeps its locks.
  *
  * <p>Threads: safe for use by any thread. {@link #claim} needs one or two of its own and waits at
  * most for what was left of the lease when it was called; everything else blocks on the database.
@@ -365,5 +366,4 @@ public final class JdbcFence implements Fence {
     }
     check.hold(connection, writer, FenceDialect::hold);
   }
-
 }

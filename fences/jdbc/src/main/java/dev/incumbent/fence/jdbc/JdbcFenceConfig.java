@@ -19,7 +19,13 @@ import javax.sql.DataSource;
  * @param keepIdleTimeout see {@link Builder#keepIdleTimeout}
  */
 public record JdbcFenceConfig(
-    String scope, String name, DataSource writes, DataSource claims, Counters counters, Optional<String> schema, boolean keepIdleTimeout) {
+    String scope,
+    String name,
+    DataSource writes,
+    DataSource claims,
+    Counters counters,
+    Optional<String> schema,
+    boolean keepIdleTimeout) {
   private static final Pattern SCHEMA = Pattern.compile("[A-Za-z0-9_$-]{1,63}");
 
   public JdbcFenceConfig {
@@ -28,7 +34,10 @@ public record JdbcFenceConfig(
     writes = unfenced(writes);
     claims = unfenced(claims);
     if (schema.isPresent() && !SCHEMA.matcher(schema.get()).matches()) {
-      throw new IllegalArgumentException("The fence's schema '" + schema.get() + "' is not valid: use 1 to 63 of A-Z a-z 0-9 _ - $");
+      throw new IllegalArgumentException(
+          "The fence's schema '"
+              + schema.get()
+              + "' is not valid: use 1 to 63 of A-Z a-z 0-9 _ - $");
     }
   }
 

@@ -38,7 +38,7 @@ final class MysqlFenceDialect implements FenceDialect {
    * when a page is split, its locks are made anew under the name of whoever had it split.
    */
   private static final String MYSQL_HOLDERS =
-          """
+      """
           SELECT DISTINCT session.PROCESSLIST_ID
             FROM performance_schema.threads AS waiting
             JOIN performance_schema.data_locks AS asked
@@ -60,7 +60,7 @@ final class MysqlFenceDialect implements FenceDialect {
    * that have not written share the number 0.
    */
   private static final String MARIADB_HOLDERS =
-          """
+      """
           SELECT DISTINCT holder.trx_mysql_thread_id
             FROM information_schema.INNODB_TRX AS waiting
             JOIN information_schema.INNODB_LOCK_WAITS AS waits
@@ -222,8 +222,7 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
-      throws SQLException {
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle) throws SQLException {
     requireNotRepeated(connection);
     Optional<FenceRecord> row;
     try (PreparedStatement statement = connection.prepareStatement(table.sql(HOLD))) {
@@ -371,8 +370,9 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
-  public void commit(Connection connection) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held) throws SQLException {
     connection.commit();
+    return true;
   }
 
   /** The number has 32 bits and no sign. */

@@ -13,7 +13,6 @@ import java.sql.Statement;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -66,15 +65,30 @@ final class PostgresFenceDialect implements FenceDialect {
           + FenceTable.COLUMNS
           + ", current_setting('transaction_read_only')::boolean FROM {table} WHERE scope = ?";
 
-  private static final String TRANSACTION = "SELECT pg_current_xact_id_if_assigned()";
+  private static final String HAS_NUMBER = "SELECT pg_current_xact_id_if_assigned() IS NOT NULL";
+
+  private static final String WAS_ROLLED_BACK =
+      "SELECT pg_xact_status(CAST(? AS text)::xid8) = 'aborted' AND NOT pg_is_in_recovery()";
 
   /** A warning that is not sent cannot be heeded: the role may have silenced them. */
   private static final String HEAR_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
+  /**
+   * Checks and commits in one round trip. No two transactions of a server have the same number. In
+   * another transaction the query fails, and then the server does not commit. Plain SQL cannot
+   * raise an error, so it asks for zero buckets: no commit is likely to fail with that state.
+   */
+  private static final String COMMIT_IF_SAME =
+      "SELECT /* fails if the fenced transaction has ended early */ width_bucket(0::float8, 0, 1,"
+          + " (COALESCE(pg_current_xact_id_if_assigned()::text, '') = ?)::integer), "
+          + HEAR_WARNINGS
+          + "; COMMIT";
+
+  /** {@code invalid_argument_for_width_bucket_function}. */
+  private static final String ANOTHER_TRANSACTION = "2201G";
+
   private static final String START_CLAIM =
-      "SELECT "
-          + FenceTable.COLUMNS
-          + ", pg_backend_pid() FROM {table} WHERE scope = ?";
+      "SELECT " + FenceTable.COLUMNS + ", pg_backend_pid() FROM {table} WHERE scope = ?";
 
   /**
    * A commit must be on disk, and on the synchronous standby where there is one, before a claim is
@@ -138,6 +152,9 @@ final class PostgresFenceDialect implements FenceDialect {
   /** {@link #HOLD} by its condition. */
   private final Map<String, String> holds = new ConcurrentHashMap<>();
 
+  /** Whether the most recent check ran without a pooler. */
+  private volatile boolean isDirect;
+
   PostgresFenceDialect(Optional<String> schema) {
     this.table = new FenceTable(schema, '"');
   }
@@ -167,17 +184,19 @@ final class PostgresFenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
-      throws SQLException {
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle) throws SQLException {
     String sql = holds.computeIfAbsent(idle.unless(), unless -> table.sql(HOLD).formatted(unless));
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, sql)) {
+    try (PreparedStatement statement = prepareFrequent(connection, sql)) {
       statement.setLong(1, Math.min(idle.millis(), Integer.MAX_VALUE));
       statement.setString(2, scope);
       try (ResultSet rows = statement.executeQuery()) {
         if (!rows.next()) {
           return new LockedFence(Optional.empty(), "");
         }
-        UnnamedStatements.nameNothingBehindPooler(connection, rows.getInt(9));
+        isDirect = UnnamedStatements.isDirect(connection, rows.getInt(9));
+        if (!isDirect) {
+          UnnamedStatements.nameNothing(connection);
+        }
         return new LockedFence(Optional.of(FenceTable.record(rows)), rows.getString(8));
       }
     }
@@ -189,7 +208,8 @@ final class PostgresFenceDialect implements FenceDialect {
       Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
       throws SQLException {
     if (mayBeReadOnly || connection.isReadOnly()) {
-      try (PreparedStatement statement = UnnamedStatements.prepare(connection, table.sql(READ_IF_READ_ONLY))) {
+      try (PreparedStatement statement =
+          UnnamedStatements.prepare(connection, table.sql(READ_IF_READ_ONLY))) {
         statement.setString(1, scope);
         try (ResultSet rows = statement.executeQuery()) {
           if (!rows.next()) {
@@ -251,21 +271,7 @@ final class PostgresFenceDialect implements FenceDialect {
   /** A lock takes a transaction's number, too. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
-    return !transaction(connection, TRANSACTION).isEmpty();
-  }
-
-  /** No two transactions of a server have one number, whichever of its connections they take. */
-  @Override
-  public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
-    return held.transaction().equals(transaction(connection, TRANSACTION + ", " + HEAR_WARNINGS));
-  }
-
-  private static String transaction(Connection connection, String question) throws SQLException {
-    try (Statement statement = UnnamedStatements.create(connection);
-        ResultSet rows = statement.executeQuery(question)) {
-      rows.next();
-      return Objects.requireNonNullElse(rows.getString(1), "");
-    }
+    return UnnamedStatements.isTrue(connection, HAS_NUMBER);
   }
 
   /**
@@ -273,18 +279,48 @@ final class PostgresFenceDialect implements FenceDialect {
    * a warning. So is one whose triggers warn of something: another commit tells the two apart.
    */
   @Override
-  public void commit(Connection connection) throws SQLException {
-    try (Statement statement = UnnamedStatements.create(connection)) {
-      statement.execute(COMMIT);
-      if (warning(statement).isPresent()) {
-        commitAnew(statement);
+  public boolean commit(Connection connection, LockedFence held) throws SQLException {
+    boolean warned;
+    try (PreparedStatement statement = prepareFrequent(connection, COMMIT_IF_SAME)) {
+      statement.setString(1, held.transaction());
+      statement.execute();
+      warned = warning(statement).isPresent();
+    } catch (SQLException e) {
+      if (ANOTHER_TRANSACTION.equals(e.getSQLState())) {
+        return false;
+      }
+      throw SqlStates.isConnectionLost(e) && !SqlStates.surelyRolledBack(e)
+          ? new CommitInDoubt(e, held.transaction())
+          : e;
+    }
+    if (warned) {
+      commitAnew(connection);
+    }
+    return true;
+  }
+
+  /** A transaction without a number has written nothing. */
+  @Override
+  public boolean wasRolledBack(Connection other, String transaction) throws SQLException {
+    if (transaction.isEmpty()) {
+      return true;
+    }
+    try (PreparedStatement statement = UnnamedStatements.prepare(other, WAS_ROLLED_BACK)) {
+      statement.setString(1, transaction);
+      try (ResultSet rows = statement.executeQuery()) {
+        return rows.next() && rows.getBoolean(1);
       }
     }
   }
 
+  /** Planning a statement costs more than running it, but a pooler rules out cached plans. */
+  private PreparedStatement prepareFrequent(Connection connection, String sql) throws SQLException {
+    return isDirect ? connection.prepareStatement(sql) : UnnamedStatements.prepare(connection, sql);
+  }
+
   /** Whatever goes wrong here, the transaction before it is committed, at least on this server. */
-  private void commitAnew(Statement statement) throws SQLException {
-    try {
+  private void commitAnew(Connection connection) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(connection)) {
       statement.setQueryTimeout(CONFIRM_SECONDS);
       statement.execute(COMMIT_ANEW);
       statement.execute(COMMIT);
@@ -306,7 +342,8 @@ final class PostgresFenceDialect implements FenceDialect {
   /** A cancellation ends a wait at once. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, table.sql(START_CLAIM))) {
+    try (PreparedStatement statement =
+        UnnamedStatements.prepare(connection, table.sql(START_CLAIM))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next()
@@ -364,7 +401,8 @@ final class PostgresFenceDialect implements FenceDialect {
   public Set<BlockingSession> endHolders(
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Set<BlockingSession> found = new LinkedHashSet<>();
-    try (PreparedStatement statement = UnnamedStatements.prepare(connection, table.sql(END_HOLDERS))) {
+    try (PreparedStatement statement =
+        UnnamedStatements.prepare(connection, table.sql(END_HOLDERS))) {
       statement.setInt(1, waiting);
       statement.setString(2, scope);
       statement.setLong(3, token);

@@ -109,7 +109,7 @@ final class ReservedConnection {
   }
 
   private synchronized boolean dequeue(CompletableFuture<Connection> waiter) {
-    return waiters.remove(waiter);
+    return waiters.removeIf(each -> each == waiter);
   }
 
   /** Passes a connection to a waiter, or keeps it in place of the idle one. */

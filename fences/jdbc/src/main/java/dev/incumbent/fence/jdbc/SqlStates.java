@@ -64,11 +64,12 @@ final class SqlStates {
   private static final int SQLITE_CONSTRAINT = 19;
 
   /**
-   * MySQL's and MariaDB's own codes, from 1000 on: changed meanwhile, unknown database, table exists, row exists,
-   * lock not had in time, session ended by somebody.
+   * MySQL's and MariaDB's own codes, from 1000 on: changed meanwhile, unknown database, table
+   * exists, row exists, lock not had in time, session ended by somebody.
    */
   private static final Map<Integer, String> STATES_OF_MYSQL =
-      Map.of(1020, "40001", 1049, "3F000", 1050, "42P07", 1062, "23505", 1205, "55P03", 1927, "08000");
+      Map.of(
+          1020, "40001", 1049, "3F000", 1050, "42P07", 1062, "23505", 1205, "55P03", 1927, "08000");
 
   private SqlStates() {}
 

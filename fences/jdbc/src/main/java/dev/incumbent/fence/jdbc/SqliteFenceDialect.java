@@ -24,8 +24,7 @@ import java.util.Set;
  */
 final class SqliteFenceDialect implements FenceDialect {
   /** Takes the write lock, whether there is a row or not. */
-  private static final String BECOME_WRITER =
-      "UPDATE {table} SET token = token WHERE scope = ?";
+  private static final String BECOME_WRITER = "UPDATE {table} SET token = token WHERE scope = ?";
 
   /** Ends with the transaction in which it was made, whatever ends that. */
   private static final String SAVEPOINT = "incumbent_fence_held";
@@ -74,8 +73,7 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public LockedFence hold(Connection connection, String scope, IdleLimit idle)
-      throws SQLException {
+  public LockedFence hold(Connection connection, String scope, IdleLimit idle) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(table.sql(BECOME_WRITER))) {
       statement.setString(1, scope);
       statement.executeUpdate();
@@ -132,8 +130,9 @@ final class SqliteFenceDialect implements FenceDialect {
   }
 
   @Override
-  public void commit(Connection connection) throws SQLException {
+  public boolean commit(Connection connection, LockedFence held) throws SQLException {
     connection.commit();
+    return true;
   }
 
   /** SQLite numbers no sessions: whoever waits, waits for the file's one writer. */

@@ -55,7 +55,8 @@ final class UnnamedStatements {
   }
 
   /**
-   * Whether the connection is known to reach PostgreSQL without a pooler.
+   * Whether the connection is known to reach PostgreSQL without a pooler, which gives its clients
+   * process ids of its own.
    *
    * @param process the id of the server's process, as the server reports it
    */
@@ -76,18 +77,10 @@ final class UnnamedStatements {
     connection.rollback();
   }
 
-  /**
-   * Has the driver name nothing more on this connection if a pooler is between: to the client a
-   * pooler gives a process id of its own.
-   *
-   * @param process the id of the server's process, as the server says
-   */
-  static void nameNothingBehindPooler(Connection connection, int process) throws SQLException {
+  /** Has the driver name nothing more on this connection. */
+  static void nameNothing(Connection connection) throws SQLException {
     if (IS_DRIVER_THERE && connection.isWrapperFor(PGConnection.class)) {
-      PGConnection postgres = connection.unwrap(PGConnection.class);
-      if (postgres.getBackendPID() != process) {
-        postgres.setPrepareThreshold(0);
-      }
+      connection.unwrap(PGConnection.class).setPrepareThreshold(0);
     }
   }
 

@@ -5,7 +5,6 @@ import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.sql.Statement;
 import org.jspecify.annotations.Nullable;
 
 /** A connection of which one method does something else, or something more. */
@@ -33,30 +32,16 @@ final class ConnectionAround {
                 : invoke(connection, method, args));
   }
 
-  /** Runs the prelude just before each commit, called or sent as a statement. */
+  /** Runs the prelude just before each commit, called or prepared as a statement. */
   static Connection beforeCommit(Connection connection, Prelude prelude) {
     return proxy(
         Connection.class,
         (method, args) -> {
-          if (method.getName().equals("commit")) {
+          if (method.getName().equals("commit")
+              || (args != null && args[0] instanceof String sql && sql.endsWith("; COMMIT"))) {
             prelude.run(connection);
           }
-          Object result = invoke(connection, method, args);
-          return method.getName().equals("createStatement")
-              ? beforeCommit(connection, (Statement) result, prelude)
-              : result;
-        });
-  }
-
-  private static Statement beforeCommit(
-      Connection connection, @Nullable Statement statement, Prelude prelude) {
-    return proxy(
-        Statement.class,
-        (method, args) -> {
-          if (args != null && "COMMIT".equals(args[0])) {
-            prelude.run(connection);
-          }
-          return invoke(statement, method, args);
+          return invoke(connection, method, args);
         });
   }
 

@@ -189,7 +189,8 @@ abstract class ConnectionUseContract {
       assertThat(scene.ledger().read(connection)).isEmpty();
       scene.lead(5, () -> insert(scene, "the predecessor's", 5));
       scene.claim(6);
-      Throwable refusal = catchThrowable(() -> scene.lead(6, () -> scene.ledger().read(connection)));
+      Throwable refusal =
+          catchThrowable(() -> scene.lead(6, () -> scene.ledger().read(connection)));
       if (refusal instanceof SQLException e) {
         assertThat(SqlStates.isRetryable(e)).isTrue();
       } else {
@@ -269,7 +270,8 @@ abstract class ConnectionUseContract {
       scene.lead(5, () -> write(scene, connection, "fenced"));
       scene.claim(6);
       assertThatThrownBy(
-              () -> scene.lead(5, () -> FencedDataSource.withoutFence(() -> run(connection::commit))))
+              () ->
+                  scene.lead(5, () -> FencedDataSource.withoutFence(() -> run(connection::commit))))
           .isInstanceOf(StaleTokenException.class);
     }
     assertThat(scene.entries()).isEmpty();
@@ -345,7 +347,8 @@ abstract class ConnectionUseContract {
         scene.lead(5, () -> write(scene, last, "stale"));
         scene.claim(6);
         // The pool may hand out H2's dead connection again, so that the cause cannot be looked up.
-        assertThatThrownBy(last::commit).isInstanceOfAny(StaleTokenException.class, SQLException.class);
+        assertThatThrownBy(last::commit)
+            .isInstanceOfAny(StaleTokenException.class, SQLException.class);
       }
       Await.until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
       assertThat(scene.entries()).isEmpty();
@@ -368,8 +371,7 @@ abstract class ConnectionUseContract {
     return statement.executeUpdate();
   }
 
-  static boolean write(FencedScene scene, Connection connection, String entry)
-      throws SQLException {
+  static boolean write(FencedScene scene, Connection connection, String entry) throws SQLException {
     scene.ledger().write(connection, entry, 5);
     return true;
   }

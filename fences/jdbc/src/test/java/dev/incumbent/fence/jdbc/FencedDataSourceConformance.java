@@ -11,7 +11,8 @@ abstract class FencedDataSourceConformance extends FenceKit {
   @Override
   protected final FenceUnderTest fence() throws Exception {
     GatedDataSource gate = new GatedDataSource(database().dataSource());
-    FencedScene scene = FencedScene.created(database(), FencedDataSource.builder(database().dataSource()));
+    FencedScene scene =
+        FencedScene.created(database(), FencedDataSource.builder(database().dataSource()));
     FencedDataSource claiming =
         FencedDataSource.builder(database().dataSource()).claimsThrough(gate).build();
     return FenceUnderTest.of(scene.space(), claiming::fence, scene::write, scene::entries)

@@ -116,7 +116,8 @@ abstract class MigrationToolsContract {
     try (Connection connection = empty.getConnection()) {
       String sums =
           "SELECT MD5SUM FROM DATABASECHANGELOG WHERE AUTHOR = 'incumbent' ORDER BY ORDEREXECUTED";
-      assertThat(UnnamedStatements.column(connection, sums)).isEqualTo(releasedLiquibaseChecksums());
+      assertThat(UnnamedStatements.column(connection, sums))
+          .isEqualTo(releasedLiquibaseChecksums());
     }
   }
 
@@ -124,7 +125,8 @@ abstract class MigrationToolsContract {
     CompositeResourceAccessor files =
         new CompositeResourceAccessor(
             new DirectoryResourceAccessor(version), new ClassLoaderResourceAccessor());
-    try (Liquibase tool = new Liquibase("log.yaml", files, new JdbcConnection(empty.getConnection()))) {
+    try (Liquibase tool =
+        new Liquibase("log.yaml", files, new JdbcConnection(empty.getConnection()))) {
       tool.update();
     }
   }
@@ -154,7 +156,8 @@ abstract class MigrationToolsContract {
   /** The tables exist, and the fence has kept its token. */
   private void claim(long token) throws Exception {
     try (Connection connection = empty.getConnection()) {
-      UnnamedStatements.execute(connection, "SELECT * FROM incumbent_election, incumbent_coordinator");
+      UnnamedStatements.execute(
+          connection, "SELECT * FROM incumbent_election, incumbent_coordinator");
       assertThat(UnnamedStatements.column(connection, "SELECT MAX(token) FROM incumbent_fence"))
           .containsExactly(token == 5 ? "0" : "5");
     }

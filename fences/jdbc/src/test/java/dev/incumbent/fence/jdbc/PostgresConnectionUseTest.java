@@ -50,7 +50,8 @@ final class PostgresConnectionUseTest extends ConnectionUseContract {
     String url = database().address().url().replaceFirst("/postgres$", "/twice");
     List<String> warnings = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(ClaimSurvey.class.getName());
-    log.setFilter(it -> it.getMessage().contains("schema rival.") && !warnings.add(it.getMessage()));
+    log.setFilter(
+        it -> it.getMessage().contains("schema rival.") && !warnings.add(it.getMessage()));
     try {
       claimTwice(builder(url).schema("rival"), 1);
       claimTwice(builder(url).schema("public"), 1);

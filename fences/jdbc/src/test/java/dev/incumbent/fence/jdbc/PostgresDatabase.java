@@ -77,6 +77,13 @@ final class PostgresDatabase implements Database {
     return "SELECT pg_terminate_backend(" + session + ")";
   }
 
+  boolean hasSession(int session) throws SQLException {
+    try (Connection connection = dataSource().getConnection()) {
+      return UnnamedStatements.isTrue(
+          connection, "SELECT true FROM pg_stat_activity WHERE pid = " + session);
+    }
+  }
+
   DataSource createDatabase(String name) throws SQLException {
     run("CREATE DATABASE " + name);
     String url = "jdbc:postgresql://127.0.0.1:" + port() + "/" + name;

@@ -86,7 +86,7 @@ final class PostgresIdleTimeoutTest {
         connection -> {
           scene.write(connection, "half done", 5);
           int session = database.sessionId(connection);
-          Await.until("the server ended the session", () -> !isThere(session));
+          Await.until("the server ended the session", () -> !database.hasSession(session));
           scene.write(connection, "too late", 5);
           return true;
         };
@@ -135,13 +135,6 @@ final class PostgresIdleTimeoutTest {
     } catch (SQLException e) {
       assertThat(e.getSQLState()).isEqualTo("42501");
       return false;
-    }
-  }
-
-  private boolean isThere(int session) throws SQLException {
-    try (Connection connection = database.dataSource().getConnection()) {
-      return UnnamedStatements.isTrue(
-          connection, "SELECT true FROM pg_stat_activity WHERE pid = " + session);
     }
   }
 }

@@ -3,25 +3,90 @@ package dev.incumbent.fence.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.testing.Await;
 import java.sql.Connection;
-import java.sql.ResultSet;
-import java.sql.SQLException;
 import java.sql.Statement;
-import java.time.Duration;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.postgresql.PGStatement;
+import org.postgresql.core.BaseConnection;
+import org.postgresql.util.PSQLException;
 
 @Tag("postgresql")
 final class PostgresTransactionTest extends TransactionContract {
   @Override
   Database database() {
     return PostgresDatabase.require();
+  }
+
+  /** The check shares the commit's round trip, so another connection is asked for the outcome. */
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void reportsALostCommitAsRolledBackOnlyIfItWas(boolean hadCommitted) throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    ConnectionAround.Prelude lose =
+        connection -> {
+          int session = database().sessionId(connection);
+          if (hadCommitted) {
+            connection.commit();
+          }
+          database().run(database().endSession(session));
+          Await.until(
+              "the session has ended", () -> !PostgresDatabase.require().hasSession(session));
+        };
+    DataSource losing =
+        new DataSourceAround(database().dataSource()) {
+          @Override
+          Connection changed(Connection connection) {
+            return ConnectionAround.beforeCommit(connection, lose);
+          }
+        };
+    assertThatThrownBy(() -> Writes.write(JdbcFence.of(losing, scene.scope(), "ledger"), scene, 5))
+        .isInstanceOf(hadCommitted ? OutcomeUnknownException.class : PSQLException.class);
+    assertThat(scene.ledger()).hasSize(hadCommitted ? 1 : 0);
+  }
+
+  /** Often enough for the driver to cache the plans, which must not cache the verdict. */
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "",
+        "?prepareThreshold=-1",
+        "?preferQueryMode=simple",
+        "?autosave=always&cleanupSavepoints=true",
+        "?autosave=conservative",
+        "?stringtype=unspecified"
+      })
+  void commitsOnlyTheCheckedTransactionInEveryDriverMode(String mode) throws Exception {
+    Scene scene = Scene.claimed(database(), 5);
+    String url = database().address().url() + mode;
+    DataSource driver = new Database.Address(url, "postgres", "postgres").dataSource();
+    try (OneConnectionPool pool = new OneConnectionPool(driver, true)) {
+      JdbcFence fence = JdbcFence.of(pool, scene.scope(), "ledger");
+      for (int i = 0; i < 15; i++) {
+        Writes.write(fence, scene, Scene.writer(5), "order " + i);
+      }
+      SqlWork<Boolean> endsEarly =
+          connection -> {
+            connection.unwrap(BaseConnection.class).rollback();
+            scene.write(connection, "without the lock", 5);
+            return true;
+          };
+      assertThatThrownBy(() -> fence.transaction(Scene.writer(5), endsEarly))
+          .isInstanceOf(OutcomeUnknownException.class)
+          .hasMessageContaining("ended before its commit");
+      scene.fence().claim(Scene.claim(6));
+      assertThatThrownBy(() -> Writes.write(fence, scene, 5))
+          .isInstanceOf(StaleTokenException.class);
+      pool.assertClean();
+    }
+    assertThat(scene.ledger()).hasSize(15);
   }
 
   /** Work may cast a statement to what the driver offers beyond JDBC. */
@@ -93,6 +158,4 @@ final class PostgresTransactionTest extends TransactionContract {
     assertThatThrownBy(() -> fence.claim(Scene.claim(6))).hasMessageContaining("permission denied");
     assertThat(scene.fenceToken()).isEqualTo(new FencingToken(5).value());
   }
-
-
 }

@@ -14,7 +14,11 @@ final class SqliteMigrationToolsTest extends MigrationToolsContract {
 
   @Override
   DataSource createDatabase(String name) throws SQLException {
-    return new Database.Address("jdbc:sqlite:" + directory.resolve(name), "9:f513d17e4bc3935dbe169c284301be65", "9:2b59a08fe55e3f01b01492ddf3c10d6c").dataSource();
+    return new Database.Address(
+            "jdbc:sqlite:" + directory.resolve(name),
+            "9:f513d17e4bc3935dbe169c284301be65",
+            "9:2b59a08fe55e3f01b01492ddf3c10d6c")
+        .dataSource();
   }
 
   @Override

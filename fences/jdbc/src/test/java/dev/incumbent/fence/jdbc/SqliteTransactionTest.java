@@ -127,7 +127,8 @@ final class SqliteTransactionTest {
 
   private static boolean passesInAutocommit(Scene scene, Connection connection)
       throws SQLException {
-    return SqlDialect.SQLITE.dialect().table().read(connection, scene.scope()).orElseThrow().token() == 5;
+    return SqlDialect.SQLITE.dialect().table().read(connection, scene.scope()).orElseThrow().token()
+        == 5;
   }
 
   private static void execute(Connection connection, String sql) throws SQLException {

@@ -44,8 +44,9 @@ import org.junit.jupiter.api.Test;
  * a storage that the half-way write of {@link FenceUnderTest#halfWrites} does not stop at; these
  * are each adapter's own tests.
  *
- * <p>Threads and time: only one write pauses, for 100 ms. What must happen is waited for within {@link
- * FenceUnderTest#patience}; a claim is given {@value #CHANCE_MILLIS} ms to do what it must not.
+ * <p>Threads and time: only one write pauses, for 100 ms. What must happen is waited for within
+ * {@link FenceUnderTest#patience}; a claim is given {@value #CHANCE_MILLIS} ms to do what it must
+ * not.
  */
 public abstract class FenceKit extends ClaimChecks {
   private static final long CHANCE_MILLIS = 200;

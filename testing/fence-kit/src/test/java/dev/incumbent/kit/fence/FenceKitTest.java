@@ -48,7 +48,9 @@ class FenceKitTest {
   void skipsByNameWhatAFenceOfOneStepCannotShow() {
     KitRun run = run(MemoryFence::new, false);
     assertThat(run.convicted).isEmpty();
-    assertThat(run.skipped).containsExactly("s3_claimDealsWithTheWriteThatPassedItsCheck", "s4_writeLastsAsLongAsItsLeadership");
+    assertThat(run.skipped)
+        .containsExactly(
+            "s3_claimDealsWithTheWriteThatPassedItsCheck", "s4_writeLastsAsLongAsItsLeadership");
   }
 
   @ParameterizedTest

@@ -66,7 +66,10 @@ final class WriteLiars {
             "s3_takesWhatTheCurrentGrantWrites",
             "s1_repeatsTheClaimOfTheSameGrant",
             "s3_nothingOfTheOldLandsAfterTheClaim"),
-        that("ignores renewals during a write", IgnoresRenewals::new, "s4_writeLastsAsLongAsItsLeadership"),
+        that(
+            "ignores renewals during a write",
+            IgnoresRenewals::new,
+            "s4_writeLastsAsLongAsItsLeadership"),
         that(
             "swaps the tokens of a stale write",
             SwapsTokens::new,
