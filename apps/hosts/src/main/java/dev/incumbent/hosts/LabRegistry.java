@@ -69,7 +69,8 @@ public final class LabRegistry implements AutoCloseable {
     note("host " + name);
   }
 
-  void mount(Path point) {
+  /** Records a mount point before it is mounted, so that it is unmounted with the lab. */
+  public void mount(Path point) {
     note("mount " + point);
   }
 

@@ -1,7 +1,4 @@
-/**
- * Child processes, hosts as network namespaces, what is done to them and to their networks, and the
- * way back.
- */
+/** Child processes, and hosts as network namespaces that are removed when their owner ends. */
 @NullMarked
 package dev.incumbent.hosts;
 

@@ -1,9 +1,9 @@
 package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.hosts.Postgres;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.faults.machine.Postgres;
 
 /**
  * Small transactions of the leader's, with and without the JDBC fence, batch by batch in one

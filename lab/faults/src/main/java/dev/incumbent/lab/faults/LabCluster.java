@@ -5,7 +5,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.CpuTime;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Lab;
-import dev.incumbent.hosts.Postgres;
+import dev.incumbent.lab.faults.machine.Postgres;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -3,6 +3,7 @@ package dev.incumbent.lab.faults.fault;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.List;
 import java.util.Random;
 
@@ -19,7 +20,7 @@ record BandwidthFault() implements Fault {
   public Injected inject(LabCluster stage, Random random) {
     int kilobits = KILOBITS.get(random.nextInt(KILOBITS.size()));
     List<Host> hosts = stage.nodes().stream().map(LabProcess::host).toList();
-    hosts.forEach(h -> h.squeeze(kilobits));
+    hosts.forEach(h -> HostTraffic.squeeze(h, kilobits));
     return new Squeezed(kilobits, hosts);
   }
 
@@ -31,7 +32,7 @@ record BandwidthFault() implements Fault {
 
     @Override
     public String heal() {
-      long held = hosts.stream().mapToLong(Host::unsqueeze).sum();
+      long held = hosts.stream().mapToLong(HostTraffic::unsqueeze).sum();
       return held > 0 ? held + " packets held back or dropped" : "";
     }
   }

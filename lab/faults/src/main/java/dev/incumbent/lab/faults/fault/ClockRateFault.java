@@ -1,9 +1,9 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.LabRequirement;
 import dev.incumbent.lab.faults.ClockRate;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.LabRequirement;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.LinkedHashMap;

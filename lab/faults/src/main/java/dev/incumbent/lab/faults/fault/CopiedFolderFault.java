@@ -1,9 +1,9 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.Folders;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
 import dev.incumbent.lab.faults.ProcessExit;
+import dev.incumbent.lab.faults.machine.Folders;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

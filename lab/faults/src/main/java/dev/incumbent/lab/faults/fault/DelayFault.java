@@ -1,9 +1,9 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.LabRequirement;
-import dev.incumbent.hosts.PacketDelay;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.LabRequirement;
+import dev.incumbent.lab.faults.machine.PacketDelay;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

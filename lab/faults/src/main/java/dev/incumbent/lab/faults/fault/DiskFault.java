@@ -1,6 +1,6 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.LabRequirement;
+import dev.incumbent.lab.faults.machine.LabRequirement;
 import java.util.Optional;
 
 /**

@@ -1,7 +1,7 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.LabRequirement;
 import dev.incumbent.lab.faults.LabCluster;
+import dev.incumbent.lab.faults.machine.LabRequirement;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;

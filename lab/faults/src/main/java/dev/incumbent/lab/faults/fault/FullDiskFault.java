@@ -1,9 +1,9 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.SmallDisk;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
 import dev.incumbent.lab.faults.ProcessExit;
+import dev.incumbent.lab.faults.machine.SmallDisk;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;

@@ -3,6 +3,7 @@ package dev.incumbent.lab.faults.fault;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.List;
 import java.util.Random;
 
@@ -17,7 +18,7 @@ record LossFault() implements Fault {
   public Injected inject(LabCluster stage, Random random) {
     double share = 0.05 * (1 + random.nextInt(6));
     List<Host> hosts = stage.members().stream().map(LabProcess::host).toList();
-    hosts.forEach(h -> h.lossy(share));
+    hosts.forEach(h -> HostTraffic.lossy(h, share));
     return new FilteredHosts(Math.round(share * 100) + " % at every host", hosts, "dropped");
   }
 }

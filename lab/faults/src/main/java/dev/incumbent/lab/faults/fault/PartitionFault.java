@@ -3,6 +3,7 @@ package dev.incumbent.lab.faults.fault;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -29,7 +30,7 @@ record PartitionFault(Shape shape) implements Fault {
   @Override
   public Injected inject(LabCluster stage, Random random) throws InterruptedException {
     Split split = shape.draw(stage, random);
-    split.cuts().forEach(cut -> cut.to().deafTo(cut.from()));
+    split.cuts().forEach(cut -> HostTraffic.deafTo(cut.to(), cut.from()));
     return new FilteredHosts(
         split.told(), split.cuts().stream().map(Cut::to).distinct().toList(), "dropped");
   }

@@ -1,8 +1,8 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.SyncedFiles;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.SyncedFiles;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;

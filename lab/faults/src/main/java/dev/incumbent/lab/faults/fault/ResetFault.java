@@ -3,6 +3,7 @@ package dev.incumbent.lab.faults.fault;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -21,8 +22,8 @@ record ResetFault() implements Fault {
     LabProcess victim = random.nextInt(3) > 0 ? stage.raftLeader() : stage.followers().get(0);
     List<Host> hosts = new ArrayList<>(List.of(victim.host()));
     for (LabProcess other : PartitionFault.others(stage.members(), List.of(victim))) {
-      victim.host().resets(other.host());
-      other.host().resets(victim.host());
+      HostTraffic.resets(victim.host(), other.host());
+      HostTraffic.resets(other.host(), victim.host());
       hosts.add(other.host());
     }
     return new FilteredHosts(victim.toString(), hosts, "answered with a reset");

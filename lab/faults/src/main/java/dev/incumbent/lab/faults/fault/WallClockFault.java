@@ -1,9 +1,9 @@
 package dev.incumbent.lab.faults.fault;
 
-import dev.incumbent.hosts.LabRequirement;
-import dev.incumbent.hosts.SystemCallShim;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.LabRequirement;
+import dev.incumbent.lab.faults.machine.SystemCallShim;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;

@@ -3,10 +3,10 @@ package dev.incumbent.lab.faults.fault;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.hosts.CpuTime;
-import dev.incumbent.hosts.PacketDelay;
-import dev.incumbent.hosts.SyncedFiles;
 import dev.incumbent.lab.faults.ClockRate;
 import dev.incumbent.lab.faults.ProcessExit;
+import dev.incumbent.lab.faults.machine.PacketDelay;
+import dev.incumbent.lab.faults.machine.SyncedFiles;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;

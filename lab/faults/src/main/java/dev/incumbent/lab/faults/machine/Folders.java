@@ -1,5 +1,6 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
+import dev.incumbent.hosts.Shell;
 import java.nio.file.Path;
 
 /** Whole folders: put aside, copied, made anew. */

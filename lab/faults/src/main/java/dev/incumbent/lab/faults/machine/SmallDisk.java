@@ -1,5 +1,7 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
+import dev.incumbent.hosts.Host;
+import dev.incumbent.hosts.Shell;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;

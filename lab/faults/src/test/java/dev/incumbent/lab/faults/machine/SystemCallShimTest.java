@@ -1,4 +1,4 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.within;

@@ -1,5 +1,8 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
+import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.hosts.Host;
+import dev.incumbent.hosts.Shell;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;

@@ -1,5 +1,7 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
+import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.hosts.Host;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -47,13 +49,13 @@ public final class PacketDelay {
             host.registry().folder().resolve(host.name() + ".delay.log"),
             line -> (line.equals("holding") ? holding : counts).complete(line));
     var unused = holding.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
-    host.queue(QUEUE);
+    HostTraffic.queue(host, QUEUE);
     return new PacketDelay(host, process, counts);
   }
 
   /** Lets go of all that wait, and holds none any more. */
   public Counts end() {
-    var unused = host.unfilter();
+    var unused = HostTraffic.unfilter(host);
     process.endInput();
     String[] words = counts.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join().split(" ", 2);
     return new Counts(Long.parseLong(words[0]), Long.parseLong(words[1]));

@@ -1,5 +1,7 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
+import dev.incumbent.hosts.Host;
+import dev.incumbent.hosts.Shell;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;

@@ -1,5 +1,6 @@
-package dev.incumbent.hosts;
+package dev.incumbent.lab.faults.machine;
 
+import dev.incumbent.hosts.Shell;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
