@@ -138,6 +138,8 @@
     <nullaway.version>0.14.3</nullaway.version>
 
     <!-- Plugins -->
+    <maven-antrun-plugin.version>3.1.0</maven-antrun-plugin.version>
+    <maven-assembly-plugin.version>3.7.1</maven-assembly-plugin.version>
     <maven-clean-plugin.version>3.5.0</maven-clean-plugin.version>
     <maven-compiler-plugin.version>3.14.0</maven-compiler-plugin.version>
     <maven-dependency-plugin.version>3.8.1</maven-dependency-plugin.version>
@@ -659,7 +661,8 @@
       </build>
     </profile>
 
-    <!-- mvn -Pjar,release install: what is installed comes with its sources and its Javadoc. -->
+    <!-- mvn -Pjar,release install: what is installed comes with its sources and its Javadoc. The profile of the
+         same name in apps/cli builds the distribution. -->
     <profile>
       <id>release</id>
       <build>
@@ -689,6 +692,14 @@
               <failOnWarnings>false</failOnWarnings>
               <quiet>true</quiet>
               <notimestamp>true</notimestamp>
+              <!-- Uses the class path. As a module, a package that holds only a package-info.java is an error. -->
+              <legacyMode>true</legacyMode>
+              <!-- Links between modules would start a Maven for each one that has no Javadoc. -->
+              <detectOfflineLinks>false</detectOfflineLinks>
+              <additionalJOptions>
+                <additionalJOption>-J-XX:TieredStopAtLevel=1</additionalJOption>
+                <additionalJOption>-J-XX:+UseSerialGC</additionalJOption>
+              </additionalJOptions>
             </configuration>
             <executions>
               <execution>

@@ -3,63 +3,11 @@
 # Needs: root (this checkout's folder) and program (the name in messages).
 # POSIX sh; everything said goes to stderr.
 
-say() {
-  printf '%s: %s\n' "$program" "$*" >&2
-}
+. "$root/bin/java.sh"
 
-# java_major HOME: prints the feature release, from the file that every JDK carries. No JVM is started.
-java_major() {
-  [ -r "$1/release" ] || return 1
-  while IFS='=' read -r key value; do
-    case $key in
-      JAVA_VERSION)
-        value=${value#\"}
-        value=${value%%[!0-9]*}
-        [ -n "$value" ] && printf '%s\n' "$value"
-        return
-        ;;
-    esac
-  done <"$1/release"
-  return 1
-}
-
-# is_java HOME: something that runs the program; is_jdk HOME: something that builds it too.
-is_java() {
-  [ -x "$1/bin/java" ] && [ "$(java_major "$1" || echo 0)" -ge 17 ]
-}
-
+# is_jdk HOME: succeeds for a Java that can build the program.
 is_jdk() {
   [ -x "$1/bin/javac" ] && is_java "$1"
-}
-
-# java_homes: prints the candidates, the most deliberate choice first.
-java_homes() {
-  [ -z "${JAVA_HOME:-}" ] || printf '%s\n' "$JAVA_HOME"
-  on_path=$(command -v java) && on_path=$(readlink -f "$on_path") && printf '%s\n' "${on_path%/bin/java}"
-  for home in /usr/lib/jvm/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/*; do
-    [ ! -x "$home/bin/java" ] || printf '%s\n' "$home"
-  done
-}
-
-# find_java is_java|is_jdk: sets java_home, or fails. INCUMBENT_JAVA, a java binary, overrules all.
-find_java() {
-  if [ -n "${INCUMBENT_JAVA:-}" ]; then
-    java_home=$(readlink -f "$INCUMBENT_JAVA") || java_home=
-    java_home=${java_home%/bin/java}
-    "$1" "$java_home" && return
-    say "INCUMBENT_JAVA=$INCUMBENT_JAVA is not the java of a JDK 17 or later"
-    exit "$failed"
-  fi
-  java_home=
-  while IFS= read -r home; do
-    if "$1" "$home"; then
-      java_home=$home
-      return
-    fi
-  done <<EOF
-$(java_homes)
-EOF
-  return 1
 }
 
 # has_maven: 3.8 or later, run by the JDK that was found.

@@ -181,6 +181,20 @@
               <outputDirectory>${project.build.directory}</outputDirectory>
             </configuration>
           </execution>
+          <!-- The distribution has this list, and ShippedJarTest compares it with src/dist/licenses/README.md. -->
+          <execution>
+            <id>bundled-libraries</id>
+            <phase>package</phase>
+            <goals>
+              <goal>list</goal>
+            </goals>
+            <configuration>
+              <includeScope>runtime</includeScope>
+              <excludeGroupIds>dev.incumbent</excludeGroupIds>
+              <sort>true</sort>
+              <outputFile>${project.build.directory}/bundled.txt</outputFile>
+            </configuration>
+          </execution>
         </executions>
       </plugin>
       <plugin>
@@ -246,6 +260,13 @@
                     <exclude>*.proto</exclude>
                   </excludes>
                 </filter>
+                <filter>
+                  <!-- Only tests and the lab claim ports: these classes are in incumbent-lab.jar. -->
+                  <artifact>dev.incumbent:incumbent-hosts</artifact>
+                  <excludes>
+                    <exclude>dev/incumbent/hosts/Port*</exclude>
+                  </excludes>
+                </filter>
                 <!-- Below: of what two parts bring, one copy. -->
                 <filter>
                   <artifact>org.apache.ratis:ratis-thirdparty-misc</artifact>
@@ -297,4 +318,70 @@
       </plugin>
     </plugins>
   </build>
+
+  <profiles>
+    <!-- mvn -Pjar,release install: also builds target/incumbent-VERSION.tar.gz in the root of the checkout. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <!-- After the plugins above, because it runs the jar. -->
+          <plugin>
+            <artifactId>maven-antrun-plugin</artifactId>
+            <version>${maven-antrun-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>completion</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>run</goal>
+                </goals>
+                <configuration>
+                  <target>
+                    <mkdir dir="${project.build.directory}/completion" />
+                    <java jar="${project.build.directory}/incumbent.jar" fork="true" failonerror="true" logError="true"
+                        output="${project.build.directory}/completion/incumbent.bash">
+                      <arg line="completion bash" />
+                    </java>
+                    <java jar="${project.build.directory}/incumbent.jar" fork="true" failonerror="true" logError="true"
+                        output="${project.build.directory}/completion/incumbent.zsh">
+                      <arg line="completion zsh" />
+                    </java>
+                  </target>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+          <plugin>
+            <artifactId>maven-assembly-plugin</artifactId>
+            <version>${maven-assembly-plugin.version}</version>
+            <executions>
+              <execution>
+                <id>distribution</id>
+                <phase>package</phase>
+                <goals>
+                  <goal>single</goal>
+                </goals>
+                <configuration>
+                  <descriptors>
+                    <descriptor>src/dist/assembly.xml</descriptor>
+                  </descriptors>
+                  <finalName>incumbent-${project.version}</finalName>
+                  <appendAssemblyId>false</appendAssemblyId>
+                  <attach>false</attach>
+                  <outputDirectory>${maven.multiModuleProjectDirectory}/target</outputDirectory>
+                  <tarLongFileMode>posix</tarLongFileMode>
+                  <!-- Unpacked by root, the files must not belong to the user who built them. -->
+                  <overrideUid>0</overrideUid>
+                  <overrideGid>0</overrideGid>
+                  <overrideUserName>root</overrideUserName>
+                  <overrideGroupName>root</overrideGroupName>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>

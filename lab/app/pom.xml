@@ -90,6 +90,7 @@
                   <include>dev.incumbent:incumbent-simulation</include>
                   <include>dev.incumbent:incumbent-harness</include>
                   <include>dev.incumbent:incumbent-faults</include>
+                  <include>dev.incumbent:incumbent-hosts</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -99,6 +100,13 @@
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/maven/**</exclude>
                   </excludes>
+                </filter>
+                <filter>
+                  <!-- The classes that incumbent.jar leaves out. -->
+                  <artifact>dev.incumbent:incumbent-hosts</artifact>
+                  <includes>
+                    <include>dev/incumbent/hosts/Port*</include>
+                  </includes>
                 </filter>
                 <filter>
                   <!-- One licence for all: the laboratory's own. -->

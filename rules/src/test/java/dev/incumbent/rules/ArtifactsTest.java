@@ -40,6 +40,7 @@ final class ArtifactsTest {
     List<String> poms =
         ProjectFiles.list().stream()
             .filter(file -> file.endsWith("/pom.xml") && !file.contains("src/"))
+            .filter(file -> !file.startsWith(".ci/"))
             .map(ProjectFiles::read)
             .filter(pom -> !pom.contains("<maven.install.skip>true<"))
             .toList();

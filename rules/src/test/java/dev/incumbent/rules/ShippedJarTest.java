@@ -24,10 +24,55 @@ class ShippedJarTest {
   }
 
   @Test
-  void containsTheProductAloneAndNothingThatOthersLicencesKeepOut() throws IOException {
+  void containsNoLabCode() {
+    assertThat(ShippedJar.labCode(SHIPPED)).isEmpty();
+  }
+
+  @Test
+  void detectsLabCode(@TempDir Path directory) throws IOException {
+    String hosts = "dev/incumbent/hosts/";
+    Path shipped =
+        jar(
+            directory.resolve("shipped.jar"),
+            hosts + "Indirect.class",
+            "",
+            hosts + "Used$Nested.class",
+            hosts + "Indirect",
+            hosts + "Used.class",
+            "",
+            hosts + "Starter.class",
+            hosts + "OnlyForStarter",
+            hosts + "OnlyForStarter.class",
+            "",
+            hosts + "shim.c",
+            "",
+            "dev/incumbent/lab/Demo.class",
+            "",
+            "dev/incumbent/cli/Main.class",
+            hosts + "Used");
+
+    assertThat(ShippedJar.labCode(shipped))
+        .containsExactly(
+            hosts + "Starter.class",
+            hosts + "OnlyForStarter.class",
+            hosts + "shim.c",
+            "dev/incumbent/lab/Demo.class");
+  }
+
+  @Test
+  void listsTheLicenceOfEachBundledLibrary() {
+    String bundled = ProjectFiles.read("apps/cli/target/bundled.txt");
+    String page = ProjectFiles.read("apps/cli/src/dist/licenses/README.md");
+
+    assertThat(ShippedJar.groupsWithoutLicence(bundled, page)).isEmpty();
+    assertThat(ShippedJar.groupsWithoutLicence(bundled, page.replace("`io.netty`", "")))
+        .containsExactly("io.netty");
+  }
+
+  @Test
+  void containsNothingThatOthersLicencesKeepOut() throws IOException {
     try (JarFile jar = new JarFile(SHIPPED.toFile())) {
       assertThat(jar.stream().map(JarEntry::getName))
-          .noneMatch(name -> name.startsWith("dev/incumbent/lab/"))
           .noneMatch(name -> name.startsWith("org/openjdk/jmh/"))
           .noneMatch(name -> name.startsWith("com/mysql/"))
           .noneMatch(name -> name.startsWith("org/mariadb/"))
@@ -72,9 +117,17 @@ class ShippedJarTest {
   @Test
   void convictsAJarWithABrokenClassAndABrokenClassThatReplacesNothing(@TempDir Path folder)
       throws IOException {
-    Path shipped = jar(folder.resolve("shipped.jar"), "Fine", "real", "Broken", "broken");
+    Path shipped =
+        jar(folder.resolve("shipped.jar"), "Fine.class", "real", "Broken.class", "broken");
     Path breaks =
-        jar(folder.resolve("breaks.jar"), "Fine", "twin", "Broken", "broken", "Lost", "x");
+        jar(
+            folder.resolve("breaks.jar"),
+            "Fine.class",
+            "twin",
+            "Broken.class",
+            "broken",
+            "Lost.class",
+            "x");
 
     assertThat(ShippedJar.brokenClasses(shipped, breaks))
         .containsExactly("Broken.class", "Lost.class");
@@ -83,7 +136,7 @@ class ShippedJarTest {
   private static Path jar(Path file, String... namesAndContents) throws IOException {
     try (JarOutputStream out = new JarOutputStream(Files.newOutputStream(file))) {
       for (int i = 0; i < namesAndContents.length; i += 2) {
-        out.putNextEntry(new JarEntry(namesAndContents[i] + ".class"));
+        out.putNextEntry(new JarEntry(namesAndContents[i]));
         out.write(namesAndContents[i + 1].getBytes(StandardCharsets.UTF_8));
       }
     }

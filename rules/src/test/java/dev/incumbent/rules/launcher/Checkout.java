@@ -55,13 +55,14 @@ final class Checkout {
 
   final Path root;
   private final Path machine;
+  private List<String> user = List.of();
 
   /** A checkout in a folder whose name has a blank, without a jar. */
   Checkout(Path folder) throws IOException {
     root = Files.createDirectories(folder.resolve("a checkout"));
     machine = Files.createDirectories(folder.resolve("machine"));
     Files.createDirectories(root.resolve("bin"));
-    for (String script : List.of("incumbent", "bin/setup.sh")) {
+    for (String script : List.of("incumbent", "bin/setup.sh", "bin/java.sh")) {
       Files.copy(REAL_ROOT.resolve(script), root.resolve(script));
     }
     script(root.resolve("incumbent"), Files.readString(REAL_ROOT.resolve("incumbent")));
@@ -102,6 +103,31 @@ final class Checkout {
     script(machine.resolve("path/mvn"), "#!/bin/sh\necho Apache Maven 3.6.3\n");
   }
 
+  /** Runs the launcher from now on as a user who can read the checkout but not write to it. */
+  void becomeServiceUser() throws IOException, InterruptedException {
+    chmod("a+rX", root.getParent());
+    chmod("a-w", root);
+    if (Files.isWritable(root)) {
+      user = List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups");
+    }
+  }
+
+  private static void chmod(String mode, Path tree) throws IOException, InterruptedException {
+    if (new ProcessBuilder("chmod", "-R", mode, tree.toString()).start().waitFor() != 0) {
+      throw new IOException("cannot change the mode of " + tree);
+    }
+  }
+
+  /** Lays out a distribution with the real scripts, and returns its {@code bin/incumbent}. */
+  Path distribution() throws IOException {
+    Path home = root.resolveSibling("a distribution");
+    Path start = home.resolve("bin/incumbent");
+    script(start, Files.readString(REAL_ROOT.resolve("apps/cli/src/dist/bin/incumbent")));
+    script(home.resolve("lib/java.sh"), Files.readString(REAL_ROOT.resolve("bin/java.sh")));
+    Files.createFile(home.resolve("lib/incumbent.jar"));
+    return start;
+  }
+
   /** A path of a file of the checkout that is older than any jar built from now on. */
   Path write(String file) throws IOException {
     Path path = root.resolve(file);
@@ -138,7 +164,8 @@ final class Checkout {
   record Started(Process process, Path out, Path err) {}
 
   Started start(Path launcher, String... arguments) throws IOException {
-    List<String> command = new ArrayList<>(List.of(launcher.toString()));
+    List<String> command = new ArrayList<>(user);
+    command.add(launcher.toString());
     command.addAll(List.of(arguments));
     ProcessBuilder builder = new ProcessBuilder(command).directory(machine.toFile());
     Path out = Files.createTempFile(machine, "out", "");

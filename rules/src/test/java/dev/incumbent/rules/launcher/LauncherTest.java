@@ -141,6 +141,72 @@ class LauncherTest {
   }
 
   @Test
+  void runsAnOutdatedJarWithOneWarningForAUserWhoCannotWrite() throws Exception {
+    outdateTheJar();
+    checkout.becomeServiceUser();
+    assertRanTheOutdatedJar(checkout.run("run", "e", "--", "true"), "is not writable");
+    assertThat(checkout.builds()).hasSize(1);
+  }
+
+  @Test
+  void runsAnOutdatedJarWithOneWarningWithoutBuildTools() throws Exception {
+    outdateTheJar();
+    checkout.removeMaven();
+    assertRanTheOutdatedJar(checkout.run("status"), "no JDK 17 or Maven 3.8");
+  }
+
+  @Test
+  void keepsTheJarForAServiceUserWhenTheOwnersBuildFails() throws Exception {
+    outdateTheJar();
+    checkout.mavenThat("exit 1");
+    assertThat(checkout.run("status").exitCode()).isEqualTo(2);
+    checkout.becomeServiceUser();
+    assertRanTheOutdatedJar(checkout.run("status"), "is not writable");
+  }
+
+  @Test
+  void refusesAUserWhoCannotWriteIfThereIsNoJar() throws Exception {
+    checkout.becomeServiceUser();
+    Checkout.Run run = checkout.run("run", "e", "--", "true");
+    assertThat(run.err()).startsWith("incumbent: cannot build:").hasLineCount(1);
+    assertThat(run.exitCode()).isEqualTo(125);
+  }
+
+  @Test
+  void theDistributionRunsItsOwnJarThroughALinkAndNeverBuilds() throws Exception {
+    Path script = checkout.distribution();
+    Path link = Files.createSymbolicLink(folder.resolve("link"), script);
+    checkout.becomeServiceUser();
+    Checkout.Run run = checkout.runAs(link, "put", "a key", "", "*");
+    assertThat(run.out())
+        .contains("[--enable-native-access=ALL-UNNAMED]")
+        .endsWith(
+            "/a distribution/lib/incumbent.jar]\n[dev.incumbent.cli.Main]\n[put]\n[a key]\n[]\n[*]\n");
+    assertThat(run.err()).isEmpty();
+    assertThat(run.exitCode()).isEqualTo(7);
+    assertThat(checkout.builds()).isEmpty();
+  }
+
+  @Test
+  void aCopyOfTheDistributionsScriptSaysWhatIsMissing() throws Exception {
+    Path copy = Files.copy(checkout.distribution(), checkout.root.resolve("bin/copy"));
+    Checkout.Run run = checkout.runAs(copy, "run", "e", "--", "true");
+    assertThat(run.err()).contains("instead of copying it").hasLineCount(1);
+    assertThat(run.exitCode()).isEqualTo(125);
+  }
+
+  private void outdateTheJar() throws Exception {
+    checkout.run("status");
+    checkout.touchLater(checkout.root.resolve("core/src/main/java/A.java"));
+  }
+
+  private void assertRanTheOutdatedJar(Checkout.Run run, String reason) {
+    assertThat(run.err()).startsWith("incumbent: warning:").contains(reason).hasLineCount(1);
+    assertThat(run.out()).contains("[" + checkout.root + "/" + Checkout.KEPT_JAR + "]");
+    assertThat(run.exitCode()).isEqualTo(7);
+  }
+
+  @Test
   void buildsOnceForTwoWhoAskAtATime() throws Exception {
     Path open = folder.resolve("open");
     checkout.mavenThat(untilThereIs(open) + " touch " + Checkout.JARS);

@@ -1,0 +1,105 @@
+# shellcheck shell=sh disable=SC2154 # program is set by the script that sources this file
+# Finds Java and starts the command line with the right JVM options. Shared by the distribution's bin/incumbent
+# and, through setup.sh, the scripts of a checkout.
+# Requires: program (the name in messages) and failed (the exit code of a failure; read_arguments sets it).
+# POSIX sh; all messages go to stderr.
+
+say() {
+  printf '%s: %s\n' "$program" "$*" >&2
+}
+
+# java_major HOME: prints the feature release, from the file that every JDK carries. No JVM is started.
+java_major() {
+  [ -r "$1/release" ] || return 1
+  while IFS='=' read -r key value; do
+    case $key in
+      JAVA_VERSION)
+        value=${value#\"}
+        value=${value%%[!0-9]*}
+        [ -n "$value" ] && printf '%s\n' "$value"
+        return
+        ;;
+    esac
+  done <"$1/release"
+  return 1
+}
+
+# is_java HOME: succeeds for a JRE or JDK that can run the program.
+is_java() {
+  [ -x "$1/bin/java" ] && [ "$(java_major "$1" || echo 0)" -ge 17 ]
+}
+
+# java_homes: prints the candidates, the most deliberate choice first.
+java_homes() {
+  [ -z "${JAVA_HOME:-}" ] || printf '%s\n' "$JAVA_HOME"
+  on_path=$(command -v java) && on_path=$(readlink -f "$on_path") && printf '%s\n' "${on_path%/bin/java}"
+  for home in /usr/lib/jvm/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/*; do
+    [ ! -x "$home/bin/java" ] || printf '%s\n' "$home"
+  done
+}
+
+# find_java is_java|is_jdk: sets java_home, or fails. INCUMBENT_JAVA, a java binary, overrules all.
+find_java() {
+  if [ -n "${INCUMBENT_JAVA:-}" ]; then
+    java_home=$(readlink -f "$INCUMBENT_JAVA") || java_home=
+    java_home=${java_home%/bin/java}
+    "$1" "$java_home" && return
+    if is_java "$java_home"; then
+      say "INCUMBENT_JAVA=$INCUMBENT_JAVA has no javac beside it, and building requires one. Set it to the java of a JDK."
+    else
+      say "INCUMBENT_JAVA=$INCUMBENT_JAVA is not Java 17 or later. Set it to the path of a bin/java, or unset it."
+    fi
+    exit "$failed"
+  fi
+  java_home=
+  while IFS= read -r home; do
+    if "$1" "$home"; then
+      java_home=$home
+      return
+    fi
+  done <<EOF
+$(java_homes)
+EOF
+  return 1
+}
+
+# require_java: sets java_home, or exits. A java on the PATH that is only a shim (asdf, jenv, macOS) is asked for
+# its home. That starts a JVM, so it is the last resort.
+require_java() {
+  find_java is_java && return
+  java_home=$(java -XshowSettings:properties -version 2>&1 </dev/null | sed -n 's/^ *java\.home = //p')
+  is_java "$java_home" && return
+  say "Java 17 or later was not found. Set JAVA_HOME, or install it (Debian: apt-get install default-jre-headless)."
+  exit "$failed"
+}
+
+# read_arguments ARGUMENT…: sets failed and vm, the JVM options that suit the command.
+read_arguments() {
+  failed=2
+  # Short commands live for less than a second: no time for the optimizing compiler or a parallel
+  # collector to pay off.
+  vm='-XX:TieredStopAtLevel=1 -XX:+UseSerialGC'
+  for argument; do
+    case $argument in
+      --) break ;;
+      # A 2 would be mistaken for the exit code of the user's command.
+      run) failed=125 ;;
+      server)
+        # On two processors the optimizing compiler takes them from the server for most of a minute of full
+        # load, and what a server usually has to do is short, seldom and waited for. New memory costs more
+        # there than to collect garbage in the old (docs/benchmarks.md).
+        vm=
+        [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -gt 2 ] ||
+          vm='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -Xmn32m'
+        ;;
+    esac
+  done
+}
+
+# exec_java JAVA_ARGUMENT…: replaces this shell with the JVM that was found. The first three options keep Java 24
+# and later from warning about the bundled libraries.
+exec_java() {
+  # shellcheck disable=SC2086 # a list of options
+  exec "$java_home/bin/java" -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+    --enable-native-access=ALL-UNNAMED -XX:-MaxFDLimit $vm -Xlog:disable -Xlog:all=error:stderr "$@"
+}
