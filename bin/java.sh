@@ -2,6 +2,7 @@
 # Finds Java and starts the command line with the right JVM options. Shared by the distribution's bin/incumbent
 # and, through setup.sh, the scripts of a checkout.
 # Requires: program (the name in messages) and failed (the exit code of a failure; read_arguments sets it).
+# A script that calls exec_java starts with incumbent_environment=$(export -p).
 # POSIX sh; all messages go to stderr.
 
 say() {
@@ -99,7 +100,13 @@ read_arguments() {
 # exec_java JAVA_ARGUMENT…: replaces this shell with the JVM that was found. The first three options keep Java 24
 # and later from warning about the bundled libraries.
 exec_java() {
+  # To create its file for jps and jstat, the JVM leaves the working directory, and stays in /tmp/hsperfdata_USER if it
+  # cannot read that directory. Relative paths, such as that of an SQLite file, would silently point there.
+  [ -r . ] || vm="$vm -XX:+PerfDisableSharedMem"
   # shellcheck disable=SC2086 # a list of options
-  exec "$java_home/bin/java" -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
+  set -- "$java_home/bin/java" -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow \
     --enable-native-access=ALL-UNNAMED -XX:-MaxFDLimit $vm -Xlog:disable -Xlog:all=error:stderr "$@"
+  # The command of `run` inherits the environment, so restore the variables whose names the scripts have reused.
+  command eval "${incumbent_environment:-}" 2>/dev/null
+  exec "$@"
 }

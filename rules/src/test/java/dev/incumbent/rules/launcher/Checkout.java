@@ -76,10 +76,12 @@ final class Checkout {
     Files.createDirectories(machine.resolve("jdk"));
     Files.writeString(machine.resolve("jdk/release"), "JAVA_VERSION=\"17.0.1\"\n");
     script(machine.resolve("jdk/bin/javac"), "#!/bin/sh\n");
-    script(
-        machine.resolve("jdk/bin/java"),
-        "#!/bin/sh\nfor argument; do printf '[%s]\\n' \"$argument\"; done\nexit 7\n");
+    javaThat("for argument; do printf '[%s]\\n' \"$argument\"; done; exit 7");
     mavenThat("touch " + JARS);
+  }
+
+  void javaThat(String work) {
+    script(machine.resolve("jdk/bin/java"), "#!/bin/sh\n" + work + "\n");
   }
 
   /** Makes the next builds do {@code work}, in the checkout's folder. */

@@ -6,6 +6,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.junit.jupiter.api.BeforeEach;
@@ -193,6 +194,29 @@ class LauncherTest {
     Checkout.Run run = checkout.runAs(copy, "run", "e", "--", "true");
     assertThat(run.err()).contains("instead of copying it").hasLineCount(1);
     assertThat(run.exitCode()).isEqualTo(125);
+  }
+
+  @Test
+  void passesOnVariablesWhoseNamesTheScriptsUse() throws Exception {
+    checkout.javaThat("echo \"$program|$root|$home\"");
+    for (Path script : List.of(checkout.root.resolve("incumbent"), checkout.distribution())) {
+      Checkout.Run run =
+          checkout.runAs(
+              Path.of("env"), "program=it's $1", "root=a\nb", "home=", script.toString(), "status");
+      assertThat(run.out()).isEqualTo("it's $1|a\nb|\n");
+    }
+  }
+
+  @Test
+  void keepsTheJvmInAWorkingDirectoryThatItCannotRead() throws Exception {
+    String option = "[-XX:+PerfDisableSharedMem]";
+    Path script = checkout.distribution();
+    Path closed = Files.createDirectory(folder.resolve("closed"));
+    checkout.becomeServiceUser();
+    String[] call = {"-C", closed.toString(), script.toString(), "status"};
+    assertThat(checkout.runAs(Path.of("env"), call).out()).doesNotContain(option);
+    Files.setPosixFilePermissions(closed, PosixFilePermissions.fromString("--x--x--x"));
+    assertThat(checkout.runAs(Path.of("env"), call).out()).contains(option);
   }
 
   private void outdateTheJar() throws Exception {
