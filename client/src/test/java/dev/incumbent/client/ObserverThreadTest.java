@@ -9,6 +9,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.session.SessionId;
+import dev.incumbent.testing.Await;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine;
 
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
 import java.io.BufferedReader;
 import java.io.BufferedWriter;
 import java.io.IOException;
@@ -103,7 +104,7 @@ final class ChildCluster implements AutoCloseable {
   }
 
   Child leader() {
-    EngineCluster.await("a child leads", () -> children().stream().anyMatch(Child::leads));
+    Await.until("a child leads", () -> children().stream().anyMatch(Child::leads));
     return children().stream().filter(Child::leads).findFirst().orElseGet(this::leader);
   }
 
