@@ -58,7 +58,12 @@ class SlowFollowerTest {
             !(message.isLastPiece() && message.isAnswer() && lost.compareAndSet(false, true)));
     proxy.mend();
     cluster.write("b");
-    EngineCluster.await("it follows again", () -> follower.machine().texts().contains("b"));
+    EngineCluster.await(
+        "it follows again",
+        () -> {
+          assertThat(follower.listener().calls("failure")).as("why it stopped").isEmpty();
+          return follower.machine().texts().contains("b");
+        });
     assertThat(lost).isTrue();
     assertThat(follower.machine().restores()).isEqualTo(1);
   }

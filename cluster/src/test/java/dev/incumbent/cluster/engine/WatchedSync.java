@@ -4,6 +4,7 @@ import dev.incumbent.cluster.folder.DirectorySync;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -157,7 +158,10 @@ final class WatchedSync implements DirectorySync {
 
   private static Object key(Path file) {
     try {
-      return Files.exists(file) ? Files.getAttribute(file, "unix:ino") : "gone";
+      return Files.getAttribute(file, "unix:ino");
+    } catch (NoSuchFileException e) {
+      // The log's thread renames and deletes files at any time, so checking first would not help.
+      return "gone";
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
