@@ -7,6 +7,10 @@ import static java.lang.reflect.Modifier.isPublic;
 import static java.lang.reflect.Modifier.isStatic;
 import static java.util.stream.Collectors.joining;
 
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -51,6 +55,7 @@ final class JavaApi {
     this.open =
         !isFinal(type.getModifiers())
             && !type.isSealed()
+            && !type.isAnnotation()
             && (type.isInterface()
                 || Stream.of(type.getDeclaredConstructors()).anyMatch(JavaApi::isAccessible));
   }
@@ -96,9 +101,30 @@ final class JavaApi {
       lines.add("may be a lambda");
     }
     if (type.isRecord()) {
-      addOrder(type.getRecordComponents());
+      addComponents(type.getRecordComponents());
+    }
+    if (type.isAnnotation()) {
+      addAnnotation();
     }
     return lines;
+  }
+
+  /** Programs apply an annotation instead of implementing it: an element with a default is free. */
+  private void addAnnotation() {
+    for (Method element : type.getDeclaredMethods()) {
+      Object fallback = element.getDefaultValue();
+      lines.add(
+          fallback == null
+              ? Promises.DEMAND + "give " + element.getName()
+              : element.getName() + " defaults to " + Arrays.deepToString(new Object[] {fallback}));
+    }
+    Target target = type.getAnnotation(Target.class);
+    Stream.of(target == null ? ElementType.values() : target.value())
+        .forEach(place -> lines.add("may annotate a " + place));
+    Retention retention = type.getAnnotation(Retention.class);
+    if (retention != null && retention.value() == RetentionPolicy.RUNTIME) {
+      lines.add("is retained at run time");
+    }
   }
 
   private long demands() {
@@ -180,15 +206,12 @@ final class JavaApi {
     }
   }
 
-  /** Components of one type could change places without any other line to tell it. */
-  private void addOrder(RecordComponent[] components) {
-    for (int i = 0; i < components.length; i++) {
-      for (int j = i + 1; j < components.length; j++) {
-        if (components[i].getGenericType().equals(components[j].getGenericType())) {
-          lines.add(components[i].getName() + " comes before " + components[j].getName());
-        }
-      }
-    }
+  /** A record pattern names all components in order, whichever constructors are kept. */
+  private void addComponents(RecordComponent[] components) {
+    lines.add(
+        Stream.of(components)
+            .map(RecordComponent::getName)
+            .collect(joining(", ", "components (", ")")));
   }
 
   /** Those that a program can call, or must implement: inherited ones, too. */

@@ -53,13 +53,20 @@ class JavaApiTest {
       removed enum constant | enum A { B, C } | enum A { B } | A no longer has: static final A C
       record without its old constructor | record A(int a) {} | record A(int a, int b) {} | A no longer has: new(int)
       renamed record component | record A(int a) {} | record A(int b) {} | A no longer has: int a()
-      swapped record components | record A(int a, int b) {} | record A(int b, int a) {} | A no longer has: a comes before b
+      swapped record components | record A(int a, int b) {} | record A(int b, int a) {} | A no longer has: components (a, b)
+      new record component | record A(int a) {} | record A(int a, int b) { public A(int a) { this(a, 0); } } | A no longer has: components (a)
+      new element without a default | @interface A {} | @interface A { int a(); } | A has a new demand: must give a
+      other default of an element | @interface A { int a() default 1; } | @interface A { int a() default 2; } | A no longer has: a defaults to [1]
+      narrower target | @interface A {} | @java.lang.annotation.Target({}) @interface A {} | A no longer has: may annotate a METHOD
+      shorter retention | @java.lang.annotation.Retention(java.lang.annotation.RetentionPolicy.RUNTIME) @interface A {} | @interface A {} | A no longer has: is retained at run time
       record made a class | record A() {} | final class A {} | A no longer has: is a java.lang.Record
       change of a type that is only mentioned | interface A { B b(); } public interface B { int b(); } | interface A { B b(); } public interface B { long b(); } | B no longer has: int b()
       new method, constant | class A {} | class A { public void a() {} public static final int B = 1; } | nothing
       new default method | interface A { int a(); } | interface A { int a(); default int b() { return 1; } } | nothing
       method given a default | interface A { int a(); int b(); } | interface A { int a(); default int b() { return 1; } int c = 1; } | nothing
-      record that keeps its old constructor | record A(int a, int c) {} | record A(int a, int b, int c) { public A(int a, int c) { this(a, 0, c); } } | nothing
+      new constructor of a record | record A(int a, int b) {} | record A(int a, int b) { public A(int a) { this(a, 0); } } | nothing
+      new element with a default | @interface A { int a(); } | @interface A { int a(); int b() default 1; } | nothing
+      element given a default | @interface A { int a(); } | @interface A { int a() default 1; } | nothing
       new enum constant | enum A { B } | enum A { B, C } | nothing
       class no longer final | final class A { public void a() {} } | class A { public void a() {} } | nothing
       method moved to a superclass | class A { public void a() {} } | class B { public void a() {} } public static class A extends B {} | nothing
@@ -76,6 +83,7 @@ class JavaApiTest {
           Module.COORDINATORS,
           Module.RECIPES,
           Module.TEST,
+          Module.MICROMETER,
           Module.SPRING,
           Module.FENCES,
           Module.KITS);
@@ -87,20 +95,23 @@ class JavaApiTest {
           "LeadOptions",
           "LeadershipListener",
           "test.",
+          "micrometer.",
           "spring.LeaderOnly",
           "spring.LeadershipEnded",
           "spring.LeadershipStarted",
           "spring.NotLeadingException",
+          "spring.ReplicaStatus",
           "election.",
           "fencing.",
           "error.",
           "lease.",
           "spi.",
           "time.",
+          "cluster.client.",
           "cluster.node.",
           "client.store.",
           "fence.",
-          "coordinators.jdbc.",
+          "coordinators.",
           "kit.",
           "codec.Bytes",
           "session.SessionId",
@@ -112,17 +123,32 @@ class JavaApiTest {
   /** What users name in their builds; the types may move, if these bring them along. */
   private static final List<String> ARTIFACTS =
       List.of(
+          "incumbent",
+          "incumbent-bom",
+          "incumbent-test",
+          "incumbent-spring-boot-starter",
+          "incumbent-spring",
+          "incumbent-spring-boot3",
+          "incumbent-spring-boot4",
+          "incumbent-micrometer",
+          "incumbent-api",
           "incumbent-core",
           "incumbent-client",
           "incumbent-cluster",
           "incumbent-coordinator-jdbc",
+          "incumbent-coordinator-etcd",
+          "incumbent-coordinator-zookeeper",
+          "incumbent-coordinator-kubernetes",
+          "incumbent-coordinator-consul",
           "incumbent-fence-jdbc",
           "incumbent-fencing-actions",
           "incumbent-fence-kit",
           "incumbent-coordinator-kit");
 
+  private static final String NOT_INSTALLED = "<maven.install.skip>true<";
+
   private static final Pattern ARTIFACT =
-      Pattern.compile("</parent>\\s*<artifactId>(.*?)</artifactId>");
+      Pattern.compile("(?m)^ {2}<artifactId>(.*?)</artifactId>");
 
   @Test
   void everyProgramWrittenAgainstAnEarlierVersionWorks() {
@@ -136,7 +162,7 @@ class JavaApiTest {
   }
 
   @Test
-  void everyArtifactThatAnEarlierVersionHadIsBuilt() {
+  void everyArtifactThatAnEarlierVersionHadIsInstalled() {
     List<String> poms =
         ProjectFiles.list().stream()
             .filter(file -> file.endsWith("pom.xml"))
@@ -145,11 +171,14 @@ class JavaApiTest {
     assertThat(missingArtifacts(poms)).isEmpty();
     assertThat(missingArtifacts(poms.stream().map(p -> p.replace("-core<", "-api<")).toList()))
         .containsExactly("incumbent-core");
+    assertThat(missingArtifacts(poms.stream().map(p -> p + NOT_INSTALLED).toList()))
+        .isEqualTo(ARTIFACTS);
   }
 
   private static List<String> missingArtifacts(List<String> poms) {
     List<String> built =
         poms.stream()
+            .filter(pom -> !pom.contains(NOT_INSTALLED))
             .flatMap(pom -> ARTIFACT.matcher(pom).results())
             .map(found -> found.group(1))
             .toList();

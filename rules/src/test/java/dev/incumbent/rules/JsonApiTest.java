@@ -1,5 +1,7 @@
 package dev.incumbent.rules;
 
+import static org.junit.jupiter.api.Assertions.assertAll;
+
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.Main;
@@ -33,6 +35,7 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,10 +54,12 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.function.Executable;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What scripts read: the fields of each command's JSON, as a real node makes it answer. */
+/** What scripts and probes read from a real node and a real {@code run}: JSON, routes, metrics. */
 @Timeout(300)
 class JsonApiTest {
   private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+
+  private static final String[] RUN_ROUTES = {"/health", "/ready", "/leader", "/metrics"};
 
   /** Every key that the file may have. */
   private static final String SERVER_FILE =
@@ -81,6 +86,7 @@ class JsonApiTest {
   private final CountDownLatch evening = new CountDownLatch(1);
   private ChildProcesses children;
   private String uri = "";
+  private int serverHttpPort;
 
   @BeforeEach
   void start() {
@@ -97,14 +103,15 @@ class JsonApiTest {
     CompletableFuture<String> dev =
         start("dev", "--nodes", "1", "--port", Integer.toString(portWithRaftPort()));
     startServer();
-    CompletableFuture<String> run =
-        start("run", "jobs", "--coordinator", uri, "--", "sh", "-c", "echo $(env)");
+    int runHttpPort = Ports.free(1).get(0);
+    CompletableFuture<String> run = startRun(runHttpPort);
     try (Coordinator anna = connect("anna");
         Coordinator bert = connect("bert");
         Coordinator carl = connect("carl")) {
       CompletableFuture<String> gameday = playGameday(anna, bert);
       endLeaderships(carl);
       failPromotion(carl);
+      deleteElection(carl);
       printed.merge("gameday", await(gameday), String::concat);
       await("\"queue\":[{", "show", "game");
       observe(() -> contest(anna, bert));
@@ -115,6 +122,7 @@ class JsonApiTest {
     keepAndMove();
     printed.put("dev", await(dev));
     List<String> variables = variables(await(run));
+    Promises served = served(runHttpPort);
     children.close();
     answer("status");
     String refusal = refusal();
@@ -124,17 +132,39 @@ class JsonApiTest {
     actual.add("environment of a command under incumbent run", variables);
     actual.add("file of incumbent server --config", keys(refusal));
     actual.add("refusal by any command", JsonFields.of(refusal));
-    actual.check("json.txt");
+    assertAll(() -> actual.check("json.txt"), () -> served.check("http.txt"));
+  }
+
+  private CompletableFuture<String> startRun(int httpPort) {
+    String http = "--http=127.0.0.1:" + httpPort;
+    String command = "echo $(env); exec sleep 600";
+    return start("run", "jobs", "--coordinator", uri, http, "--", "sh", "-c", command);
+  }
+
+  /** What the server and {@code run} serve; the latter as the leader, and then as a candidate. */
+  private Promises served(int runHttpPort) throws Exception {
+    Promises served = new Promises();
+    HttpApi server = new HttpApi(serverHttpPort);
+    HttpApi run = new HttpApi(runHttpPort);
+    served.add("routes of incumbent server", server.routes("/health", "/ready", "/metrics"));
+    served.add("metrics of incumbent server", server.metrics());
+    served.add("routes of a leading incumbent run", run.routes(RUN_ROUTES));
+    served.add("metrics of incumbent run", run.metrics());
+    run("pause", "jobs", "--revoke");
+    run.awaitOtherThanOk("/leader");
+    served.add("routes of a waiting incumbent run", run.routes(RUN_ROUTES));
+    return served;
   }
 
   private void startServer() throws Exception {
     List<Integer> ports = Ports.free(3);
     String address = "127.0.0.1:" + ports.get(0);
     uri = "incumbent://" + address;
+    serverHttpPort = ports.get(2);
     Path file = folder.resolve("server.yaml");
     Path data = folder.resolve("data");
     Files.writeString(
-        file, SERVER_FILE.formatted(address, ports.get(1), address, data, ports.get(2)));
+        file, SERVER_FILE.formatted(address, ports.get(1), address, data, serverHttpPort));
     printed.put("server", await(start("server", "--config", file.toString())));
   }
 
@@ -192,7 +222,8 @@ class JsonApiTest {
   }
 
   private void endLeaderships(Coordinator carl) throws Exception {
-    lead(carl, campaign("carl", "mail"));
+    await(carl.elections().recordRun(lead(carl, campaign("carl", "mail")), Instant.now()));
+    answer("show", "mail");
     answer("pause", "mail");
     answer("pause", "mail", "--revoke");
     answer("resume", "mail");
@@ -210,6 +241,15 @@ class JsonApiTest {
     candidacy.close();
     answer("show", "late");
     answer("raise-floor", "late", "--above", "5000");
+  }
+
+  private void deleteElection(Coordinator carl) throws Exception {
+    Candidacy candidacy =
+        carl.campaign(campaign("carl", "old").build(), it -> it.stopSignal().await());
+    await("\"promoted\":true", "show", "old");
+    candidacy.close();
+    await("\"holder\":null,\"queue\":[]", "show", "old");
+    answer("delete-election", "old");
   }
 
   private void keepAndMove() throws Exception {

@@ -8,20 +8,18 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
 import java.util.TreeSet;
-import java.util.stream.Stream;
 
 /**
  * What programs and scripts rely on, as a text that people review: a heading a subject, an indented
  * line a promise.
  *
  * <p>A promise must stay. A line that begins with {@code must} is a demand on the user: it may go,
- * and a subject that users know already may not get a new one. All else may be added, and is
- * promised from then on.
+ * and a subject that users know already may not get a new one. Everything else may be added freely,
+ * and is promised once a release has recorded it.
  */
 final class Promises {
   static final String DEMAND = "must ";
@@ -83,10 +81,9 @@ final class Promises {
   }
 
   /**
-   * Fails if the product, whose promises these are, breaks those in the file, or has more than is
-   * written there.
+   * Fails if the product, whose promises these are, breaks those in the file.
    *
-   * @param write writes down first what it has more, unless it breaks something
+   * @param write whether to record the additions in the file, unless something is broken
    */
   void check(Path file, boolean write) {
     try {
@@ -98,28 +95,9 @@ final class Promises {
         List<String> head = text.lines().takeWhile(line -> line.startsWith("#")).toList();
         Files.writeString(file, String.join("\n", head) + "\n" + this);
       }
-      assertThat(unlike(parse(Files.readString(file))))
-          .as("additions that %s lacks; its head says how to record them", file.getFileName())
-          .isEmpty();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-  }
-
-  /** What only one of the two has, if neither breaks the other: additions, and dropped demands. */
-  private List<String> unlike(Promises written) {
-    Set<String> added = lines();
-    Set<String> dropped = written.lines();
-    added.removeAll(written.lines());
-    dropped.removeAll(lines());
-    return Stream.concat(added.stream(), dropped.stream().map(line -> line + ", no longer"))
-        .toList();
-  }
-
-  private Set<String> lines() {
-    Set<String> all = new TreeSet<>(subjects.keySet());
-    subjects.forEach((subject, lines) -> lines.forEach(line -> all.add(subject + ": " + line)));
-    return all;
   }
 
   @Override

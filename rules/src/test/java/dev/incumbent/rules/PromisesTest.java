@@ -42,13 +42,11 @@ class PromisesTest {
   }
 
   @Test
-  void wantsAnAdditionToBeRecorded() throws Exception {
+  void acceptsAnAdditionAndPromisesItOnceItIsRecorded() throws Exception {
     Promises grown = Promises.parse("get\n  must give key\n\nput\n  key\n  value\n");
 
-    assertThatThrownBy(() -> grown.check(file, false))
-        .isInstanceOf(AssertionError.class)
-        .hasMessageContaining(
-            "additions that promises.txt lacks", "put: value", "put: must give key, no longer");
+    grown.check(file, false);
+    assertThat(file).hasContent(PROMISED);
     grown.check(file, true);
 
     assertThat(file).hasContent("# A head.\n\nget\n  must give key\n\nput\n  key\n  value\n");
