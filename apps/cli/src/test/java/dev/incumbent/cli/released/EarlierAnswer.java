@@ -37,17 +37,18 @@ record EarlierAnswer(JsonObject said) {
     String name = said.get(isKey ? "key" : "election").getAsString();
     CommandLineRun run =
         CommandLineRun.of(command, name, "--json", "--timeout", "60s", "--coordinator", uri);
-    assertThat(run.exitCode())
-        .as("'%s %s' of what %s stored: %s", command, name, Released.VERSION, run.err())
-        .isZero();
+    assertThat(run.exitCode()).as("'%s %s': %s", command, name, run.err()).isZero();
     JsonObject expected = said.deepCopy();
     changed.forEach(expected::add);
+    new EarlierAnswer(expected).assertContainedIn(JsonParser.parseString(run.out()));
+  }
+
+  /** Every field is in today's answer, with the value that it had. */
+  void assertContainedIn(JsonElement today) {
     List<String> losses = new ArrayList<>();
-    compare("", expected, JsonParser.parseString(run.out()), losses);
+    compare("", said, today, losses);
     assertThat(losses)
-        .as(
-            "what %s stored does not come back whole: '%s %s --json' said\n%s\nand says\n%s",
-            Released.VERSION, command, name, expected, run.out())
+        .as("stored data does not come back whole: the answer was\n%s\nand is\n%s", said, today)
         .isEmpty();
   }
 

@@ -49,9 +49,7 @@ final class MovedNodes implements AutoCloseable {
       }
       for (Node node : moved.nodes) {
         assertThat(node.awaitReady(Duration.ofSeconds(60)))
-            .as(
-                "the node at %s is ready on the folder that %s wrote",
-                node.address(), Released.VERSION)
+            .as("the node at %s is ready on the stored data directory", node.address())
             .isTrue();
       }
       ready = true;

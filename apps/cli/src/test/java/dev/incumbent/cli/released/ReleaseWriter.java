@@ -11,15 +11,18 @@ import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import java.io.File;
 import java.lang.reflect.Proxy;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.DriverManager;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 
@@ -28,21 +31,23 @@ import javax.sql.DataSource;
  * of that version, as the README beside the stored files says.
  *
  * <pre>
- * cluster FOLDER       three nodes at 127.0.0.1, each with a snapshot and a log behind it
+ * cluster PORT FOLDER  three nodes on six loopback ports from PORT, with snapshots and logs
  * database URL FOLDER  elections and fences in an empty database
+ * store URI FILE       elections in an empty etcd, ZooKeeper, Consul or Kubernetes namespace
  * </pre>
  *
  * <p>It ends as a crash does: what was held then is still held in what it leaves behind.
  */
 final class ReleaseWriter {
-  private static final List<String> PEERS =
-      List.of("127.0.0.1:17621", "127.0.0.1:17622", "127.0.0.1:17623");
+  private static final int NODES = 3;
 
   /** So that what was held is shown for long after the nodes were started again. */
   private static final Duration CLUSTER_TTL = Duration.ofMinutes(10);
 
   /** So that what was held can be taken over soon. */
   private static final Duration DATABASE_TTL = Duration.ofSeconds(2);
+
+  private static final Duration STORE_TTL = Duration.ofSeconds(10);
 
   /** A snapshot is due after 64 MiB of log. */
   private static final int FILLERS = 1_015;
@@ -52,19 +57,21 @@ final class ReleaseWriter {
   private ReleaseWriter() {}
 
   public static void main(String[] arguments) throws Exception {
-    if (arguments.length == 2 && arguments[0].equals("cluster")) {
-      writeCluster(Path.of(arguments[1]));
+    if (arguments.length == 3 && arguments[0].equals("cluster")) {
+      writeCluster(Integer.parseInt(arguments[1]), Path.of(arguments[2]));
     } else if (arguments.length == 3 && arguments[0].equals("database")) {
       writeDatabase(arguments[1], Path.of(arguments[2]));
+    } else if (arguments.length == 3 && arguments[0].equals("store")) {
+      writeStore(arguments[1], Path.of(arguments[2]));
     } else {
-      System.err.println("usage: cluster FOLDER | database URL FOLDER");
+      System.err.println("usage: cluster PORT FOLDER | database URL FOLDER | store URI FILE");
       Runtime.getRuntime().halt(2);
     }
     Runtime.getRuntime().halt(0);
   }
 
-  private static void writeCluster(Path folder) throws Exception {
-    List<Node> nodes = start(folder);
+  private static void writeCluster(int port, Path folder) throws Exception {
+    List<Node> nodes = start(port, folder);
     String uri = nodes.get(0).uri();
     Story story = new Story(connect(uri, "one", CLUSTER_TTL), connect(uri, "two", CLUSTER_TTL));
     story.endCleanly();
@@ -75,9 +82,13 @@ final class ReleaseWriter {
     }
     // A new term begins a new file of the log: the snapshot then makes all older ones superfluous.
     nodes.forEach(Node::close);
-    start(folder);
-    while (snapshots(folder) < PEERS.size()) {
+    start(port, folder);
+    while (count(folder, ".md5") < NODES) {
       story.put(holder, "filler", FILLER);
+    }
+    while (count(folder, "log_0-") > 0) {
+      story.put(holder, "filler", Bytes.EMPTY);
+      TimeUnit.MILLISECONDS.sleep(100);
     }
     story.put(holder, "filler", Bytes.EMPTY);
     story.failAPromotion();
@@ -85,14 +96,17 @@ final class ReleaseWriter {
     story.record(folder.resolve("cluster.jsonl"), Story.KEYS);
   }
 
-  private static List<Node> start(Path folder) throws InterruptedException {
+  private static List<Node> start(int port, Path folder) throws InterruptedException {
+    List<String> peers =
+        IntStream.range(0, NODES).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
     List<Node> nodes = new ArrayList<>();
-    for (String address : PEERS) {
+    for (String address : peers) {
       Path data = folder.resolve("node" + (nodes.size() + 1));
       nodes.add(
           Node.start(
               NodeConfig.of(address, data)
-                  .peers(PEERS)
+                  .peers(peers)
+                  .raftPort(port + NODES + nodes.size())
                   .maxTtl(CLUSTER_TTL)
                   .electionTimeout(Duration.ofSeconds(1), Duration.ofSeconds(2))
                   .bootstrap(true)
@@ -106,10 +120,12 @@ final class ReleaseWriter {
     return nodes;
   }
 
-  private static long snapshots(Path folder) throws Exception {
-    try (Stream<Path> files = Files.walk(folder)) {
-      return files.filter(file -> file.toString().endsWith(".md5")).count();
-    }
+  private static long count(Path folder, String namePart) {
+    // Unlike Files.walk, this tolerates the files that the nodes delete meanwhile.
+    File[] children = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
+    return Stream.of(children)
+        .mapToLong(file -> file.getName().contains(namePart) ? 1 : count(file.toPath(), namePart))
+        .sum();
   }
 
   private static void writeDatabase(String url, Path folder) throws Exception {
@@ -123,6 +139,15 @@ final class ReleaseWriter {
     story.hold(post);
     fence(url, "unclaimed", new TokenSpace(cluster, new ElectionName("unclaimed")));
     story.record(folder.resolve("database.jsonl"), List.of());
+  }
+
+  private static void writeStore(String uri, Path answers) throws Exception {
+    Story story = new Story(connect(uri, "one", STORE_TTL), connect(uri, "two", STORE_TTL));
+    story.endCleanly();
+    story.abandon(Story.fence("ledger", 0));
+    story.failAPromotion();
+    story.hold(Story.fence("post", 9_000));
+    story.record(answers, List.of());
   }
 
   private static JdbcFence fence(String url, String scope, TokenSpace space) throws Exception {

@@ -18,21 +18,31 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
-/** The stored files of a version, of which each test opens copies of its own. */
-final class Released {
-  /** The commit that wrote them. */
-  static final String VERSION = "35dde1e";
+/** The stored files of each released version. Each test opens copies of its own. */
+enum Released {
+  FIRST("35dde1e"),
+  SECOND("7e80856c");
 
-  private Released() {}
+  private final String commit;
+
+  Released(String commit) {
+    this.commit = commit;
+  }
+
+  @Override
+  public String toString() {
+    return commit;
+  }
 
   /** Copies a file to a folder. */
-  static Path copy(String name, Path folder) throws IOException {
+  Path copy(String name, Path folder) throws IOException {
     Path copy = folder.resolve(name);
     try (InputStream in = open(name)) {
       Files.copy(in, copy);
@@ -41,7 +51,7 @@ final class Released {
   }
 
   /** Unpacks an archive to a folder. */
-  static void unpack(String name, Path folder) throws Exception {
+  void unpack(String name, Path folder) throws Exception {
     Process tar =
         new ProcessBuilder("tar", "-xzf", copy(name, folder).toString(), "-C", folder.toString())
             .inheritIO()
@@ -49,15 +59,22 @@ final class Released {
     assertThat(tar.waitFor()).as("exit code of tar").isZero();
   }
 
-  static List<EarlierAnswer> answers(String name) throws IOException {
+  List<EarlierAnswer> answers(String... names) throws IOException {
+    List<EarlierAnswer> answers = new ArrayList<>();
+    for (String name : names) {
+      text(name).lines().map(EarlierAnswer::parse).forEach(answers::add);
+    }
+    return answers;
+  }
+
+  String text(String name) throws IOException {
     try (InputStream in = open(name)) {
-      String text = new String(in.readAllBytes(), StandardCharsets.UTF_8);
-      return text.lines().map(EarlierAnswer::parse).toList();
+      return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     }
   }
 
-  private static InputStream open(String name) {
-    String resource = "/released/" + VERSION + "/" + name;
+  private InputStream open(String name) {
+    String resource = "/released/" + commit + "/" + name;
     return Objects.requireNonNull(Released.class.getResourceAsStream(resource), resource);
   }
 

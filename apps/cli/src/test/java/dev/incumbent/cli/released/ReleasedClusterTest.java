@@ -15,9 +15,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** S-1, S-8: data folders and backups of an earlier version come back whole. */
 @Timeout(180)
@@ -28,28 +29,35 @@ final class ReleasedClusterTest {
   @TempDir Path folder;
 
   /** What the one-node cluster said, of which there is a backup, too. */
-  private static List<EarlierAnswer> answersOfNode() throws Exception {
-    List<EarlierAnswer> answers = new ArrayList<>();
-    for (String file : List.of("nightly.json", "last-run.json", "node.jsonl")) {
-      answers.addAll(Released.answers(file));
-    }
+  private static List<EarlierAnswer> answersOfNode(Released release) throws Exception {
+    String own = release == Released.FIRST ? "node.jsonl" : "daily.json";
+    List<EarlierAnswer> answers =
+        new ArrayList<>(release.answers("nightly.json", "last-run.json", own));
+    answers.add(EarlierAnswer.parse("{\"key\":\"schlüssel\",\"value\":\"wert ✓\"}"));
+    answers.add(EarlierAnswer.parse("{\"election\":\"paused-one\",\"paused\":true}"));
     return answers;
   }
 
-  @Test
-  void opensTheFolderOfANode() throws Exception {
-    Released.unpack("node.tgz", folder);
+  private static long lastTokenOfNode(Released release) {
+    return release == Released.FIRST ? 5 : 6;
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void opensTheFolderOfANode(Released release) throws Exception {
+    release.unpack("node.tgz", folder);
     try (MovedNodes node = MovedNodes.start(folder.resolve("node"))) {
-      for (EarlierAnswer answer : answersOfNode()) {
+      for (EarlierAnswer answer : answersOfNode(release)) {
         answer.assertStillGivenBy(node.uri());
       }
-      assertNextTokenIsAbove(5, node.uri());
+      assertNextTokenIsAbove(lastTokenOfNode(release), node.uri());
     }
   }
 
-  @Test
-  void restoresABackup() throws Exception {
-    Path backup = Released.copy("backup.bin", folder);
+  @ParameterizedTest
+  @EnumSource
+  void restoresABackup(Released release) throws Exception {
+    Path backup = release.copy("backup.bin", folder);
     Path data = folder.resolve("new");
     CommandLineRun restored =
         CommandLineRun.of("restore", backup.toString(), "--data", data.toString());
@@ -64,8 +72,8 @@ final class ReleasedClusterTest {
     try (Node node = Node.start(config)) {
       assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
       // Until that is granted everything is held off, which the answers would show.
-      assertNextTokenIsAbove(5 + RAISE, node.uri());
-      for (EarlierAnswer answer : answersOfNode()) {
+      assertNextTokenIsAbove(lastTokenOfNode(release) + RAISE, node.uri());
+      for (EarlierAnswer answer : answersOfNode(release)) {
         answer.assertStillGivenBy(node.uri(), raised(answer));
       }
     }
@@ -80,25 +88,27 @@ final class ReleasedClusterTest {
   }
 
   /** Its folder names the backup that its cluster goes on from. */
-  @Test
-  void opensTheFolderOfANodeThatWasRestored() throws Exception {
-    Released.unpack("restored.tgz", folder);
+  @ParameterizedTest
+  @EnumSource
+  void opensTheFolderOfANodeThatWasRestored(Released release) throws Exception {
+    release.unpack("restored.tgz", folder);
     try (MovedNodes node = MovedNodes.start(folder.resolve("restored"))) {
-      assertNextTokenIsAbove(5 + RAISE, node.uri());
-      for (EarlierAnswer answer : answersOfNode()) {
+      assertNextTokenIsAbove(lastTokenOfNode(release) + RAISE, node.uri());
+      for (EarlierAnswer answer : answersOfNode(release)) {
         answer.assertStillGivenBy(node.uri(), raised(answer));
       }
     }
   }
 
   /** They crashed: each has a snapshot, a log behind it, and space for more at the log's end. */
-  @Test
-  void opensTheFoldersOfThreeNodesWithWhatWasUnderWay() throws Exception {
-    Released.unpack("cluster.tgz", folder);
+  @ParameterizedTest
+  @EnumSource
+  void opensTheFoldersOfThreeNodesWithWhatWasUnderWay(Released release) throws Exception {
+    release.unpack("cluster.tgz", folder);
     try (MovedNodes nodes =
         MovedNodes.start(
             folder.resolve("node1"), folder.resolve("node2"), folder.resolve("node3"))) {
-      for (EarlierAnswer answer : Released.answers("cluster.jsonl")) {
+      for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }
       assertNextTokenIsAbove(9_003, nodes.uri());
@@ -108,7 +118,7 @@ final class ReleasedClusterTest {
   private static void assertNextTokenIsAbove(long last, String uri) throws Exception {
     try (Coordinator coordinator = Released.connect(uri)) {
       assertThat(Released.lead(coordinator, "next").token().value())
-          .as("the first token granted on what %s stored", Released.VERSION)
+          .as("the first token granted on the stored data")
           .isGreaterThan(last);
     }
   }

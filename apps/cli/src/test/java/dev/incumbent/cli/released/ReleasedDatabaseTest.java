@@ -21,9 +21,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** S-1, S-3: elections and fences in the tables of an earlier version come back whole. */
 @Timeout(180)
@@ -33,35 +34,44 @@ final class ReleasedDatabaseTest {
 
   @TempDir Path folder;
 
-  @Test
-  void opensElectionsInSqlite() throws Exception {
-    String uri = "jdbc:sqlite:" + Released.copy("elections.db", folder);
-    for (EarlierAnswer answer : Released.answers("sqlite-nightly.json")) {
+  @ParameterizedTest
+  @EnumSource
+  void opensElectionsInSqlite(Released release) throws Exception {
+    String uri = "jdbc:sqlite:" + release.copy("elections.db", folder);
+    List<EarlierAnswer> answers =
+        release == Released.FIRST
+            ? release.answers("sqlite-nightly.json")
+            : release.answers("sqlite-nightly.json", "sqlite-daily.json");
+    for (EarlierAnswer answer : answers) {
       answer.assertStillGivenBy(uri);
     }
     try (Coordinator coordinator = Released.connect(uri)) {
-      assertThat(Released.lead(coordinator, "nightly").token().value()).isGreaterThan(4);
+      assertThat(Released.lead(coordinator, "nightly").token().value())
+          .isGreaterThan(release == Released.FIRST ? 4 : 3);
     }
   }
 
-  @Test
-  void opensElectionsAndFencesInSqlite() throws Exception {
-    assertComesBack("sqlite", "jdbc:sqlite:" + Released.copy("sqlite.db", folder));
+  @ParameterizedTest
+  @EnumSource
+  void opensElectionsAndFencesInSqlite(Released release) throws Exception {
+    assertComesBack(release, "sqlite", "jdbc:sqlite:" + release.copy("sqlite.db", folder));
   }
 
-  @Test
-  void opensElectionsAndFencesInH2() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void opensElectionsAndFencesInH2(Released release) throws Exception {
     String uri = "jdbc:h2:" + folder.resolve("h2") + ";USER=sa";
-    execute(uri, "RUNSCRIPT FROM '" + Released.copy("h2.sql", folder) + "'");
-    assertComesBack("h2", uri);
+    execute(uri, "RUNSCRIPT FROM '" + release.copy("h2.sql", folder) + "'");
+    assertComesBack(release, "h2", uri);
   }
 
-  @Test
-  void opensElectionsAndFencesInPostgres() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void opensElectionsAndFencesInPostgres(Released release) throws Exception {
     PostgresServer server = PostgresServer.begin();
     try {
-      execute(server.url(), Files.readString(Released.copy("postgresql.sql", folder)));
-      assertComesBack("postgresql", server.url());
+      execute(server.url(), Files.readString(release.copy("postgresql.sql", folder)));
+      assertComesBack(release, "postgresql", server.url());
     } finally {
       server.stop();
     }
@@ -74,8 +84,9 @@ final class ReleasedDatabaseTest {
     }
   }
 
-  private static void assertComesBack(String database, String uri) throws Exception {
-    for (EarlierAnswer answer : Released.answers(database + ".jsonl")) {
+  private static void assertComesBack(Released release, String database, String uri)
+      throws Exception {
+    for (EarlierAnswer answer : release.answers(database + ".jsonl")) {
       answer.assertStillGivenBy(uri);
       JsonObject said = answer.said();
       if (said.get("election").getAsString().equals("billing")) {
@@ -91,7 +102,7 @@ final class ReleasedDatabaseTest {
   private static void assertClaimed(String uri, String scope, JsonObject by) throws Exception {
     FenceRecord row = fence(uri, scope).findRecord().orElseThrow();
     assertThat(List.of(row.token(), row.grant()))
-        .as("token and grant of the fence '%s' that %s claimed", scope, Released.VERSION)
+        .as("token and grant of the claimed fence '%s'", scope)
         .containsExactly(by.get("token").getAsLong(), by.get("grant").getAsString());
     assertThat(row.claimedAt()).as("when '%s' was claimed", scope).isPresent();
   }

@@ -24,6 +24,7 @@ import dev.incumbent.fencing.Fence;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -35,7 +36,8 @@ import java.util.function.Predicate;
 
 /**
  * Leaves something of everything that a coordinator keeps of elections: ended, abandoned and failed
- * leaderships, a holder, candidates that wait, a lock delay, a raised floor, notes, keys.
+ * leaderships, a holder, candidates that wait, a lock delay, a raised floor, a completed run,
+ * notes, keys.
  */
 final class Story {
   static final ElectionName NIGHTLY = new ElectionName("nightly");
@@ -118,7 +120,9 @@ final class Story {
                 && view.holder().filter(h -> h.promoted()).isPresent());
     var unused = two.campaign(config(BILLING, "dora").priority(-3).build(), Story::work);
     await(BILLING, view -> view.queue().size() == 1);
-    return carl.findLeadership().orElseThrow();
+    Leadership leadership = carl.findLeadership().orElseThrow();
+    one.elections().recordRun(leadership, Instant.now()).get();
+    return leadership;
   }
 
   /** Keys of several versions, one that is no text, and one that is gone. */

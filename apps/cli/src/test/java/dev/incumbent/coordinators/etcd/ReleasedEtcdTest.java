@@ -1,0 +1,35 @@
+package dev.incumbent.coordinators.etcd;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import dev.incumbent.cli.released.ReleasedRecords;
+import io.etcd.jetcd.ByteSequence;
+import java.util.Base64;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+
+/** S-1: the keys and values that 7e80856c left in etcd come back whole. */
+final class ReleasedEtcdTest {
+  @Test
+  void opensTheKeysOfAReleasedVersion() throws Exception {
+    Map<ByteSequence, ByteSequence> keys = new LinkedHashMap<>();
+    for (JsonElement entry : ReleasedRecords.dump("etcd").getAsJsonArray()) {
+      keys.put(bytes(entry, "key"), bytes(entry, "value"));
+    }
+    EtcdLayout layout = new EtcdLayout("/incumbent");
+    String id = EtcdLayout.id(keys.remove(layout.cluster()));
+
+    assertThat(id).isEqualTo("806c8506-6322-428b-863e-1c4c29ab9de7");
+    assertThat(keys.keySet().stream().flatMap(key -> layout.name(key).stream()))
+        .isEqualTo(ReleasedRecords.ELECTIONS);
+    ReleasedRecords.assertOpensWhole(
+        "etcd", id, election -> EtcdLayout.record(keys.get(layout.election(election))));
+  }
+
+  private static ByteSequence bytes(JsonElement entry, String field) {
+    String base64 = entry.getAsJsonObject().get(field).getAsString();
+    return ByteSequence.from(Base64.getDecoder().decode(base64));
+  }
+}

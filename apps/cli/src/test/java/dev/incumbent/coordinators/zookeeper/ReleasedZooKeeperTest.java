@@ -1,0 +1,43 @@
+package dev.incumbent.coordinators.zookeeper;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.released.ReleasedRecords;
+import dev.incumbent.codec.Bytes;
+import java.util.Base64;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** S-1: the nodes that 7e80856c left in ZooKeeper come back whole. */
+final class ReleasedZooKeeperTest {
+  private static final String ROOT = "/incumbent";
+
+  @Test
+  void opensTheNodesOfAReleasedVersion() throws Exception {
+    JsonObject nodes = ReleasedRecords.dump("zookeeper").getAsJsonObject();
+
+    assertThat(children(nodes, ROOT).stream().flatMap(it -> ElectionNodes.decode(it).stream()))
+        .isEqualTo(ReleasedRecords.ELECTIONS);
+    ReleasedRecords.assertOpensWhole(
+        "zookeeper",
+        data(nodes, ROOT).toUtf8(),
+        election -> {
+          String parent = ROOT + "/" + ElectionNodes.encode(election);
+          String version = children(nodes, parent).get(0);
+          return RecordNode.decode(version, data(nodes, parent + "/" + version));
+        });
+  }
+
+  private static List<String> children(JsonObject nodes, String parent) {
+    return nodes.keySet().stream()
+        .filter(path -> path.startsWith(parent + "/"))
+        .map(path -> path.substring(parent.length() + 1))
+        .filter(name -> !name.contains("/"))
+        .toList();
+  }
+
+  private static Bytes data(JsonObject nodes, String path) {
+    return Bytes.copyOf(Base64.getDecoder().decode(nodes.get(path).getAsString()));
+  }
+}
