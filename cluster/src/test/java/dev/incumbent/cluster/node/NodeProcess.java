@@ -1,9 +1,13 @@
 package dev.incumbent.cluster.node;
 
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 
-/** A node in a process of its own: {@code ADDRESS RAFT_PORT FOLDER PEERS}, until its input ends. */
+/**
+ * A node in a process of its own, until its input ends: {@code ADDRESS RAFT_PORT FOLDER PEERS
+ * ELECTION_TIMEOUT_MIN ELECTION_TIMEOUT_MAX}.
+ */
 final class NodeProcess {
   private NodeProcess() {}
 
@@ -12,6 +16,7 @@ final class NodeProcess {
         NodeConfig.of(arguments[0], Path.of(arguments[2]))
             .raftPort(Integer.parseInt(arguments[1]))
             .peers(List.of(arguments[3].split(",")))
+            .electionTimeout(Duration.parse(arguments[4]), Duration.parse(arguments[5]))
             .bootstrap(true)
             .build();
     try (Node node = Node.start(config)) {
@@ -34,7 +39,9 @@ final class NodeProcess {
             config.listen().toString(),
             Integer.toString(config.raft().port()),
             config.data().toString(),
-            String.join(",", config.peers().stream().map(Object::toString).toList()))
+            String.join(",", config.peers().stream().map(Object::toString).toList()),
+            config.timings().electionTimeoutMin().toString(),
+            config.timings().electionTimeoutMax().toString())
         .redirectError(log.toFile())
         .start();
   }

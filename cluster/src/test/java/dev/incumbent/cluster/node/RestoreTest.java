@@ -191,6 +191,7 @@ class RestoreTest {
               .raftPort(old.config(2).build().raft().port())
               .peers(old.address(2))
               .maxTtl(MAX_TTL)
+              .electionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1_500))
               .bootstrap(true)
               .build();
       try (Node restored = Node.start(atTheLostOnesAddress);

@@ -26,8 +26,12 @@ final class TestCluster implements AutoCloseable {
   private final UnaryOperator<NodeConfig.Builder> settings;
   private final Map<Integer, Node> running = new TreeMap<>();
 
+  /** One that tolerates a pause of a second, and still elects a leader soon after each start. */
   TestCluster(Path folder, int size) {
-    this(folder, size, UnaryOperator.identity());
+    this(
+        folder,
+        size,
+        node -> node.electionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1_500)));
   }
 
   /**
