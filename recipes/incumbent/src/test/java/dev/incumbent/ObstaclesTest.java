@@ -7,6 +7,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
@@ -18,18 +19,19 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.function.BooleanSupplier;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
 import java.util.logging.Logger;
 import org.h2.tools.Server;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** What keeps a replica from leading is said: at once in its health, and once in the log. */
+@Tag("client")
 @Timeout(60)
 final class ObstaclesTest {
   private static final String WHY =
@@ -63,7 +65,7 @@ final class ObstaclesTest {
           led.complete("led");
           leadership.stopSignal().await();
         });
-    until(() -> fence.refusals.get() >= 3);
+    Await.until(() -> fence.refusals.get() >= 3);
 
     assertThat(replica.coordinator().health())
         .returns(CoordinatorHealth.State.AVAILABLE, CoordinatorHealth::state)
@@ -72,7 +74,7 @@ final class ObstaclesTest {
 
     fence.made = true;
     led.get(30, TimeUnit.SECONDS);
-    until(() -> replica.coordinator().health().why().isEmpty());
+    Await.until(() -> replica.coordinator().health().why().isEmpty());
   }
 
   @Test
@@ -91,9 +93,9 @@ final class ObstaclesTest {
 
     waiting.lead("obstructed", LeadOptions.defaults().fencedBy(fence), leadership -> {});
 
-    until(() -> waiting.coordinator().health().why().contains(WHY));
+    Await.until(() -> waiting.coordinator().health().why().contains(WHY));
     fence.made = true;
-    until(() -> waiting.coordinator().health().why().isEmpty());
+    Await.until(() -> waiting.coordinator().health().why().isEmpty());
     assertThat(logged.lines).hasSize(1);
   }
 
@@ -118,9 +120,9 @@ final class ObstaclesTest {
       try (Incumbent replica = Incumbent.connect("jdbc:h2:tcp://" + place + "/./obstructed")) {
         replica.lead("mail", leadership -> {});
 
-        until(() -> replica.coordinator().health().why().contains(place));
+        Await.until(() -> replica.coordinator().health().why().contains(place));
         int before = calls.get();
-        until(() -> calls.get() > before + 3);
+        Await.until(() -> calls.get() > before + 3);
       }
       assertThat(logged.lines).singleElement().asString().contains(place);
     }
@@ -136,7 +138,8 @@ final class ObstaclesTest {
         Incumbent replica = Incumbent.connect(url + "wrong")) {
       replica.lead("mail", leadership -> {});
 
-      until(() -> replica.coordinator().health().why().contains("Wrong user name or password"));
+      Await.until(
+          () -> replica.coordinator().health().why().contains("Wrong user name or password"));
 
       assertThat(first.isValid(1)).isTrue();
       assertThat(logged.lines)
@@ -146,12 +149,6 @@ final class ObstaclesTest {
           .doesNotContain("PASSWORD=wrong");
     } finally {
       server.stop();
-    }
-  }
-
-  private static void until(BooleanSupplier condition) throws InterruptedException {
-    while (!condition.getAsBoolean()) {
-      TimeUnit.MILLISECONDS.sleep(10);
     }
   }
 

@@ -3,17 +3,20 @@ package dev.incumbent.cli;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** {@code dev --hosts}: a network namespace a node, and nothing of it is left. */
+@Tag("cli")
 @Timeout(240)
 @ExtendWith(ClassArchive.class)
 class HostsTest {
@@ -32,9 +35,9 @@ class HostsTest {
 
       dev.process().signal("KILL");
 
-      DevOnHosts.await(() -> dev.networkParts().isEmpty());
-      DevOnHosts.await(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
-      DevOnHosts.await(() -> folder.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
+      Await.until(() -> dev.networkParts().isEmpty());
+      Await.until(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
+      Await.until(() -> folder.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
     }
   }
 

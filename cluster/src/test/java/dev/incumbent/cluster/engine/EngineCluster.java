@@ -1,8 +1,7 @@
 package dev.incumbent.cluster.engine;
 
-import static org.assertj.core.api.Assertions.assertThat;
-
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
@@ -16,7 +15,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
 
 /** Real nodes on loopback in this JVM, each with a folder of its own. */
 final class EngineCluster implements AutoCloseable {
@@ -164,7 +162,7 @@ final class EngineCluster implements AutoCloseable {
 
   /** The node that is leader and ready. */
   Node leader() {
-    await("a leader is ready", () -> nodes().stream().anyMatch(Node::isReady));
+    Await.until("a leader is ready", () -> nodes().stream().anyMatch(Node::isReady));
     return nodes().stream().filter(Node::isReady).findFirst().orElseGet(this::leader);
   }
 
@@ -175,17 +173,9 @@ final class EngineCluster implements AutoCloseable {
 
   /** Submits to whichever node leads until it is applied. */
   void write(String line) {
-    await(
+    Await.until(
         "\"" + line + "\" is applied",
         () -> leader().submit(line) instanceof SubmitOutcome.Applied);
-  }
-
-  static void await(String what, BooleanSupplier condition) {
-    long deadline = System.nanoTime() + BOUND.toNanos();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).as("within %s: %s", BOUND, what).isLessThan(deadline);
-      pause();
-    }
   }
 
   private static void pause() {

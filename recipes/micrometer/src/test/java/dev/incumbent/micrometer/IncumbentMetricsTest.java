@@ -14,13 +14,15 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.session.SessionId;
+import dev.incumbent.testing.Await;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.BooleanSupplier;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("client")
 class IncumbentMetricsTest {
   private static final long PATIENCE_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final CandidateName CANDIDATE = new CandidateName("a");
@@ -40,14 +42,15 @@ class IncumbentMetricsTest {
               leadership -> leadership.stopSignal().await());
       assertThat(gauge(IncumbentMetrics.LEADING)).isBetween(0.0, 1.0);
 
-      await(() -> gauge(IncumbentMetrics.LEADING) == 1);
+      Await.until(() -> gauge(IncumbentMetrics.LEADING) == 1);
       assertThat(gauge(IncumbentMetrics.LEASE_LEFT)).isBetween(0.001, 5.0);
       assertThat(registry.get(IncumbentMetrics.GRANTS).counter().count()).isEqualTo(1);
-      await(() -> registry.get(IncumbentMetrics.ELECTION_TIME).timer().count() == 1);
+      Await.until(() -> registry.get(IncumbentMetrics.ELECTION_TIME).timer().count() == 1);
 
       candidacy.close();
 
-      await(() -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
+      Await.until(
+          () -> registry.find(IncumbentMetrics.ENDS).tag("reason", "resigned").counter() != null);
       assertThat(gauge(IncumbentMetrics.LEADING)).isZero();
       assertThat(gauge(IncumbentMetrics.LEASE_LEFT)).isZero();
     }
@@ -114,13 +117,5 @@ class IncumbentMetricsTest {
         Optional.empty(),
         grantedAt,
         5_000);
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE_NANOS;
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime()).isLessThan(end);
-      Thread.sleep(10);
-    }
   }
 }

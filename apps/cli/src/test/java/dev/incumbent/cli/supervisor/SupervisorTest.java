@@ -3,7 +3,6 @@ package dev.incumbent.cli.supervisor;
 import static dev.incumbent.cli.supervisor.Rig.GRACE;
 import static dev.incumbent.cli.supervisor.Rig.MARGIN;
 import static dev.incumbent.cli.supervisor.Rig.SOON;
-import static dev.incumbent.cli.supervisor.Rig.await;
 import static dev.incumbent.cli.supervisor.Rig.end;
 import static dev.incumbent.cli.supervisor.Rig.inMillis;
 import static dev.incumbent.cli.supervisor.Rig.settle;
@@ -15,13 +14,16 @@ import dev.incumbent.cli.supervisor.CommandEnd.NotStarted;
 import dev.incumbent.cli.supervisor.CommandEnd.Signalled;
 import dev.incumbent.cli.supervisor.CommandEnd.Stopping;
 import dev.incumbent.cli.supervisor.CommandEnd.Stuck;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
+@Tag("cli")
 final class SupervisorTest extends Supervised {
   @Test
   void isAvailableHere() throws Exception {
@@ -108,7 +110,7 @@ final class SupervisorTest extends Supervised {
     Supervisor supervisor =
         rig.supervise(Perl.find(), patient(shell("kill -STOP $$; exit 5")), inMillis(FAR));
     long pid = supervisor.commandPid().orElseThrow();
-    await("stopped", () -> stateOf(pid) == 'T');
+    Await.until("stopped", () -> stateOf(pid) == 'T');
 
     supervisor.stop();
 
@@ -123,7 +125,7 @@ final class SupervisorTest extends Supervised {
 
     supervisor.extend(inMillis(FAR));
 
-    await("runs after the first deadline", () -> stamps.lastNanos() - firstNanos > 0);
+    Await.until("runs after the first deadline", () -> stamps.lastNanos() - firstNanos > 0);
     assertThat(supervisor.stopping()).isNotDone();
     supervisor.stop();
     assertThat(end(supervisor))
@@ -137,7 +139,7 @@ final class SupervisorTest extends Supervised {
 
     supervisor.extend(earlierNanos);
 
-    await("runs after it", () -> stamps.lastNanos() - earlierNanos > 0);
+    Await.until("runs after it", () -> stamps.lastNanos() - earlierNanos > 0);
     assertThat(supervisor.stopping()).isNotDone();
   }
 
@@ -158,7 +160,7 @@ final class SupervisorTest extends Supervised {
   void doesNotTakeSigtermBackWhenTheDeadlineMovesAfterIt() throws Exception {
     Supervisor supervisor = rig.supervise(inMillis(SOON), job("note", "TERM"));
     long deadlineNanos = settle(supervisor, () -> stamps.pids().size() == 1);
-    await("SIGTERM", () -> stamps.has("TERM"));
+    Await.until("SIGTERM", () -> stamps.has("TERM"));
 
     supervisor.extend(inMillis(FAR));
 
@@ -186,7 +188,7 @@ final class SupervisorTest extends Supervised {
     supervisor.forward(ForwardedSignal.INT);
     supervisor.forward(ForwardedSignal.HUP);
 
-    await("both signals", () -> stamps.has("INT") && stamps.has("HUP"));
+    Await.until("both signals", () -> stamps.has("INT") && stamps.has("HUP"));
     assertThat(supervisor.ended()).isNotDone();
   }
 

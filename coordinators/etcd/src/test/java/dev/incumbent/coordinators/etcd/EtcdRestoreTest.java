@@ -11,6 +11,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.EtcdServer;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
@@ -21,10 +22,12 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 /** What {@code etcdctl snapshot restore} does, which puts etcd's own revisions back. */
+@Tag("etcd")
 @Timeout(240)
 final class EtcdRestoreTest {
   private static final ElectionName ORDERS = Leading.ORDERS;
