@@ -101,7 +101,7 @@ final class JavaApi {
       lines.add("may be a lambda");
     }
     if (type.isRecord()) {
-      addComponents(type.getRecordComponents());
+      addOrder(type.getRecordComponents());
     }
     if (type.isAnnotation()) {
       addAnnotation();
@@ -206,12 +206,15 @@ final class JavaApi {
     }
   }
 
-  /** A record pattern names all components in order, whichever constructors are kept. */
-  private void addComponents(RecordComponent[] components) {
-    lines.add(
-        Stream.of(components)
-            .map(RecordComponent::getName)
-            .collect(joining(", ", "components (", ")")));
+  /** Components of one type could change places without any other line to tell it. */
+  private void addOrder(RecordComponent[] components) {
+    for (int i = 0; i < components.length; i++) {
+      for (int j = i + 1; j < components.length; j++) {
+        if (components[i].getGenericType().equals(components[j].getGenericType())) {
+          lines.add(components[i].getName() + " comes before " + components[j].getName());
+        }
+      }
+    }
   }
 
   /** Those that a program can call, or must implement: inherited ones, too. */

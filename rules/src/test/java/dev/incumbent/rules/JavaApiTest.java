@@ -53,8 +53,7 @@ class JavaApiTest {
       removed enum constant | enum A { B, C } | enum A { B } | A no longer has: static final A C
       record without its old constructor | record A(int a) {} | record A(int a, int b) {} | A no longer has: new(int)
       renamed record component | record A(int a) {} | record A(int b) {} | A no longer has: int a()
-      swapped record components | record A(int a, int b) {} | record A(int b, int a) {} | A no longer has: components (a, b)
-      new record component | record A(int a) {} | record A(int a, int b) { public A(int a) { this(a, 0); } } | A no longer has: components (a)
+      swapped record components | record A(int a, int b) {} | record A(int b, int a) {} | A no longer has: a comes before b
       new element without a default | @interface A {} | @interface A { int a(); } | A has a new demand: must give a
       other default of an element | @interface A { int a() default 1; } | @interface A { int a() default 2; } | A no longer has: a defaults to [1]
       narrower target | @interface A {} | @java.lang.annotation.Target({}) @interface A {} | A no longer has: may annotate a METHOD
@@ -64,7 +63,7 @@ class JavaApiTest {
       new method, constant | class A {} | class A { public void a() {} public static final int B = 1; } | nothing
       new default method | interface A { int a(); } | interface A { int a(); default int b() { return 1; } } | nothing
       method given a default | interface A { int a(); int b(); } | interface A { int a(); default int b() { return 1; } int c = 1; } | nothing
-      new constructor of a record | record A(int a, int b) {} | record A(int a, int b) { public A(int a) { this(a, 0); } } | nothing
+      record that keeps its old constructor | record A(int a, int c) {} | record A(int a, int b, int c) { public A(int a, int c) { this(a, 0, c); } } | nothing
       new element with a default | @interface A { int a(); } | @interface A { int a(); int b() default 1; } | nothing
       element given a default | @interface A { int a(); } | @interface A { int a() default 1; } | nothing
       new enum constant | enum A { B } | enum A { B, C } | nothing
