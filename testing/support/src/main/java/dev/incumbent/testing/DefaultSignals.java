@@ -11,14 +11,10 @@ import java.util.stream.Stream;
  * build was started.
  */
 public final class DefaultSignals {
-  private static final String RESET_AND_EXEC =
-      "$SIG{$_} = 'DEFAULT' for qw(HUP INT QUIT TERM TSTP TTIN TTOU);"
-          + " exec {$ARGV[0]} @ARGV or die \"$ARGV[0]: $!\\n\"";
-
   private DefaultSignals() {}
 
   /** Returns a command that resets the signals and then becomes {@code command}. */
   public static List<String> around(List<String> command) {
-    return Stream.concat(Stream.of("perl", "-e", RESET_AND_EXEC, "--"), command.stream()).toList();
+    return Stream.concat(Stream.of("env", "--default-signal"), command.stream()).toList();
   }
 }
