@@ -61,7 +61,12 @@ class SlowFollowerTest {
             !(message.isLastPiece() && message.isAnswer() && lost.compareAndSet(false, true)));
     proxy.mend();
     cluster.write("b");
-    Await.until("it follows again", () -> follower.machine().texts().contains("b"));
+    Await.until(
+        "it follows again",
+        () -> {
+          assertThat(follower.listener().calls("failure")).as("why it stopped").isEmpty();
+          return follower.machine().texts().contains("b");
+        });
     assertThat(lost).isTrue();
     assertThat(follower.machine().restores()).isEqualTo(1);
   }
