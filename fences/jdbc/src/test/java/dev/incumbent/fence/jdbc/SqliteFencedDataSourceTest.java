@@ -1,7 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.RejectedException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -18,6 +20,21 @@ final class SqliteFencedDataSourceTest extends FencedDataSourceContract {
     scene.claim(5);
     assertThat(writeAfterNested(scene, () -> assertThat(isLocked(scene)).isTrue())).isTrue();
     assertThat(scene.entries()).containsExactly("kept");
+  }
+
+  @Test
+  void rejectsASchemaNameThatIsInvalidOrUseless() {
+    FencedDataSource.Builder builder = FencedDataSource.builder(database().dataSource());
+    assertThatThrownBy(builder.schema("a\".b")::build).isInstanceOf(IllegalArgumentException.class);
+    assertThatThrownBy(builder.schema("app").build()::create)
+        .isInstanceOf(RejectedException.class)
+        .hasMessageContaining("SQLite has no schemas");
+  }
+
+  @Test
+  void reportsThatNoClaimCanEndAWriter() throws Exception {
+    assertThat(FencedDataSource.of(database().dataSource()).findEvictionProblem().orElseThrow())
+        .contains("SQLite has no sessions");
   }
 
   @Override
