@@ -85,7 +85,7 @@ final class FencedConnection {
     return switch (method.getName()) {
       case "equals" -> first == fenced;
       case "hashCode" -> System.identityHashCode(fenced);
-      case "toString" -> "fenced " + target;
+      case "toString" -> (writer() == null ? "" : "fenced ") + target;
       case "unwrap" -> unwrap((Class<?>) Objects.requireNonNull(first));
       case "isWrapperFor" -> isWrapperFor((Class<?>) Objects.requireNonNull(first));
       case "close", "abort" -> transaction.close() ? DriverProxy.pass(target, method, args) : null;
