@@ -78,7 +78,7 @@ final class ClaimSurvey {
       return EvictionReach.NO_SESSION;
     }
     EvictionReach known = reach;
-    if (known == null && config.claims().equals(config.writes())) {
+    if (known == null && config.claims() == config.writes()) {
       // Another instance has claimed, and this connection is as good as one of a claim.
       known = dialect.evictionReach(writes);
       reach = known;
