@@ -1,8 +1,13 @@
 package dev.incumbent.election;
 
+import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -51,11 +56,44 @@ public final class CurrentLeadership {
     return work -> executor.execute(wrap(work));
   }
 
+  /**
+   * Runs each task under the leadership of the thread that submits it. Shutting the result down
+   * shuts {@code executor} down.
+   */
+  public static ExecutorService wrap(ExecutorService executor) {
+    return new WrappedExecutorService(executor);
+  }
+
+  /**
+   * Like {@link #wrap(Runnable)}, for work that returns a value. It is no overload, because a lambda
+   * would then fit several.
+   */
+  public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
+    Leadership leadership = HELD.get();
+    return leadership == null ? work : () -> call(leadership, work);
+  }
+
+  /** Like {@link #wrapCallable}, for {@code CompletableFuture.supplyAsync} and the like. */
+  public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
+    Leadership leadership = HELD.get();
+    return leadership == null ? work : () -> get(leadership, work);
+  }
+
   private static void run(Leadership leadership, Runnable work) {
+    var unused =
+        get(
+            leadership,
+            () -> {
+              work.run();
+              return leadership;
+            });
+  }
+
+  private static <T extends @Nullable Object> T get(Leadership leadership, Supplier<T> work) {
     Leadership before = HELD.get();
     HELD.set(leadership);
     try {
-      work.run();
+      return work.get();
     } finally {
       restore(before);
     }
@@ -66,6 +104,45 @@ public final class CurrentLeadership {
       HELD.remove();
     } else {
       HELD.set(before);
+    }
+  }
+
+  /** Every way to submit a task calls {@link #execute} on the submitting thread. */
+  private static final class WrappedExecutorService extends AbstractExecutorService {
+    private final ExecutorService executor;
+
+    WrappedExecutorService(ExecutorService executor) {
+      this.executor = executor;
+    }
+
+    @Override
+    public void execute(Runnable work) {
+      executor.execute(wrap(work));
+    }
+
+    @Override
+    public void shutdown() {
+      executor.shutdown();
+    }
+
+    @Override
+    public List<Runnable> shutdownNow() {
+      return executor.shutdownNow();
+    }
+
+    @Override
+    public boolean isShutdown() {
+      return executor.isShutdown();
+    }
+
+    @Override
+    public boolean isTerminated() {
+      return executor.isTerminated();
+    }
+
+    @Override
+    public boolean awaitTermination(long timeout, TimeUnit unit) throws InterruptedException {
+      return executor.awaitTermination(timeout, unit);
     }
   }
 }

@@ -99,6 +99,18 @@ public final class Incumbent implements AutoCloseable {
   }
 
   /**
+   * Connects like {@link #connect(DataSource, ClientConfig)}, with the election tables in the given
+   * PostgreSQL schema, which is created if it is missing.
+   *
+   * @throws IllegalArgumentException also if the name is invalid or the database is not PostgreSQL
+   */
+  public static Incumbent connect(DataSource database, ClientConfig config, String schema) {
+    Objects.requireNonNull(database, "database");
+    Objects.requireNonNull(schema, "schema");
+    return new Incumbent(JdbcProvider.connect(database, required(config), schema), true);
+  }
+
+  /**
    * Connects to a node that runs in this process.
    *
    * <pre>{@code

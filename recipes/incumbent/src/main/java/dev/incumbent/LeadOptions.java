@@ -118,8 +118,8 @@ public final class LeadOptions {
     return pause;
   }
 
-  /** How often the work runs in all replicas together; empty for whenever one leads. */
-  Optional<Duration> period() {
+  /** The period given to {@link #every}; empty if the work runs whenever a replica leads. */
+  public Optional<Duration> period() {
     return period;
   }
 

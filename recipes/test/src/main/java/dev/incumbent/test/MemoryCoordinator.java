@@ -14,8 +14,9 @@ import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
@@ -28,7 +29,7 @@ final class MemoryCoordinator implements Coordinator {
   private final Coordinator client;
   private final InMemoryLeaseStore way;
   private final Consumer<MemoryCoordinator> left;
-  private final List<Candidacy> candidacies = new CopyOnWriteArrayList<>();
+  private final Map<Candidacy, CampaignConfig> candidacies = new ConcurrentHashMap<>();
   private volatile boolean cut;
 
   MemoryCoordinator(Coordinator client, InMemoryLeaseStore way, Consumer<MemoryCoordinator> left) {
@@ -39,11 +40,18 @@ final class MemoryCoordinator implements Coordinator {
 
   /** The leadership of that election whose work it runs now, and has not been told to stop. */
   Optional<Leadership> findLeadership(ElectionName election) {
-    return candidacies.stream()
+    return candidacies.keySet().stream()
         .flatMap(candidacy -> candidacy.findLeadership().stream())
         .filter(leadership -> leadership.election().composed().equals(election.composed()))
         .filter(leadership -> leadership.stopSignal().cause().isEmpty())
         .findFirst();
+  }
+
+  /** How its candidates campaign in that election. */
+  List<CampaignConfig> campaigns(ElectionName election) {
+    return candidacies.values().stream()
+        .filter(it -> it.election().composed().equals(election.composed()))
+        .toList();
   }
 
   boolean isCut() {
@@ -63,7 +71,7 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public Candidacy campaign(CampaignConfig config, LeaderTask task) {
     Candidacy candidacy = client.campaign(config, task);
-    candidacies.add(candidacy);
+    candidacies.put(candidacy, config);
     var unused = candidacy.finished().whenComplete((end, no) -> candidacies.remove(candidacy));
     return candidacy;
   }

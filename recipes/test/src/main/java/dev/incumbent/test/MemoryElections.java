@@ -49,6 +49,11 @@ final class MemoryElections {
         .findFirst();
   }
 
+  /** Whether a client that is not paused campaigns in that election. */
+  boolean hasCandidate(ElectionName election) {
+    return clients.stream().anyMatch(it -> !it.isCut() && !it.campaigns(election).isEmpty());
+  }
+
   /** Who comes next under that name finds nothing. */
   void forget() {
     BY_NAME.remove(name, this);

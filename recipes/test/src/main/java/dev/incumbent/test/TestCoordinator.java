@@ -1,10 +1,12 @@
 package dev.incumbent.test;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
+import dev.incumbent.fencing.Fence;
 import dev.incumbent.spi.ClientConfig;
 import java.time.Duration;
 import java.util.List;
@@ -118,19 +120,40 @@ public final class TestCoordinator implements AutoCloseable {
    * or a frozen machine does: another may lead from now on, and the work has not heard of that.
    * What it writes now is stale, and a fence has to refuse it.
    *
+   * <p>If no other replica is a candidate, a stand-in claims the leader's fences and leaves again
+   * before this returns. Otherwise wait for the successor with {@link #awaitLeadership}.
+   *
    * @return wakes the process: its work is told that the leadership is lost
    */
   public Runnable pause(String election) {
     Leadership leadership = awaitLeadership(election);
-    Runnable wake = awaitLeader(leadership.election()).cut();
+    MemoryCoordinator leader = awaitLeader(leadership.election());
+    Fence[] fences =
+        leader.campaigns(leadership.election()).stream()
+            .filter(it -> it.candidate().equals(leadership.candidate()))
+            .flatMap(it -> it.fences().stream())
+            .toArray(Fence[]::new);
+    Runnable wake = leader.cut();
     operator
         .elections()
         .operate(leadership.election(), new OperatorAct.ConfirmDead(leadership.token()))
         .join();
+    if (fences.length > 0 && !elections.hasCandidate(leadership.election())) {
+      claim(election, fences);
+    }
     return () -> {
       wake.run();
       awaitStop(leadership);
     };
+  }
+
+  /** Does to the fences what a successor would. */
+  private void claim(String election, Fence[] fences) {
+    LeadOptions options = LeadOptions.defaults().candidate("stand-in").fencedBy(fences);
+    try (Incumbent standIn = Incumbent.connect(uri(), ClientConfig.of("stand-in").withTtl(LEASE))) {
+      standIn.lead(election, options, leadership -> leadership.stopSignal().await());
+      var unused = awaitLeadership(election);
+    }
   }
 
   /**

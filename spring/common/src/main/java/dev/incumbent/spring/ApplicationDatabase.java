@@ -67,18 +67,36 @@ final class ApplicationDatabase {
   }
 
   /**
-   * The data source, if a fence is around it.
+   * The separate data source for the fence's claims, if one is set.
    *
-   * @throws IllegalStateException if one should be, and is not
+   * @throws IllegalArgumentException if there is no such bean
    */
-  Optional<DataSource> findFenced() throws SQLException {
+  Optional<DataSource> findClaims() {
+    String name = properties.claimsDataSource();
+    if (name != null && !allNames().contains(name)) {
+      throw new IllegalArgumentException(
+          "incumbent.claims-data-source is '" + name + "': allowed one of the beans " + allNames());
+    }
+    if (name != null && names().isEmpty()) {
+      throw new IllegalArgumentException(
+          "incumbent.claims-data-source names the only data source. Declare it with"
+              + " @Bean(defaultCandidate = false), so that Spring Boot still creates the main one.");
+    }
+    return Optional.ofNullable(name).map(it -> beans.getBean(it, DataSource.class));
+  }
+
+  /**
+   * The fence around the data source.
+   *
+   * @throws IllegalStateException if there should be one, and is none
+   */
+  Optional<FencedDataSource> findFence() {
+    var unused = findClaims();
     boolean isWanted =
         properties.coordinator() != null && properties.fenced() && !names().isEmpty();
     Optional<DataSource> own = isWanted ? Optional.of(get()) : find();
-    if (own.isPresent() && own.get().isWrapperFor(FencedDataSource.class)) {
-      return own;
-    }
-    if (isWanted) {
+    Optional<FencedDataSource> fence = own.flatMap(ApplicationDatabase::unwrapFence);
+    if (isWanted && fence.isEmpty()) {
       throw new IllegalStateException(
           "data source '"
               + findName().orElse("")
@@ -86,11 +104,29 @@ final class ApplicationDatabase {
               + " early: inject an ObjectProvider<DataSource> there, make the bean a"
               + " FencedDataSource yourself, or set incumbent.fenced=false");
     }
-    return Optional.empty();
+    return fence;
+  }
+
+  private static Optional<FencedDataSource> unwrapFence(DataSource source) {
+    try {
+      return source.isWrapperFor(FencedDataSource.class)
+          ? Optional.of(source.unwrap(FencedDataSource.class))
+          : Optional.empty();
+    } catch (SQLException e) {
+      throw new IllegalStateException("The data source cannot be unwrapped: " + e.getMessage(), e);
+    }
   }
 
   private List<String> names() {
+    return allNames().stream().filter(it -> !it.equals(properties.claimsDataSource())).toList();
+  }
+
+  private List<String> allNames() {
     return Arrays.asList(beans.getBeanNamesForType(DataSource.class, true, false));
+  }
+
+  IncumbentProperties properties() {
+    return properties;
   }
 
   private boolean isDefault(String name) {

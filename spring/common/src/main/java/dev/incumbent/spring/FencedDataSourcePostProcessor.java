@@ -4,6 +4,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spi.Counters;
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.Optional;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
@@ -37,6 +38,10 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor {
 
   private DataSource around(DataSource pool) {
     FencedDataSource.Builder builder = FencedDataSource.builder(pool);
+    IncumbentProperties properties = database.getObject().properties();
+    builder.keepIdleTimeout(properties.keepIdleTimeout());
+    Optional.ofNullable(properties.schema()).ifPresent(builder::schema);
+    database.getObject().findClaims().ifPresent(builder::claimsThrough);
     counters.ifAvailable(builder::counters);
     return ofSameType(pool, builder.build());
   }

@@ -6,6 +6,8 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spi.Counters;
 import java.sql.SQLException;
 import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
@@ -25,7 +27,7 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Connects the application to its coordinator, fences its data source, and lets it stand in the
+ * Connects the application to its coordinator, fences its data source, and lets it campaign in the
  * elections of its {@link LeaderOnly} methods.
  */
 @AutoConfiguration(
@@ -36,16 +38,22 @@ import org.springframework.context.annotation.Configuration;
 @EnableConfigurationProperties(IncumbentProperties.class)
 public class IncumbentAutoConfiguration {
   @Bean
-  static LeaderOnlyPostProcessor leaderOnlyPostProcessor() {
-    return new LeaderOnlyPostProcessor();
+  static LeaderOnlyPostProcessor leaderOnlyPostProcessor(ConfigurableListableBeanFactory beans) {
+    return new LeaderOnlyPostProcessor(beans);
   }
 
   @Bean
   LeaderElections leaderElections(
       ObjectProvider<Incumbent> incumbent,
       ObjectProvider<LeadOptions> options,
-      ApplicationEventPublisher events) {
-    return new LeaderElections(incumbent, options, events);
+      ApplicationEventPublisher events,
+      IncumbentProperties properties) {
+    return new LeaderElections(incumbent, options, events, properties);
+  }
+
+  @Bean
+  LeaderElections.EarlyRelease leaderElectionsEarlyRelease(LeaderElections elections) {
+    return new LeaderElections.EarlyRelease(elections);
   }
 
   @Bean
@@ -79,19 +87,46 @@ public class IncumbentAutoConfiguration {
       };
     }
 
+    @Bean
+    DatabaseSetup.PoolSizes incumbentPoolSizes(
+        ObjectProvider<DataSourcePoolMetadataProvider> providers) {
+      return pool ->
+          providers
+              .orderedStream()
+              .flatMap(it -> Stream.ofNullable(it.getDataSourcePoolMetadata(pool)))
+              .flatMap(it -> Stream.ofNullable(it.getMax()))
+              .mapToInt(Integer::intValue)
+              .filter(size -> size > 0)
+              .findFirst();
+    }
+
     private static DataSource pool(DataSource source) {
       return AopProxyUtils.getSingletonTarget(source) instanceof DataSource pool ? pool : source;
     }
   }
 
-  /** Made after migrations have run, and closed before the data source is. */
+  /** Created after the data source, and so destroyed before it. */
+  @Bean
+  @ConditionalOnMissingBean(Incumbent.class)
+  @ConditionalOnProperty("incumbent.coordinator")
+  DatabaseSetup incumbentDatabaseSetup(
+      ApplicationDatabase database,
+      ObjectProvider<DatabaseSetup.PoolSizes> sizes,
+      LeaderElections elections,
+      IncumbentProperties properties) {
+    return new DatabaseSetup(
+        database, sizes.getIfAvailable(() -> pool -> OptionalInt.empty()), elections, properties);
+  }
+
+  /** Created after migrations have run, and closed before the data source is. */
   @Bean
   @ConditionalOnMissingBean
   @ConditionalOnProperty("incumbent.coordinator")
   @DependsOnDatabaseInitialization
-  Incumbent incumbent(IncumbentProperties properties, ApplicationDatabase database)
+  Incumbent incumbent(
+      IncumbentProperties properties, ApplicationDatabase database, DatabaseSetup setup)
       throws SQLException {
-    Optional<FencedDataSource> fenced = fence(database);
+    Optional<FencedDataSource> fenced = database.findFence();
     Incumbent incumbent = connect(properties, database, fenced);
     if (properties.createTables() && fenced.isPresent()) {
       try {
@@ -101,6 +136,7 @@ public class IncumbentAutoConfiguration {
         throw e;
       }
     }
+    var unused = incumbent.observe(setup);
     return incumbent;
   }
 
@@ -109,36 +145,45 @@ public class IncumbentAutoConfiguration {
       ApplicationDatabase database,
       Optional<FencedDataSource> fenced) {
     String coordinator = properties.coordinator();
-    return coordinator == null || properties.isInDataSource()
-        ? Incumbent.connect(
-            fenced.map(FencedDataSource::unfenced).orElseGet(database::get), properties.client())
-        : Incumbent.connect(coordinator, properties.client());
+    if (coordinator != null && !properties.isInDataSource()) {
+      return Incumbent.connect(coordinator, properties.client());
+    }
+    DataSource pool =
+        EvictingDataSource.around(fenced.map(FencedDataSource::unfenced).orElseGet(database::get));
+    String schema = properties.schema();
+    return schema == null
+        ? Incumbent.connect(pool, properties.client())
+        : Incumbent.connect(pool, properties.client(), schema);
+  }
+
+  /** Also for an {@link Incumbent} that the application declares itself. */
+  @Bean
+  static BeanPostProcessor incumbentLeadershipLog() {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String beanName) {
+        if (bean instanceof Incumbent incumbent) {
+          var unused = incumbent.observe(new LeadershipLog());
+        }
+        return bean;
+      }
+    };
   }
 
   @Bean
   @ConditionalOnBean(Incumbent.class)
-  ReplicaStatus replicaStatus(Incumbent incumbent, LeaderElections elections) {
-    return new ReplicaStatus(incumbent, elections);
+  ReplicaStatus replicaStatus(
+      Incumbent incumbent, LeaderElections elections, IncumbentProperties properties) {
+    return new ReplicaStatus(incumbent, elections, properties);
   }
 
-  /**
-   * How this replica stands; the application's own bean replaces it, and names the fence itself.
-   */
+  /** How this replica campaigns. The application's own bean replaces it, and names the fence. */
   @Bean
   @ConditionalOnMissingBean
-  LeadOptions leadOptions(IncumbentProperties properties, ApplicationDatabase database)
-      throws SQLException {
+  LeadOptions leadOptions(IncumbentProperties properties, ApplicationDatabase database) {
     String candidate = properties.candidate();
     LeadOptions options =
         candidate == null ? LeadOptions.defaults() : LeadOptions.defaults().candidate(candidate);
-    return fence(database).map(it -> options.fencedBy(it.fence())).orElse(options);
-  }
-
-  private static Optional<FencedDataSource> fence(ApplicationDatabase database)
-      throws SQLException {
-    Optional<DataSource> own = database.findFenced();
-    return own.isPresent()
-        ? Optional.of(own.get().unwrap(FencedDataSource.class))
-        : Optional.empty();
+    return database.findFence().map(it -> options.fencedBy(it.fence())).orElse(options);
   }
 }

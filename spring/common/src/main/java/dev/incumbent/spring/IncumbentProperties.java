@@ -7,6 +7,7 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -20,6 +21,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param ttl how long a leader that fell silent keeps its elections; 500 ms to 1 h
  * @param fenced whether the database refuses what a former leader still writes
  * @param createTables whether the fence's table is made at the start, if it is missing
+ * @param campaign whether this replica campaigns for {@link LeaderOnly} methods
+ * @param startupWait how long early calls wait for an election's first answer; by default the TTL
+ *     plus 10 s
+ * @param maxFailures after how many failures of a job in a row the leader hands over; 0 for never
+ * @param schema the schema of Incumbent's tables
+ * @param claimsDataSource the bean of a separate data source for the fence's claims
+ * @param keepIdleTimeout whether PostgreSQL ends a fenced transaction that is idle for a lease
+ * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
  */
 @ConfigurationProperties("incumbent")
 public record IncumbentProperties(
@@ -28,10 +37,18 @@ public record IncumbentProperties(
     @Nullable String candidate,
     @DefaultValue("5s") Duration ttl,
     @DefaultValue("true") boolean fenced,
-    @DefaultValue("true") boolean createTables) {
+    @DefaultValue("true") boolean createTables,
+    @DefaultValue("true") boolean campaign,
+    @Nullable Duration startupWait,
+    @DefaultValue("3") int maxFailures,
+    @Nullable String schema,
+    @Nullable String claimsDataSource,
+    @DefaultValue("false") boolean keepIdleTimeout,
+    @DefaultValue("false") boolean downOnOutage) {
   /** The coordinator that is the application's own database. */
   public static final String DATA_SOURCE = "datasource";
 
+  @ConstructorBinding
   public IncumbentProperties {
     if (coordinator != null && !coordinator.equals(DATA_SOURCE) && !coordinator.contains(":")) {
       throw new IllegalArgumentException(
@@ -45,6 +62,31 @@ public record IncumbentProperties(
     if (candidate != null) {
       check("incumbent.candidate", () -> new CandidateName(candidate));
     }
+    if (startupWait != null
+        && (startupWait.isNegative() || startupWait.compareTo(Duration.ofHours(2)) > 0)) {
+      throw new IllegalArgumentException(
+          "incumbent.startup-wait is " + startupWait + ": allowed 0s to 2h");
+    }
+    if (maxFailures < 0) {
+      throw new IllegalArgumentException(
+          "incumbent.max-failures is " + maxFailures + ": allowed 1 or more, or 0 for no hand-over");
+    }
+  }
+
+  /** Uses the defaults for all other properties. */
+  public IncumbentProperties(
+      @Nullable String coordinator,
+      @Nullable String dataSource,
+      @Nullable String candidate,
+      Duration ttl,
+      boolean fenced,
+      boolean createTables) {
+    this(coordinator, dataSource, candidate, ttl, fenced, createTables, true, null, 3, null, null, false, false);
+  }
+
+  /** The default outlasts the lease of a predecessor that has crashed. */
+  Duration effectiveStartupWait() {
+    return startupWait == null ? ttl.plusSeconds(10) : startupWait;
   }
 
   /** Without the cause: what is shown of a failed start is the innermost message. */

@@ -2,154 +2,171 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
-import dev.incumbent.election.AsyncLeaderTask;
-import dev.incumbent.election.Candidacy;
-import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
-import java.util.ArrayList;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.spring.ElectionCampaign.Environment;
 import java.util.List;
 import java.util.Optional;
-import java.util.TreeMap;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledThreadPoolExecutor;
+import java.util.concurrent.ThreadPoolExecutor;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
-import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /**
- * This replica's place in each election that a {@link LeaderOnly} method names: stands from when
- * the application has started until it stops.
+ * The elections that {@link LeaderOnly} methods name, for as long as the application context runs.
  *
- * <p>It stops after what calls such methods (schedulers, the web server, listeners of queues), so
- * that what runs can end under its leadership, and before beans are destroyed, so that the election
- * is given back while the database can still be reached.
+ * <p>Shutdown has two steps. {@link EarlyRelease} tells the elections to stop before the web server
+ * drains. This bean then waits for the busy ones in the phase in which Spring waits for its
+ * schedulers, so that both share one time limit.
  *
  * <p>Threads: safe for use by any thread.
  */
-final class LeaderElections implements SmartLifecycle {
-  /** Below that of the web server, whose own is 2,048 below the default. */
-  static final int PHASE = DEFAULT_PHASE - 4_096;
-
+final class LeaderElections implements SmartLifecycle, DisposableBean {
   private final ObjectProvider<Incumbent> incumbent;
   private final ObjectProvider<LeadOptions> options;
   private final ApplicationEventPublisher events;
-  private final ConcurrentSkipListMap<String, Seat> seats = new ConcurrentSkipListMap<>();
-  private final TreeMap<String, Candidacy> candidacies = new TreeMap<>();
-  private boolean running;
+  private final IncumbentProperties properties;
+  private final ConcurrentSkipListMap<String, ElectionCandidate> candidates =
+      new ConcurrentSkipListMap<>();
+  private final ScheduledThreadPoolExecutor timer = newTimer();
+  private volatile boolean hasUnfenced;
+  private volatile boolean running;
 
   LeaderElections(
       ObjectProvider<Incumbent> incumbent,
       ObjectProvider<LeadOptions> options,
-      ApplicationEventPublisher events) {
+      ApplicationEventPublisher events,
+      IncumbentProperties properties) {
     this.incumbent = incumbent;
     this.options = options;
     this.events = events;
+    this.properties = properties;
   }
 
-  /** Stands in an election as long as the application runs. */
-  synchronized void standIn(String election) {
-    if (seats.putIfAbsent(election, new Seat()) == null && running) {
-      begin(election);
+  private static ScheduledThreadPoolExecutor newTimer() {
+    CustomizableThreadFactory threads = new CustomizableThreadFactory("incumbent-elections-");
+    threads.setDaemon(true);
+    return new ScheduledThreadPoolExecutor(1, threads, new ThreadPoolExecutor.DiscardPolicy());
+  }
+
+  /** Adds the methods of one bean, which can be created lazily after the start. */
+  void register(List<LeaderOnlyMethod> methods) {
+    methods.forEach(it -> candidate(it.election()).add(it));
+    if (running) {
+      startCandidates();
     }
   }
 
-  /** The elections in which this replica stands, in order. */
+  /** Notes that not all writes are fenced, so a successor has to wait for the lease. */
+  void registerUnfenced() {
+    hasUnfenced = true;
+  }
+
+  ElectionCandidate candidate(String election) {
+    return candidates.computeIfAbsent(election, it -> new ElectionCandidate(it, properties));
+  }
+
+  /** The elections that methods name, in order. */
   List<String> names() {
-    return List.copyOf(seats.keySet());
+    return List.copyOf(candidates.keySet());
   }
 
   /** The leadership under which methods may run now. */
   Optional<Leadership> findLeadership(String election) {
-    return Optional.ofNullable(seats.get(election)).flatMap(seat -> seat.leadership);
-  }
-
-  private void begin(String election) {
-    Incumbent elections = incumbent.getIfAvailable();
-    if (elections == null) {
-      throw new IllegalStateException(
-          "@LeaderOnly(\""
-              + election
-              + "\") needs a coordinator: set incumbent.coordinator to datasource, for the"
-              + " application's own database, or to a coordinator's URI");
-    }
-    candidacies.put(
-        election,
-        elections.leadAsync(
-            election,
-            options.getIfAvailable(LeadOptions::defaults),
-            seats.getOrDefault(election, new Seat())));
+    return Optional.ofNullable(candidates.get(election)).flatMap(ElectionCandidate::findLeadership);
   }
 
   @Override
-  public synchronized void start() {
-    seats.keySet().forEach(this::begin);
+  public void start() {
     running = true;
+    startCandidates();
+  }
+
+  private void startCandidates() {
+    if (properties.campaign() && !candidates.isEmpty()) {
+      Environment environment = new Environment(incumbent(), options(), events, timer);
+      candidates.values().forEach(it -> it.start(environment));
+    }
+  }
+
+  private Incumbent incumbent() {
+    Incumbent connected = incumbent.getIfAvailable();
+    if (connected == null) {
+      throw new IllegalStateException(
+          "@LeaderOnly(\""
+              + candidates.firstKey()
+              + "\") needs a coordinator: set incumbent.coordinator to datasource, for the"
+              + " application's own database, or to a coordinator's URI");
+    }
+    return connected;
+  }
+
+  private LeadOptions options() {
+    LeadOptions given = options.getIfAvailable(LeadOptions::defaults);
+    if (given.period().isPresent()) {
+      throw new IllegalStateException(
+          "The LeadOptions bean was created with LeadOptions.every(), which would keep all"
+              + " @LeaderOnly methods from running. Create the bean with LeadOptions.defaults(),"
+              + " and pass LeadOptions.every() directly to Incumbent.lead().");
+    }
+    return hasUnfenced ? given.campaign(it -> it.revocation(Revocation.AFTER_LEASE)) : given;
   }
 
   @Override
   public void stop() {
-    List<Candidacy> all = standNoMore();
-    CountDownLatch closed = new CountDownLatch(all.size());
-    SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-closes-");
-    for (Candidacy candidacy : all) {
-      threads.execute(
-          () -> {
-            candidacy.close();
-            closed.countDown();
-          });
-    }
-    try {
-      closed.await();
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
-    }
+    stop(() -> {});
   }
 
-  /** Leaves the thread that stops the application to its own time limit. */
   @Override
   public void stop(Runnable callback) {
-    new SimpleAsyncTaskExecutor("incumbent-stops-")
-        .execute(
-            () -> {
-              stop();
-              callback.run();
-            });
-  }
-
-  private synchronized List<Candidacy> standNoMore() {
     running = false;
-    List<Candidacy> all = new ArrayList<>(candidacies.values());
-    candidacies.clear();
-    return all;
+    var unused =
+        CompletableFuture.allOf(
+                candidates.values().stream()
+                    .map(ElectionCandidate::stop)
+                    .toArray(CompletableFuture<?>[]::new))
+            .thenRun(callback);
   }
 
   @Override
-  public synchronized boolean isRunning() {
+  public boolean isRunning() {
     return running;
   }
 
   @Override
   public int getPhase() {
-    return PHASE;
+    return ExecutorConfigurationSupport.DEFAULT_PHASE;
   }
 
-  /** Leads until it is told to stop, without a thread; methods run under it meanwhile. */
-  private final class Seat implements AsyncLeaderTask {
-    private volatile Optional<Leadership> leadership = Optional.empty();
+  @Override
+  public void destroy() {
+    timer.shutdownNow();
+  }
 
+  /** The first step of the shutdown. It does not wait. */
+  record EarlyRelease(LeaderElections elections) implements SmartLifecycle {
     @Override
-    public CompletionStage<?> begin(Leadership begun) {
-      events.publishEvent(new LeadershipStarted(begun));
-      leadership = Optional.of(begun);
-      return begun.stopSignal().asStage();
+    public void start() {}
+
+    /** A message listener would drop what arrives before its container has stopped. */
+    @Override
+    public void stop() {
+      for (ElectionCandidate candidate : elections.candidates.values()) {
+        if (!candidate.hasListener()) {
+          var unused = candidate.stop();
+        }
+      }
     }
 
     @Override
-    public void ended(Leadership over, EndReason reason) {
-      leadership = Optional.empty();
-      events.publishEvent(new LeadershipEnded(over, reason));
+    public boolean isRunning() {
+      return elections.isRunning();
     }
   }
 }

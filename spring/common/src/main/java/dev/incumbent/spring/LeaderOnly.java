@@ -18,12 +18,15 @@ import java.lang.annotation.Target;
  * <p>While another replica leads, or none, a call of a method that returns nothing does nothing. So
  * does each run of a scheduled one. Any other method throws {@link NotLeadingException}.
  *
+ * <p>Calls right after startup wait until this replica knows who leads. A replica campaigns for a
+ * scheduled method only if it schedules it.
+ *
  * <p>Guarantees: S-5 (the election goes to nobody else before the method has returned, unless its
  * lease runs out), and S-3 for the transactions of the application's data source. What the method
  * does elsewhere, and in other threads, has no fence.
  *
- * <p>As with {@code @Transactional}, a call from within the same bean goes past it. Outside of it
- * stands only {@code @Async}.
+ * <p>As with {@code @Transactional}, a call from within the same bean bypasses it. It applies
+ * inside {@code @Async} and outside {@code @Transactional}, whatever their order.
  */
 @Documented
 @Target(ElementType.METHOD)

@@ -25,10 +25,15 @@ import java.util.concurrent.TimeoutException;
 public final class ReplicaStatus {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
 
+  /** Well below the second after which a Kubernetes probe fails by default. */
+  private static final long HEALTH_PATIENCE_NANOS = TimeUnit.MILLISECONDS.toNanos(250);
+
   private final Incumbent incumbent;
   private final LeaderElections elections;
+  private final IncumbentProperties properties;
 
-  ReplicaStatus(Incumbent incumbent, LeaderElections elections) {
+  ReplicaStatus(Incumbent incumbent, LeaderElections elections, IncumbentProperties properties) {
+    this.properties = properties;
     this.incumbent = incumbent;
     this.elections = elections;
   }
@@ -47,18 +52,30 @@ public final class ReplicaStatus {
   }
 
   /**
-   * Each election with this replica's role in it ({@code leading}, {@code standby} or {@code cut
-   * off}) and, where it is known, the candidate that leads; and why this replica cannot lead.
+   * The status for the health endpoint: {@code UP}, {@code DOWN}, or {@code UNKNOWN} while an
+   * external coordinator is unavailable, which does not change the application's overall status.
+   */
+  public String healthStatus() {
+    CoordinatorHealth health = incumbent.coordinator().health();
+    if (health.state() == CoordinatorHealth.State.AVAILABLE) {
+      return health.why().isEmpty() ? "UP" : "DOWN";
+    }
+    return properties.isInDataSource() || properties.downOnOutage() ? "DOWN" : "UNKNOWN";
+  }
+
+  /**
+   * Each election with this replica's role in it ({@code leading}, {@code standby}, {@code cut off}
+   * or {@code not campaigning}) and, where it is known, the candidate that leads; and why this replica cannot lead.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();
     boolean connected = health.state() == CoordinatorHealth.State.AVAILABLE;
-    Map<String, String> leaders = connected ? leaders() : Map.of();
+    Map<String, String> leaders = connected ? leaders(HEALTH_PATIENCE_NANOS) : Map.of();
     Map<String, Object> roles = new TreeMap<>();
     for (String election : elections.names()) {
       Map<String, String> its = new LinkedHashMap<>();
       Optional<String> own = own(election);
-      its.put("role", own.isPresent() ? "leading" : connected ? "standby" : "cut off");
+      its.put("role", own.isPresent() ? "leading" : otherRole(election, connected));
       own.or(() -> Optional.ofNullable(leaders.get(election)))
           .ifPresent(it -> its.put("leader", it));
       roles.put(election, its);
@@ -72,6 +89,13 @@ public final class ReplicaStatus {
     return details;
   }
 
+  private String otherRole(String election, boolean connected) {
+    if (!elections.candidate(election).campaigns()) {
+      return "not campaigning";
+    }
+    return connected ? "standby" : "cut off";
+  }
+
   /** This replica's candidate, if that leads. */
   private Optional<String> own(String election) {
     return elections
@@ -82,13 +106,17 @@ public final class ReplicaStatus {
 
   /** Who leads each election, as far as the coordinator says so in time. */
   public Map<String, String> leaders() {
+    return leaders(PATIENCE_NANOS);
+  }
+
+  private Map<String, String> leaders(long patienceNanos) {
     Map<String, CompletableFuture<Read<Optional<Listed>>>> asked = new TreeMap<>();
     for (String election : elections.names()) {
       asked.put(
           election,
           incumbent.coordinator().elections().find(new ElectionName(election), Freshness.STALE));
     }
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + patienceNanos;
     Map<String, String> leaders = new TreeMap<>();
     asked.forEach(
         (election, answer) ->

@@ -18,7 +18,6 @@ public class Boot4HealthAutoConfiguration {
   @Bean
   @ConditionalOnEnabledHealthIndicator("incumbent")
   HealthIndicator incumbentHealthIndicator(ReplicaStatus status) {
-    return () ->
-        (status.isFit() ? Health.up() : Health.down()).withDetails(status.details()).build();
+    return () -> Health.status(status.healthStatus()).withDetails(status.details()).build();
   }
 }

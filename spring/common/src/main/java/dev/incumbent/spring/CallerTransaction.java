@@ -1,0 +1,103 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.springframework.jdbc.UncategorizedSQLException;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.support.ResourceHolderSupport;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * The transaction that was open when a {@link LeaderOnly} method was called.
+ *
+ * <p>The fence checks a transaction from its first statement under a leadership. If the method
+ * joins this one, it may run none: JPA and batches write at the caller's commit, when the thread
+ * has no leadership any more. So one is run before the method.
+ */
+final class CallerTransaction {
+  /** Of the holders of EntityManagers and Sessions, whose library may be absent. */
+  private static final String ORM = "org.springframework.orm.";
+
+  private static final String ANY_STATEMENT = "SELECT 1";
+
+  private final Map<Object, Object> resources;
+
+  private CallerTransaction(Map<Object, Object> resources) {
+    this.resources = resources;
+  }
+
+  /** The calling thread's. */
+  static Optional<CallerTransaction> find() {
+    return TransactionSynchronizationManager.isActualTransactionActive()
+        ? Optional.of(
+            new CallerTransaction(new HashMap<>(TransactionSynchronizationManager.getResourceMap())))
+        : Optional.empty();
+  }
+
+  /**
+   * Unbinds the EntityManager that Spring Boot opens for each web request. Changes to its entities
+   * would be written by a later transaction of the request, outside the leadership.
+   *
+   * @return binds it again
+   */
+  static Runnable suspendView() {
+    Map<Object, Object> views = new HashMap<>();
+    TransactionSynchronizationManager.getResourceMap()
+        .forEach(
+            (factory, holder) -> {
+              if (holder instanceof ResourceHolderSupport view
+                  && isOrm(view)
+                  && !view.isSynchronizedWithTransaction()) {
+                views.put(factory, view);
+              }
+            });
+    views.keySet().forEach(TransactionSynchronizationManager::unbindResource);
+    return () -> views.forEach(TransactionSynchronizationManager::bindResource);
+  }
+
+  /**
+   * Fences this transaction until its commit, unless the transaction advice has suspended it.
+   *
+   * @throws IllegalStateException if it is an ORM transaction that does not expose its connection
+   */
+  void fenceIfJoined(LeaderOnlyMethod method) {
+    Map<Object, Object> joined = new HashMap<>(resources);
+    joined.entrySet().retainAll(TransactionSynchronizationManager.getResourceMap().entrySet());
+    boolean hasConnection = false;
+    for (Map.Entry<Object, Object> resource : joined.entrySet()) {
+      if (resource.getKey() instanceof DataSource source
+          && resource.getValue() instanceof ConnectionHolder holder) {
+        hasConnection = true;
+        fence(source, holder);
+      }
+    }
+    if (!hasConnection && joined.values().stream().anyMatch(CallerTransaction::isOrm)) {
+      throw new IllegalStateException(
+          method.name()
+              + " cannot be fenced, because it joins its caller's transaction, whose manager does"
+              + " not expose the JDBC connection. Call it outside a transaction, or give it"
+              + " @Transactional(propagation = REQUIRES_NEW).");
+    }
+  }
+
+  private static void fence(DataSource source, ConnectionHolder holder) {
+    try {
+      if (source.isWrapperFor(FencedDataSource.class)) {
+        try (Statement statement = holder.getConnection().createStatement()) {
+          statement.execute(ANY_STATEMENT);
+        }
+      }
+    } catch (SQLException e) {
+      throw new UncategorizedSQLException("Fencing the caller's transaction", ANY_STATEMENT, e);
+    }
+  }
+
+  private static boolean isOrm(Object holder) {
+    return holder.getClass().getName().startsWith(ORM);
+  }
+}

@@ -1,0 +1,115 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.LeadershipListener;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.fence.jdbc.ClaimReservation;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicBoolean;
+import javax.sql.DataSource;
+import org.springframework.beans.factory.DisposableBean;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+
+/**
+ * Checks that the application's pool and database user suit the elections and the fence, and
+ * reserves connections for claims when this replica first campaigns.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class DatabaseSetup
+    implements SmartInitializingSingleton, LeadershipListener, DisposableBean {
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+
+  /** The maximum size of a pool, if it is of a known kind. */
+  interface PoolSizes {
+    OptionalInt of(DataSource pool);
+  }
+
+  private final Optional<FencedDataSource> fenced;
+  private final Optional<PoolBudget> budget;
+  private final LeaderElections elections;
+  private final IncumbentProperties properties;
+  private final AtomicBoolean prepared = new AtomicBoolean();
+  private final CompletableFuture<ClaimReservation> reservation = new CompletableFuture<>();
+
+  /**
+   * @throws IllegalStateException if the pool is too small for any election
+   */
+  DatabaseSetup(
+      ApplicationDatabase database,
+      PoolSizes sizes,
+      LeaderElections elections,
+      IncumbentProperties properties) {
+    this.elections = elections;
+    this.properties = properties;
+    fenced = database.findFence();
+    budget =
+        fenced.map(FencedDataSource::unfenced).or(database::find).flatMap(it -> budget(it, sizes));
+    budget.ifPresent(it -> it.requireRoom(1));
+  }
+
+  private Optional<PoolBudget> budget(DataSource pool, PoolSizes sizes) {
+    try {
+      int kept = properties.isInDataSource() ? PoolBudget.keptByElections(pool) : 0;
+      int claims = PoolBudget.keptByClaims(fenced.isPresent() && properties.claimsDataSource() == null);
+      return sizes.of(pool).stream().mapToObj(it -> new PoolBudget(it, kept, claims)).findAny();
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "Connecting to the elections will report this failure", e);
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public void afterSingletonsInstantiated() {
+    if (properties.campaign()) {
+      budget.ifPresent(it -> it.requireRoom(elections.names().size()));
+      budget.flatMap(PoolBudget::findWarning).ifPresent(it -> LOG.log(Level.WARNING, it));
+    }
+  }
+
+  /** In the background: with an external coordinator, the database may be down at startup. */
+  @Override
+  public void stands(ElectionName election, CandidateName candidate) {
+    if (fenced.isPresent() && !prepared.getAndSet(true)) {
+      SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-setup-");
+      threads.setDaemon(true);
+      threads.execute(() -> prepare(fenced.get()));
+    }
+  }
+
+  private void prepare(FencedDataSource database) {
+    try {
+      if (budget.filter(PoolBudget::hasRoomForClaims).isPresent() && !reservation.isDone()) {
+        ClaimReservation reserved = database.reserveClaimConnections();
+        if (!reservation.complete(reserved)) {
+          reserved.close();
+        }
+      }
+      database
+          .findEvictionProblem()
+          .ifPresent(
+              it ->
+                  LOG.log(
+                      Level.WARNING,
+                      it + " The property incumbent.claims-data-source names a data source for claims."));
+    } catch (SQLException | RuntimeException e) {
+      if (!reservation.isCancelled()) {
+        LOG.log(Level.INFO, "The fence's connections could not be prepared: " + e.getMessage());
+      }
+    }
+  }
+
+  @Override
+  public void destroy() {
+    if (!reservation.cancel(false)) {
+      reservation.join().close();
+    }
+  }
+}

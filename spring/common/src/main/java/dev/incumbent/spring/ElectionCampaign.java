@@ -1,0 +1,260 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.AsyncLeaderTask;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections.Listed;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
+import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+
+/**
+ * One candidacy of this replica, from a start of the application context to its stop. It holds each
+ * leadership without a thread; {@link LeaderOnly} methods run under it in the meantime.
+ *
+ * <p>A <em>guest</em> campaigns only because a scheduled method was called directly in a replica
+ * that does not schedule it. It has the lowest priority, and hands over to any other candidate.
+ *
+ * <p>Threads: safe for use by any thread; no user code runs under its lock.
+ */
+final class ElectionCampaign implements AsyncLeaderTask {
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final int GUEST_PRIORITY = -CampaignConfig.MAX_PRIORITY;
+  private static final long POLL_MILLIS = 100;
+  private static final long SLOW_POLL_MILLIS = 1_000;
+
+  /** Lets other jobs that were due in the same second as a failed one start first. */
+  private static final long HAND_OVER_DELAY_MILLIS = 250;
+
+  private static final ThreadLocal<Boolean> IN_LISTENER = new ThreadLocal<>();
+
+  /** What all campaigns of an application share. */
+  record Environment(
+      Incumbent incumbent,
+      LeadOptions options,
+      ApplicationEventPublisher events,
+      ScheduledExecutorService timer) {}
+
+  private final Environment environment;
+  private final String election;
+  private final PendingAnswer answer;
+  private final boolean isGuest;
+  private final RenewalDetector renewals = new RenewalDetector();
+  private final AtomicBoolean seeksSuccessor = new AtomicBoolean();
+  private final CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
+  private final CompletableFuture<Void> closed = new CompletableFuture<>();
+
+  /** From the grant until its methods have returned. */
+  private volatile Optional<StoppableLeadership> held = Optional.empty();
+
+  /** The same, once the listeners of {@link LeadershipStarted} have returned. */
+  private volatile Optional<Leadership> announced = Optional.empty();
+
+  private volatile boolean stopping;
+
+  ElectionCampaign(Environment environment, String election, PendingAnswer answer, boolean isGuest) {
+    this.environment = environment;
+    this.election = election;
+    this.answer = answer;
+    this.isGuest = isGuest;
+  }
+
+  /** Whether this thread runs a listener of {@link LeadershipStarted}, which holds up an answer. */
+  static boolean isInListener() {
+    return IN_LISTENER.get() != null;
+  }
+
+  void start() {
+    LeadOptions options = environment.options();
+    Candidacy started =
+        environment
+            .incumbent()
+            .leadAsync(election, isGuest ? options.priority(GUEST_PRIORITY) : options, this);
+    candidacy.complete(started);
+    var unused = started.finished().thenRun(this::finished);
+    pollLater(Freshness.STALE);
+  }
+
+  private void finished() {
+    if (!stopping && health() != CoordinatorHealth.State.CLOSED) {
+      stopping = true;
+      answer.answer();
+      LOG.log(
+          Level.WARNING,
+          "This replica has left election ''{0}'', and its @LeaderOnly methods will not run here"
+              + " again. Remove onlyIfVacant() and finishAfterLoss() from the LeadOptions bean.",
+          election);
+    }
+  }
+
+  CoordinatorHealth.State health() {
+    return environment.incumbent().coordinator().health().state();
+  }
+
+  Optional<Leadership> findLeadership() {
+    return announced;
+  }
+
+  @Override
+  public CompletionStage<?> begin(Leadership granted) throws Exception {
+    StoppableLeadership leadership = new StoppableLeadership(granted);
+    synchronized (this) {
+      if (stopping) {
+        return CompletableFuture.completedStage(granted);
+      }
+      held = Optional.of(leadership);
+      answer.expect();
+    }
+    IN_LISTENER.set(true);
+    try {
+      announced =
+          CurrentLeadership.call(
+              leadership,
+              () -> {
+                environment.events().publishEvent(new LeadershipStarted(leadership));
+                return Optional.of(leadership);
+              });
+    } finally {
+      IN_LISTENER.remove();
+      answer.answer();
+    }
+    // When this completes, the client keeps renewing until the running calls have returned (S-5).
+    return leadership.stopSignal().asStage();
+  }
+
+  @Override
+  public void ended(Leadership granted, EndReason reason) {
+    announced = Optional.empty();
+    try {
+      held.ifPresent(it -> environment.events().publishEvent(new LeadershipEnded(it, reason)));
+    } finally {
+      synchronized (this) {
+        held = Optional.empty();
+        if (stopping) {
+          close();
+        }
+      }
+    }
+  }
+
+  /**
+   * Leaves the election: immediately if no method is running, otherwise when the last one returns.
+   *
+   * @return completes when it has left
+   */
+  CompletableFuture<Void> stop() {
+    Optional<StoppableLeadership> leadership;
+    synchronized (this) {
+      stopping = true;
+      leadership = held;
+    }
+    leadership.ifPresentOrElse(StoppableLeadership::stop, this::close);
+    return closed;
+  }
+
+  /** On its own thread, because it waits for the coordinator. */
+  private void close() {
+    SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-close-");
+    threads.setDaemon(true);
+    var unused =
+        candidacy
+            .thenAcceptAsync(Candidacy::close, threads)
+            .whenComplete((done, failure) -> closed.complete(null));
+  }
+
+  /** Until the first answer, and for as long as a guest campaigns. */
+  private void pollLater(Freshness freshness) {
+    if (!stopping && (isGuest || !answer.isAnswered())) {
+      boolean isUrgent = held.isPresent() || answer.isAwaited();
+      later(isUrgent ? POLL_MILLIS : SLOW_POLL_MILLIS, () -> poll(freshness));
+    }
+  }
+
+  private void poll(Freshness freshness) {
+    long askedNanos = System.nanoTime();
+    read(
+        freshness,
+        read -> {
+          read.ifPresent(it -> polled(it, askedNanos));
+          // In the built-in cluster, only the Raft leader knows how much of a lease is left.
+          boolean needsLease =
+              !answer.isAnswered()
+                  && read.filter(it -> it.view().holder().isPresent())
+                      .filter(it -> it.leaseLeftMillis() < 0 || freshness != Freshness.STALE)
+                      .isPresent();
+          pollLater(needsLease ? Freshness.LINEARIZABLE : Freshness.STALE);
+        });
+  }
+
+  private void polled(Listed read, long askedNanos) {
+    boolean isRenewed = renewals.showsRenewal(read, askedNanos, System.nanoTime());
+    synchronized (this) {
+      if (isRenewed && held.isEmpty()) {
+        answer.answer();
+      }
+    }
+    if (isGuest) {
+      findSuccessor(read).ifPresent(this::handOver);
+    }
+  }
+
+  /** Passes the name of a waiting candidate to {@code action}, if there is one while this leads. */
+  void seekSuccessor(Consumer<CandidateName> action) {
+    if (seeksSuccessor.compareAndSet(false, true)) {
+      Consumer<Optional<Listed>> found =
+          read -> {
+            read.flatMap(this::findSuccessor).ifPresent(action);
+            seeksSuccessor.set(false);
+          };
+      later(HAND_OVER_DELAY_MILLIS, () -> read(Freshness.STALE, found));
+    }
+  }
+
+  private Optional<CandidateName> findSuccessor(Listed read) {
+    return announced.filter(it -> it.stopSignal().cause().isEmpty()).isEmpty()
+        ? Optional.empty()
+        : read.view().queue().stream()
+            .filter(it -> it.priority() > GUEST_PRIORITY)
+            .map(ElectionView.Waiting::candidate)
+            .findFirst();
+  }
+
+  /** If it fails, this replica keeps leading, and the cause for the hand-over asks again. */
+  void handOver(CandidateName successor) {
+    var unused = candidacy.thenCompose(it -> it.handOver(successor));
+  }
+
+  /** A read that fails is empty; the client logs the outage. */
+  private void read(Freshness freshness, Consumer<Optional<Listed>> reader) {
+    var unused =
+        environment
+            .incumbent()
+            .coordinator()
+            .elections()
+            .find(new ElectionName(election), freshness)
+            .handle((read, failure) -> read == null ? Optional.<Listed>empty() : read.value())
+            .thenAccept(reader);
+  }
+
+  private void later(long millis, Runnable task) {
+    var unused = environment.timer().schedule(task, millis, TimeUnit.MILLISECONDS);
+  }
+}

@@ -1,0 +1,222 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.spring.ElectionCampaign.Environment;
+import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArraySet;
+
+/**
+ * This replica's part in one election: decides from the election's methods whether it campaigns,
+ * and what follows when a call is skipped or fails.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class ElectionCandidate {
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+
+  private final String election;
+  private final IncumbentProperties properties;
+  private final PendingAnswer answer;
+  private final FailureStreaks failures;
+  private final Set<LeaderOnlyMethod> methods = new CopyOnWriteArraySet<>();
+
+  /** Methods whose skipped call was logged since this replica last knew of a leader. */
+  private final Set<String> reported = ConcurrentHashMap.newKeySet();
+
+  /** The thread that creates the beans cannot wait for what it has yet to start. */
+  private final Thread startupThread = Thread.currentThread();
+
+  /** Present while the application context runs. */
+  private volatile Optional<Environment> environment = Optional.empty();
+
+  private volatile Optional<ElectionCampaign> campaign = Optional.empty();
+  private volatile boolean stopped;
+  private volatile boolean called;
+  private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+
+  ElectionCandidate(String election, IncumbentProperties properties) {
+    this.election = election;
+    this.properties = properties;
+    answer = new PendingAnswer(properties.effectiveStartupWait());
+    failures = new FailureStreaks(properties.maxFailures());
+  }
+
+  void add(LeaderOnlyMethod method) {
+    if (methods.add(method) && method.listener().isPresent()) {
+      LOG.log(
+          Level.WARNING,
+          "{0} has @{1} and @LeaderOnly: a standby receives its share of the messages and drops"
+              + " them. Remove @LeaderOnly, turn the container''s auto-startup off, start it on"
+              + " LeadershipStarted and stop it on LeadershipEnded.",
+          method.name(),
+          method.listener().get());
+    }
+  }
+
+  boolean hasListener() {
+    return methods.stream().anyMatch(it -> it.listener().isPresent());
+  }
+
+  /** Whether this replica is a candidate now. */
+  boolean campaigns() {
+    return campaign.isPresent();
+  }
+
+  synchronized void start(Environment shared) {
+    if (environment.isPresent()) {
+      return;
+    }
+    environment = Optional.of(shared);
+    stopped = false;
+    campaign = Optional.empty();
+    if (called || !isGuest()) {
+      campaign();
+    }
+    List<String> unscheduled = names(Schedule.OFF);
+    if (!unscheduled.isEmpty()) {
+      LOG.log(
+          Level.INFO,
+          isGuest()
+              ? "Not campaigning for election ''{0}'': this replica does not schedule {1}"
+              : "While this replica leads election ''{0}'', no replica runs {1}: it is not"
+                  + " scheduled here. If it should run elsewhere, give it its own election.",
+          election,
+          String.join(", ", unscheduled));
+    }
+  }
+
+  /** Whether the election has scheduled methods, of which this replica schedules none. */
+  private boolean isGuest() {
+    return !names(Schedule.OFF).isEmpty() && names(Schedule.ON).isEmpty();
+  }
+
+  private List<String> names(Schedule schedule) {
+    return methods.stream()
+        .filter(it -> it.schedule() == schedule)
+        .map(LeaderOnlyMethod::name)
+        .sorted()
+        .toList();
+  }
+
+  private synchronized void campaign() {
+    if (campaign.isPresent() || environment.isEmpty()) {
+      return;
+    }
+    ElectionCampaign next = new ElectionCampaign(environment.get(), election, answer, isGuest());
+    answer.expect();
+    if (left.isDone()) {
+      next.start();
+    } else {
+      // Restarted while a method from before the stop is still running.
+      var unused = left.thenRun(next::start);
+    }
+    campaign = Optional.of(next);
+  }
+
+  /**
+   * Leaves the election. Idempotent.
+   *
+   * @return completes when running methods have returned and the election is released
+   */
+  synchronized CompletableFuture<Void> stop() {
+    if (environment.isPresent()) {
+      environment = Optional.empty();
+      stopped = true;
+      campaign.ifPresent(it -> left = it.stop());
+      answer.answer();
+    }
+    return left;
+  }
+
+  /** The leadership under which methods may run now. */
+  Optional<Leadership> findLeadership() {
+    return campaign.flatMap(ElectionCampaign::findLeadership);
+  }
+
+  /** The same for a call, which waits if the election's answer is still to come. */
+  Optional<Leadership> awaitLeadership() {
+    if (!properties.campaign()) {
+      return Optional.empty();
+    }
+    if (campaign.isEmpty()) {
+      called = true;
+      campaign();
+    }
+    boolean isStarting = environment.isEmpty() && Thread.currentThread().equals(startupThread);
+    if (!isStarting && !ElectionCampaign.isInListener()) {
+      answer.await();
+    }
+    return findLeadership();
+  }
+
+  void succeeded(LeaderOnlyMethod method) {
+    failures.succeeded(method.name());
+    reported.remove(method.name());
+  }
+
+  void failed(LeaderOnlyMethod method, Leadership leadership) {
+    if (method.isJob()
+        && leadership.stopSignal().cause().isEmpty()
+        && failures.failed(method.name(), System.nanoTime())) {
+      campaign.ifPresent(it -> handOver(it, method));
+    }
+  }
+
+  private void handOver(ElectionCampaign leading, LeaderOnlyMethod method) {
+    leading.seekSuccessor(
+        successor -> {
+          if (failures.handOver(method.name(), System.nanoTime())) {
+            LOG.log(
+                Level.WARNING,
+                "{0} failed at least {1} times in a row (incumbent.max-failures). Handing election"
+                    + " ''{2}'' over to {3}.",
+                method.name(),
+                properties.maxFailures(),
+                election,
+                successor);
+            leading.handOver(successor);
+          }
+        });
+  }
+
+  /** A skipped call is routine on a standby, and a warning if it may have run nowhere. */
+  void skipped(LeaderOnlyMethod method) {
+    Optional<String> problem = findProblem();
+    if (problem.isEmpty()) {
+      reported.remove(method.name());
+      LOG.log(Level.DEBUG, "{0} is left to the leader", method.name());
+    } else if (reported.add(method.name())) {
+      LOG.log(Level.WARNING, "{0} did not run, because {1}", method.name(), problem.get());
+    }
+  }
+
+  private Optional<String> findProblem() {
+    if (stopped || !properties.campaign() || ElectionCampaign.isInListener()) {
+      return Optional.empty();
+    }
+    Optional<ElectionCampaign> current = campaign;
+    if (current.isEmpty()) {
+      return Optional.of(
+          "it was called before the application had started. Call it from an ApplicationRunner or"
+              + " a listener of ApplicationReadyEvent.");
+    }
+    if (current.get().health() != CoordinatorHealth.State.AVAILABLE) {
+      return Optional.of("the coordinator is unavailable. It may not have run in any replica.");
+    }
+    return answer.isAnswered()
+        ? Optional.empty()
+        : Optional.of(
+            "election '"
+                + election
+                + "' had no working leader within incumbent.startup-wait. It may not have run in"
+                + " any replica.");
+  }
+}

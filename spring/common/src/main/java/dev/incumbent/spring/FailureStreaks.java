@@ -1,0 +1,58 @@
+package dev.incumbent.spring;
+
+import java.time.Duration;
+import java.util.HashMap;
+import java.util.Map;
+
+/**
+ * Decides when a job has failed so often in a row that another replica should try it. A job that
+ * fails everywhere must not keep the election moving, so hand-overs back off from 1 min to 1 h.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class FailureStreaks {
+  private static final long FIRST_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();
+  private static final long MAX_BACKOFF_NANOS = Duration.ofHours(1).toNanos();
+
+  private final int limit;
+  private final Map<String, Streak> streaks = new HashMap<>();
+
+  /**
+   * @param limit failures in a row; 0 for no hand-over
+   */
+  FailureStreaks(int limit) {
+    this.limit = limit;
+  }
+
+  synchronized void succeeded(String job) {
+    streaks.remove(job);
+  }
+
+  /** Counts a failure, and returns whether a hand-over is due. */
+  synchronized boolean failed(String job, long nowNanos) {
+    Streak streak = streaks.computeIfAbsent(job, it -> new Streak());
+    streak.failures++;
+    return limit > 0
+        && streak.failures >= limit
+        && (streak.backoffNanos == 0 || nowNanos - streak.handedOverNanos >= streak.backoffNanos);
+  }
+
+  /** Starts the backoff. Returns false if the job has succeeded in the meantime. */
+  synchronized boolean handOver(String job, long nowNanos) {
+    Streak streak = streaks.get(job);
+    if (streak == null || streak.failures < limit) {
+      return false;
+    }
+    streak.failures = 0;
+    streak.handedOverNanos = nowNanos;
+    streak.backoffNanos =
+        Math.min(MAX_BACKOFF_NANOS, Math.max(FIRST_BACKOFF_NANOS, 2 * streak.backoffNanos));
+    return true;
+  }
+
+  private static final class Streak {
+    long failures;
+    long handedOverNanos;
+    long backoffNanos;
+  }
+}

@@ -1,0 +1,188 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import java.lang.reflect.Array;
+import java.lang.reflect.Method;
+import java.lang.reflect.Proxy;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.function.SingletonSupplier;
+
+/**
+ * Runs a call of a {@link LeaderOnly} method under its leadership, or skips it.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class LeaderOnlyInterceptor {
+  private static final boolean HAS_SPRING_JDBC =
+      ClassUtils.isPresent(
+          "org.springframework.jdbc.datasource.ConnectionHolder",
+          LeaderOnlyInterceptor.class.getClassLoader());
+
+  private static final String CALLER_TRANSACTION = "incumbent.caller-transaction";
+
+  private final Map<Method, Optional<LeaderOnlyMethod>> methods = new ConcurrentHashMap<>();
+  private final ConfigurableListableBeanFactory beans;
+
+  /** Kept, because the factory hands out no beans while it is destroying them. */
+  private final SingletonSupplier<LeaderElections> elections;
+
+  private final SingletonSupplier<Boolean> fenced;
+
+  LeaderOnlyInterceptor(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+    elections = SingletonSupplier.of(() -> beans.getBean(LeaderElections.class));
+    fenced = SingletonSupplier.of(() -> beans.getBean(ApplicationDatabase.class).findFence().isPresent());
+  }
+
+  /** Not by computeIfAbsent: resolving a cron expression can create other beans. */
+  Optional<LeaderOnlyMethod> find(Method method) {
+    Optional<LeaderOnlyMethod> known = methods.get(method);
+    if (known == null) {
+      known = LeaderOnlyMethod.of(method, beans);
+      methods.put(method, known);
+    }
+    return known;
+  }
+
+  /** The outer advice: binds the leadership to the thread before any transaction begins. */
+  @Nullable Object enter(MethodInvocation invocation) throws Exception {
+    Method target = targetMethod(invocation);
+    Call call = new Call(invocation, AnnotatedElementUtils.hasAnnotation(target, Unfenced.class));
+    Optional<LeaderOnlyMethod> declared = find(target);
+    if (declared.isEmpty()) {
+      return call.call().orElse(null);
+    }
+    LeaderOnlyMethod method = declared.get();
+    Optional<Leadership> own = findOwn(method);
+    if (own.isPresent()) {
+      return callNested(own.get(), call).orElse(null);
+    }
+    ElectionCandidate candidate = elections.obtain().candidate(method.election());
+    Optional<Leadership> leadership = candidate.awaitLeadership();
+    if (leadership.isPresent()) {
+      try {
+        Optional<Object> result = callOutermost(leadership.get(), call);
+        candidate.succeeded(method);
+        return result.orElse(null);
+      } catch (Exception | Error e) {
+        if (call.begun || !(e instanceof LeadershipLostException)) {
+          candidate.failed(method, leadership.get());
+          throw e;
+        }
+      }
+    }
+    if (!method.isSkipped()) {
+      throw new NotLeadingException(method.name(), method.election());
+    }
+    candidate.skipped(method);
+    Class<?> returned = target.getReturnType();
+    // A proxy must not return null for a primitive.
+    return returned.isPrimitive() && returned != void.class
+        ? Array.get(Array.newInstance(returned, 1), 0)
+        : null;
+  }
+
+  /** Runs even after the stop signal, so that work that has begun can finish as a whole. */
+  private static Optional<Object> callNested(Leadership leadership, Call call) throws Exception {
+    try {
+      // Counts the call, which can be on another thread than the job that started it.
+      return leadership.call(call);
+    } catch (LeadershipLostException e) {
+      if (call.begun) {
+        throw e;
+      }
+    }
+    leadership.requireValid();
+    return call.call();
+  }
+
+  private static Optional<Object> callOutermost(Leadership leadership, Call call) throws Exception {
+    if (!HAS_SPRING_JDBC) {
+      return leadership.call(call);
+    }
+    Runnable restoreView = CallerTransaction.suspendView();
+    try {
+      if (call.invocation instanceof ProxyMethodInvocation invocation) {
+        CallerTransaction.find().ifPresent(it -> invocation.setUserAttribute(CALLER_TRANSACTION, it));
+      }
+      return leadership.call(call);
+    } finally {
+      restoreView.run();
+    }
+  }
+
+  /** The inner advice: sees the thread and the transaction in which the method really runs. */
+  @Nullable Object verify(MethodInvocation invocation) throws Throwable {
+    Optional<LeaderOnlyMethod> method = find(targetMethod(invocation));
+    if (method.isPresent() && fenced.obtain()) {
+      if (findOwn(method.get()).isEmpty()) {
+        throw new IllegalStateException(
+            method.get().name()
+                + " cannot be fenced, because an aspect moved the call to another thread. Use"
+                + " @Async instead, or move @LeaderOnly to a method of another bean.");
+      }
+      if (invocation instanceof ProxyMethodInvocation call
+          && call.getUserAttribute(CALLER_TRANSACTION) instanceof CallerTransaction transaction) {
+        transaction.fenceIfJoined(method.get());
+      }
+    }
+    return invocation.proceed();
+  }
+
+  private static Optional<Leadership> findOwn(LeaderOnlyMethod method) {
+    ElectionName election = new ElectionName(method.election());
+    return CurrentLeadership.find()
+        .filter(it -> it.election().composed().equals(election.composed()));
+  }
+
+  private static Method targetMethod(MethodInvocation invocation) {
+    Object bean = invocation.getThis();
+    return bean == null || Proxy.isProxyClass(bean.getClass())
+        ? invocation.getMethod()
+        : AopUtils.getMostSpecificMethod(invocation.getMethod(), bean.getClass());
+  }
+
+  /** The rest of the advice and the method, with or without the fence. */
+  private static final class Call implements Callable<Optional<Object>> {
+    private final MethodInvocation invocation;
+    private final boolean isUnfenced;
+    private boolean begun;
+
+    Call(MethodInvocation invocation, boolean isUnfenced) {
+      this.invocation = invocation;
+      this.isUnfenced = isUnfenced;
+    }
+
+    @Override
+    public Optional<Object> call() throws Exception {
+      begun = true;
+      return isUnfenced
+          ? FencedDataSource.withoutFence(this::proceed)
+          : FencedDataSource.withFence(this::proceed);
+    }
+
+    private Optional<Object> proceed() throws Exception {
+      try {
+        return Optional.ofNullable(invocation.proceed());
+      } catch (Exception | Error e) {
+        throw e;
+      } catch (Throwable t) {
+        throw new IllegalStateException("a method threw neither an exception nor an error", t);
+      }
+    }
+  }
+}

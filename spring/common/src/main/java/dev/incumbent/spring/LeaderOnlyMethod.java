@@ -1,0 +1,157 @@
+package dev.incumbent.spring;
+
+import java.lang.reflect.Method;
+import java.lang.reflect.Modifier;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Flow;
+import java.util.concurrent.Future;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.core.KotlinDetector;
+import org.springframework.core.ReactiveAdapterRegistry;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.scheduling.annotation.ScheduledAnnotationBeanPostProcessor;
+import org.springframework.scheduling.annotation.Schedules;
+import org.springframework.scheduling.config.TaskManagementConfigUtils;
+
+/**
+ * What the declaration of a {@link LeaderOnly} method says.
+ *
+ * @param isSkipped whether a call on a standby does nothing, because no caller needs its result
+ * @param isJob whether its failures are the replica's own, and not caused by a caller's arguments
+ * @param listener the name of the annotation that delivers messages to it
+ */
+record LeaderOnlyMethod(
+    String name,
+    String election,
+    Schedule schedule,
+    boolean isSkipped,
+    boolean isJob,
+    Optional<String> listener) {
+
+  /** By simple name: none of these libraries has to be present, and some have moved packages. */
+  private static final Set<String> LISTENERS =
+      Set.of(
+          "JmsListener",
+          "JmsListeners",
+          "KafkaHandler",
+          "KafkaListener",
+          "KafkaListeners",
+          "MessageMapping",
+          "PulsarListener",
+          "PulsarListeners",
+          "RabbitHandler",
+          "RabbitListener",
+          "RabbitListeners",
+          "ServiceActivator",
+          "SqsHandler",
+          "SqsListener");
+
+  /** Whether Spring's scheduler calls a method in this replica. */
+  enum Schedule {
+    /** It has no {@code @Scheduled}. */
+    NONE,
+    /** It has, but scheduling is not enabled or its cron expression is {@code -}. */
+    OFF,
+    ON
+  }
+
+  /**
+   * Empty if the method is not annotated.
+   *
+   * @throws IllegalStateException if it cannot be guarded
+   */
+  static Optional<LeaderOnlyMethod> of(Method method, ConfigurableListableBeanFactory beans) {
+    LeaderOnly annotation = AnnotatedElementUtils.findMergedAnnotation(method, LeaderOnly.class);
+    if (annotation == null) {
+      return Optional.empty();
+    }
+    requireOverridable(method, "@LeaderOnly");
+    requireDoneOnReturn(method, beans);
+    String election = beans.resolveEmbeddedValue(annotation.value());
+    Schedule schedule = schedule(method, beans);
+    return Optional.of(
+        new LeaderOnlyMethod(
+            name(method),
+            election == null ? annotation.value() : election,
+            schedule,
+            method.getReturnType() == void.class || schedule != Schedule.NONE,
+            method.getParameterCount() == 0,
+            listener(method)));
+  }
+
+  static String name(Method method) {
+    return method.getDeclaringClass().getSimpleName() + "." + method.getName() + "()";
+  }
+
+  /** A proxy can intercept no other. */
+  static void requireOverridable(Method method, String annotation) {
+    if ((method.getModifiers() & (Modifier.FINAL | Modifier.PRIVATE | Modifier.STATIC)) != 0) {
+      throw new IllegalStateException(
+          annotation
+              + " on "
+              + name(method)
+              + " has no effect, because it is final, private or static. Put it on a method that"
+              + " a subclass can override.");
+    }
+  }
+
+  private static void requireDoneOnReturn(Method method, ConfigurableListableBeanFactory beans) {
+    Class<?> returned = method.getReturnType();
+    boolean isAsync =
+        AnnotatedElementUtils.hasAnnotation(method, Async.class)
+            || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class);
+    if (KotlinDetector.isSuspendingFunction(method) || (!isAsync && isDeferred(returned))) {
+      throw new IllegalStateException(
+          "@LeaderOnly on "
+              + name(method)
+              + " ends when it returns, but its "
+              + returned.getSimpleName()
+              + " continues after that. Finish the work before returning, or use @Async.");
+    }
+    if (isAsync && beans.containsBean(TaskManagementConfigUtils.ASYNC_EXECUTION_ASPECT_BEAN_NAME)) {
+      throw new IllegalStateException(
+          name(method)
+              + " would run without its leadership, because @Async is woven in with AspectJ. Move"
+              + " @LeaderOnly to a method of another bean, and call that from the @Async method.");
+    }
+  }
+
+  private static boolean isDeferred(Class<?> returned) {
+    return Future.class.isAssignableFrom(returned)
+        || CompletionStage.class.isAssignableFrom(returned)
+        || Flow.Publisher.class.isAssignableFrom(returned)
+        || ReactiveAdapterRegistry.getSharedInstance().getAdapter(returned) != null;
+  }
+
+  private static Schedule schedule(Method method, ConfigurableListableBeanFactory beans) {
+    Set<Scheduled> schedules =
+        AnnotatedElementUtils.findMergedRepeatableAnnotations(
+            method, Scheduled.class, Schedules.class);
+    if (schedules.isEmpty()) {
+      return Schedule.NONE;
+    }
+    boolean isEnabled =
+        beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length
+            > 0;
+    EmbeddedValueResolver values = new EmbeddedValueResolver(beans);
+    return isEnabled
+            && schedules.stream()
+                .anyMatch(
+                    it -> !Scheduled.CRON_DISABLED.equals(values.resolveStringValue(it.cron())))
+        ? Schedule.ON
+        : Schedule.OFF;
+  }
+
+  private static Optional<String> listener(Method method) {
+    return MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream()
+        .filter(it -> LISTENERS.contains(it.getType().getSimpleName()))
+        .map(it -> it.getRoot().getType().getSimpleName())
+        .findFirst();
+  }
+}

@@ -1,0 +1,103 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.postgresql.PGConnection;
+
+/**
+ * How the application's connection pool is shared between the elections, the fence's claims and the
+ * application.
+ *
+ * @param size the pool's maximum
+ * @param elections the most connections that the coordinator keeps
+ * @param claims the connections that claims would like to keep
+ */
+record PoolBudget(int size, int elections, int claims) {
+  /** Claims reserve nothing that would leave the application fewer connections than this. */
+  private static final int APPLICATION = 4;
+
+  private static final String PROPERTY = "spring.datasource.hikari.maximum-pool-size";
+
+  /** The number of connections that elections in this database keep. */
+  static int keptByElections(DataSource pool) throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      String url = String.valueOf(connection.getMetaData().getURL());
+      if (url.startsWith("jdbc:sqlite:")) {
+        return 0;
+      }
+      return url.startsWith("jdbc:postgresql:") && Postgres.canListen(connection) ? 3 : 2;
+    }
+  }
+
+  static int keptByClaims(boolean throughThisPool) {
+    return throughThisPool ? FencedDataSource.CLAIM_CONNECTIONS : 0;
+  }
+
+  /**
+   * A single election gets by with one connection less, because its calls do not overlap.
+   *
+   * @throws IllegalStateException if the application would be left without a connection
+   */
+  void requireRoom(int electionCount) {
+    int kept = electionCount > 1 ? elections : elections - 1;
+    if (size <= kept) {
+      throw new IllegalStateException(
+          "The elections keep up to "
+              + elections
+              + " connections, which leaves the application none in a pool of "
+              + size
+              + ". Set "
+              + PROPERTY
+              + " to at least "
+              + (elections + 1)
+              + " ("
+              + recommended()
+              + " or more is recommended).");
+    }
+  }
+
+  boolean hasRoomForClaims() {
+    return claims > 0 && size >= recommended();
+  }
+
+  Optional<String> findWarning() {
+    if (size >= recommended() || elections + claims == 0) {
+      return Optional.empty();
+    }
+    return Optional.of(
+        "The connection pool is tight: the elections keep up to "
+            + elections
+            + " of its "
+            + size
+            + " connections"
+            + (claims == 0
+                ? ""
+                : ", and a new leader has to wait for a free one before it can start")
+            + ". Set "
+            + PROPERTY
+            + " to "
+            + recommended()
+            + " or more.");
+  }
+
+  private int recommended() {
+    return elections + claims + APPLICATION;
+  }
+
+  /** Loaded only with the driver. */
+  private static final class Postgres {
+    /** Behind a pooler, which reports another process id, the coordinator does not listen. */
+    static boolean canListen(Connection connection) throws SQLException {
+      try (Statement statement = connection.createStatement();
+          ResultSet rows = statement.executeQuery("SELECT pg_backend_pid()")) {
+        return rows.next()
+            && rows.getInt(1) == connection.unwrap(PGConnection.class).getBackendPID();
+      }
+    }
+  }
+}

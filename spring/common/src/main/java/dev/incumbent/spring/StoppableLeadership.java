@@ -1,0 +1,153 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.fencing.TokenSpace;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * A leadership whose stop signal can be set while its lease is still renewed. Closing the candidacy
+ * would set the signal too, but would leave running methods only the rest of the lease.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class StoppableLeadership implements Leadership {
+  private final Leadership granted;
+  private final Signal signal = new Signal();
+  private final CompletableFuture<StopSignal.Cause> stage = new CompletableFuture<>();
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private volatile Optional<StopSignal.Cause> ownCause = Optional.empty();
+
+  StoppableLeadership(Leadership granted) {
+    this.granted = granted;
+    var unused = granted.stopSignal().asStage().thenAccept(this::publish);
+  }
+
+  /** Sets the stop signal and rejects new calls. */
+  void stop() {
+    granted.endsAs(EndReason.CLOSED, "the application is shutting down");
+    StopSignal.Cause cause = signal.cause().orElse(StopSignal.Cause.CLOSING);
+    ownCause = Optional.of(cause);
+    publish(cause);
+  }
+
+  private void publish(StopSignal.Cause cause) {
+    stopped.countDown();
+    stage.complete(cause);
+  }
+
+  @Override
+  public <T> T call(Callable<T> work) throws Exception {
+    return granted.call(
+        () -> {
+          if (ownCause.isPresent()) {
+            throw new LeadershipLostException(
+                Failure.of(FailureCode.LEADERSHIP_LOST, this + " was told to stop"));
+          }
+          return CurrentLeadership.call(this, work);
+        });
+  }
+
+  @Override
+  public StopSignal stopSignal() {
+    return signal;
+  }
+
+  @Override
+  public ElectionName election() {
+    return granted.election();
+  }
+
+  @Override
+  public CandidateName candidate() {
+    return granted.candidate();
+  }
+
+  @Override
+  public FencingToken token() {
+    return granted.token();
+  }
+
+  @Override
+  public GrantId grant() {
+    return granted.grant();
+  }
+
+  @Override
+  public TokenSpace space() {
+    return granted.space();
+  }
+
+  @Override
+  public Duration remaining() {
+    return granted.remaining();
+  }
+
+  @Override
+  public boolean inJeopardy() {
+    return granted.inJeopardy();
+  }
+
+  @Override
+  public void requireValid() {
+    granted.requireValid();
+  }
+
+  @Override
+  public void endsAs(EndReason reason, String why) {
+    granted.endsAs(reason, why);
+  }
+
+  @Override
+  public String toString() {
+    return granted.toString();
+  }
+
+  private final class Signal implements StopSignal {
+    @Override
+    public Optional<Cause> cause() {
+      return ownCause.or(granted.stopSignal()::cause);
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+      while (!await(Duration.ofDays(1))) {
+        // Keeps waiting.
+      }
+    }
+
+    /** Wakes at the lease's deadline by itself (S-7). */
+    @Override
+    public boolean await(Duration atMost) throws InterruptedException {
+      long end = System.nanoTime() + atMost.toNanos();
+      while (cause().isEmpty()) {
+        long leftNanos = end - System.nanoTime();
+        if (leftNanos <= 0) {
+          return false;
+        }
+        var unused = stopped.await(Math.min(leftNanos, remaining().toNanos()), TimeUnit.NANOSECONDS);
+      }
+      return true;
+    }
+
+    @Override
+    public CompletionStage<Cause> asStage() {
+      return stage.minimalCompletionStage();
+    }
+  }
+}
