@@ -9,10 +9,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
 
 /**
  * The store's own connections, so that no other work can keep them. As many are open as there are
- * callers at once, up to a bound; at most {@value #MAX_IDLE} wait for the next.
+ * callers at once, up to a bound; at most {@value #MAX_IDLE} wait for the next. A spare one that no caller has needed for a minute is closed.
  *
  * <p>Those that come from the application's pool are kept as well: a renewal never waits until the
  * application gives one back, unless all of them were lost. So one that merely refused a statement
@@ -21,7 +22,12 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: safe for use by any thread.
  */
 final class ConnectionPool {
-  private static final int MAX_IDLE = 4;
+  /** As many as a client has threads for calls: a burst of calls must not open new ones. */
+  private static final int MAX_IDLE = 8;
+
+  private static final long SPARE_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private record Idle(PooledConnection session, long sinceNanos) {}
 
   /** Makes a connection that may be used. */
   interface Opening {
@@ -32,7 +38,8 @@ final class ConnectionPool {
   private final Semaphore free;
   private final boolean borrowed;
   private final StoreTimeouts timeouts;
-  private final ArrayDeque<PooledConnection> idle = new ArrayDeque<>();
+  private final LongSupplier nanos;
+  private final ArrayDeque<Idle> idle = new ArrayDeque<>();
   private final List<PooledConnection> taken = new ArrayList<>();
   private boolean closed;
 
@@ -40,7 +47,8 @@ final class ConnectionPool {
    * @param most that are open at once
    * @param borrowed whether they are the application's
    */
-  ConnectionPool(Opening opening, int most, boolean borrowed, StoreTimeouts timeouts) {
+  ConnectionPool(Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
+    this.nanos = nanos;
     this.opening = opening;
     this.borrowed = borrowed;
     this.free = new Semaphore(most, true);
@@ -74,13 +82,13 @@ final class ConnectionPool {
     if (waiting.isPresent()) {
       return waiting.get();
     }
-    long begun = System.nanoTime();
+    long begun = nanos.getAsLong();
     PooledConnection made = opening.open();
     if (!keep(made)) {
       end(made);
       throw new SQLException("the store is closed", "08003");
     }
-    Duration took = Duration.ofNanos(System.nanoTime() - begun);
+    Duration took = Duration.ofNanos(nanos.getAsLong() - begun);
     if (took.compareTo(timeouts.call()) > 0) {
       makeIdle(made);
       throw new SQLException("a connection was had only after " + took.toMillis() + " ms", "08001");
@@ -89,11 +97,9 @@ final class ConnectionPool {
   }
 
   private synchronized Optional<PooledConnection> takeIdle() {
-    PooledConnection waiting = idle.pollLast();
-    if (waiting != null) {
-      taken.add(waiting);
-    }
-    return Optional.ofNullable(waiting);
+    Optional<PooledConnection> waiting = Optional.ofNullable(idle.pollLast()).map(Idle::session);
+    waiting.ifPresent(taken::add);
+    return waiting;
   }
 
   private synchronized boolean keep(PooledConnection made) {
@@ -103,9 +109,28 @@ final class ConnectionPool {
   /** It works, and has no transaction. */
   void giveBack(PooledConnection session) {
     if (!makeIdle(session)) {
-      end(session);
+      retire(session);
     }
     free.release();
+    takeSpare().ifPresent(this::retire);
+  }
+
+  /** Those of the application's pool are kept: it may have none when the next is needed. */
+  private synchronized Optional<PooledConnection> takeSpare() {
+    boolean spare =
+        !borrowed
+            && idle.size() > 1
+            && nanos.getAsLong() - idle.getFirst().sinceNanos() > SPARE_NANOS;
+    return spare ? Optional.of(idle.removeFirst().session()) : Optional.empty();
+  }
+
+  /** Closes a healthy one in good order, so that the server logs no aborted connection. */
+  private void retire(PooledConnection session) {
+    if (borrowed) {
+      end(session);
+    } else {
+      quietly(session.connection()::close);
+    }
   }
 
   private synchronized boolean makeIdle(PooledConnection session) {
@@ -113,7 +138,7 @@ final class ConnectionPool {
     if (!known || closed || idle.size() >= MAX_IDLE) {
       return false;
     }
-    idle.add(session);
+    idle.add(new Idle(session, nanos.getAsLong()));
     return true;
   }
 
@@ -122,7 +147,7 @@ final class ConnectionPool {
     List<PooledConnection> old = new ArrayList<>();
     synchronized (this) {
       taken.remove(session);
-      old.addAll(idle);
+      idle.forEach(it -> old.add(it.session()));
       idle.clear();
     }
     end(session);
@@ -136,12 +161,12 @@ final class ConnectionPool {
     List<PooledConnection> used = new ArrayList<>();
     synchronized (this) {
       closed = true;
-      unused.addAll(idle);
+      idle.forEach(it -> unused.add(it.session()));
       used.addAll(taken);
       idle.clear();
       taken.clear();
     }
-    unused.forEach(ConnectionPool::end);
+    unused.forEach(this::retire);
     used.forEach(session -> endUsed(session.connection(), borrowed));
   }
 

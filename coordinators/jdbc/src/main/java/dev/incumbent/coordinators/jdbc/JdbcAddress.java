@@ -62,7 +62,7 @@ record JdbcAddress(
     String label = label(url);
     if (dialect == H2StoreDialect.INSTANCE) {
       H2Url.require(url, label);
-    } else if (dialect == PostgresStoreDialect.INSTANCE) {
+    } else if (dialect instanceof PostgresStoreDialect) {
       requirePrimary(url, label);
     } else if (dialect instanceof MysqlStoreDialect) {
       MysqlUrl.require(url, label);
@@ -82,17 +82,18 @@ record JdbcAddress(
    * @throws UnavailableException if it cannot be reached, or refuses the user
    * @throws IllegalArgumentException naming why it can hold no elections, and what can
    */
-  static JdbcAddress of(DataSource pool) {
+  static JdbcAddress of(DataSource pool, Optional<String> schema) {
     String url = urlOf(pool);
     String label = label(url);
     StoreDialect dialect =
         KNOWN.stream()
             .filter(it -> url.startsWith("jdbc:" + it.name() + ":"))
             .findFirst()
+            .map(it -> inSchema(it, url, schema))
             .orElseThrow(() -> refused(label, "it is of a kind that is not known here"));
     if (dialect == H2StoreDialect.INSTANCE) {
       H2Url.require(url, label);
-    } else if (dialect == PostgresStoreDialect.INSTANCE) {
+    } else if (dialect instanceof PostgresStoreDialect) {
       requirePrimary(withoutDefault(url), label);
     } else if (dialect instanceof MysqlStoreDialect) {
       requireOneServer(url, label);
@@ -165,7 +166,22 @@ record JdbcAddress(
     return KNOWN.stream()
         .filter(it -> uri.toString().startsWith("jdbc:" + it.name() + ":"))
         .findFirst()
+        .map(it -> inSchema(it, uri.toString(), Optional.empty()))
         .orElseThrow(() -> refused(product(uri), "it names no database that is known"));
+  }
+
+  private static StoreDialect inSchema(StoreDialect dialect, String url, Optional<String> given) {
+    PostgresSchema schema = PostgresSchema.of(url, given);
+    if (dialect instanceof PostgresStoreDialect) {
+      return new PostgresStoreDialect(schema);
+    }
+    if (schema.name().isPresent()) {
+      throw new IllegalArgumentException(
+          "A schema for the election tables can be named only on PostgreSQL, and '"
+              + label(url)
+              + "' is another database. Remove the setting.");
+    }
+    return dialect;
   }
 
   /** Of a URL whose form nobody here knows: what follows may be anything. */

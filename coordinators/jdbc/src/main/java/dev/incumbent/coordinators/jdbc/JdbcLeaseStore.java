@@ -82,7 +82,7 @@ final class JdbcLeaseStore implements LeaseStore {
     boolean borrowed = address.pool().isPresent();
     this.sessions =
         new ConnectionPool(
-            this::open, borrowed ? MOST_OF_POOL : Integer.MAX_VALUE, borrowed, timeouts);
+            this::open, borrowed ? MOST_OF_POOL : Integer.MAX_VALUE, borrowed, timeouts, System::nanoTime);
     this.lockedOut = new LockoutNotice(address.label(), () -> dialect.lockHolder(address.url()));
     this.leave = dialect.enter(address);
   }
@@ -127,20 +127,23 @@ final class JdbcLeaseStore implements LeaseStore {
   /**
    * @param file what the system tells of the database, if that is anything
    */
-  private static Sighting sighting(ResultSet rows, String file) throws SQLException {
-    boolean found = rows.next();
-    String server = found && file.isEmpty() ? rows.getString(1) : file;
+  private Sighting sighting(ResultSet rows, String file) throws SQLException {
+    if (!rows.next()) {
+      throw otherCluster(Optional.empty());
+    }
+    String server = file.isEmpty() ? rows.getString(1) : file;
     if (server == null) {
       throw new SQLException(
           "the server is read-only by now, or a proxy has led to another one", "08000");
     }
-    long version = found ? rows.getLong(2) : 0;
+    requireSame(Optional.of(rows.getString(6)));
+    long version = rows.getLong(2);
     Optional<StoredRecord> stored =
-        found && !rows.wasNull()
-            ? Optional.of(
+        rows.wasNull()
+            ? Optional.empty()
+            : Optional.of(
                 new StoredRecord(
-                    version, rows.getLong(3), rows.getString(4), Bytes.copyOf(rows.getBytes(5))))
-            : Optional.empty();
+                    version, rows.getLong(3), rows.getString(4), Bytes.copyOf(rows.getBytes(5))));
     return new Sighting(stored, server.isEmpty() ? Optional.empty() : Optional.of(server));
   }
 
@@ -179,6 +182,7 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   private IncumbentException failure(String what, SQLException e) {
+    requireTables(e);
     if (dialect.isSurelyNotDone(e)) {
       String message = what + " was not changed: " + address.explain(e);
       return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
@@ -195,6 +199,9 @@ final class JdbcLeaseStore implements LeaseStore {
       String server)
       throws SQLException {
     boolean isNew = ifVersion == 0;
+    if (isNew) {
+      requireSame(StoreSchema.existingCluster(connection, dialect));
+    }
     try (PreparedStatement statement =
         connection.prepareStatement(isNew ? dialect.insert(timeouts) : dialect.update(timeouts))) {
       int at = 1;
@@ -208,12 +215,17 @@ final class JdbcLeaseStore implements LeaseStore {
       if (!isNew) {
         statement.setString(at++, election.value());
         statement.setLong(at++, ifVersion);
+        statement.setString(at++, cluster.orElseThrow());
       }
       if (dialect.namesServer()) {
         statement.setString(at, server);
       }
-      return dialect.change(statement);
+      if (dialect.change(statement)) {
+        return true;
+      }
     }
+    requireSame(StoreSchema.existingCluster(connection, dialect));
+    return false;
   }
 
   @Override
@@ -265,6 +277,7 @@ final class JdbcLeaseStore implements LeaseStore {
       result = work.with(session);
     } catch (SQLException e) {
       failed(session, e);
+      requireTables(e);
       throw unreadable(what, e);
     } catch (RuntimeException | Error e) {
       sessions.discard(session);
@@ -275,9 +288,12 @@ final class JdbcLeaseStore implements LeaseStore {
     return result;
   }
 
-  /** To replace one of the application's pool may take as long as the application likes. */
+  /**
+   * Keeps a connection that merely refused a statement: replacing it costs the server, and may take
+   * long in the application's pool. One that leads to a standby would stay there, so it is dropped.
+   */
   private void failed(PooledConnection session, SQLException failure) {
-    if (address.pool().isPresent() && isUsable(session.connection(), failure)) {
+    if (!dialect.isReadOnly(failure) && isUsable(session.connection(), failure)) {
       sessions.giveBack(session);
     } else {
       sessions.discard(session);
@@ -333,7 +349,15 @@ final class JdbcLeaseStore implements LeaseStore {
     }
     Connection connection = address.connect(timeouts);
     try {
-      requireSame(StoreSchema.clusterOf(connection, dialect));
+      if (cluster.isPresent()) {
+        requireSame(StoreSchema.existingCluster(connection, dialect));
+      } else {
+        String found = StoreSchema.clusterOf(connection, dialect);
+        if (adopt(found)) {
+          dialect.inspectTables(connection, address.label());
+        }
+        requireSame(Optional.of(found));
+      }
       DatabasePlace place = dialect.place(address.url());
       if (!before.isVacant() && !before.server().equals(place.server())) {
         throw replaced();
@@ -345,12 +369,42 @@ final class JdbcLeaseStore implements LeaseStore {
     }
   }
 
-  private synchronized void requireSame(String found) throws SQLException {
-    String known = cluster.orElse(found);
-    cluster = Optional.of(known);
-    if (!known.equals(found)) {
-      throw new SQLException(
-          "the tables were made anew: they are of cluster " + found + ", not of " + known, "42000");
+  /** Returns whether it is the first id that this store sees. */
+  private synchronized boolean adopt(String found) {
+    boolean first = cluster.isEmpty();
+    if (first) {
+      cluster = Optional.of(found);
     }
+    return first;
+  }
+
+  /** A table that is missing may have taken the cluster id with it. */
+  private void requireTables(SQLException failure) {
+    if (!dialect.isNoTable(failure)) {
+      return;
+    }
+    PooledConnection session = take("the elections");
+    try {
+      requireSame(StoreSchema.existingCluster(session.connection(), dialect));
+    } catch (SQLException e) {
+      failure.addSuppressed(e);
+    } finally {
+      sessions.discard(session);
+    }
+  }
+
+  private void requireSame(Optional<String> found) {
+    if (!found.equals(cluster)) {
+      throw otherCluster(found);
+    }
+  }
+
+  private LeadershipLostException otherCluster(Optional<String> found) {
+    return new LeadershipLostException(
+        Failure.of(
+            FailureCode.LEADERSHIP_LOST,
+            ("the election tables at %s were dropped or replaced: their cluster id is %s, and was"
+                    + " %s. Restore them, or restart this process to use new ones")
+                .formatted(address.label(), found.orElse("missing"), cluster.orElseThrow())));
   }
 }

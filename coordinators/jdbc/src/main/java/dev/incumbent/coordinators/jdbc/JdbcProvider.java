@@ -6,7 +6,9 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
@@ -14,7 +16,7 @@ import javax.sql.DataSource;
  * jdbc:mariadb:…}, {@code jdbc:h2:…} or {@code jdbc:sqlite:FILE}.
  *
  * <p>A password is in the URI, as the driver takes it, or in the environment variable {@value
- * #PASSWORD}; it is never shown. The tables are made when they are missing.
+ * #PASSWORD}; it is never shown. The tables are made when they are missing. On PostgreSQL, {@code incumbentSchema=NAME} in the URI names their schema.
  *
  * <p>Threads: safe for use by any thread.
  */
@@ -44,7 +46,19 @@ public final class JdbcProvider implements CoordinatorProvider {
    * @throws IllegalArgumentException if the database can hold no elections; says why
    */
   public static Coordinator connect(DataSource database, ClientConfig config) {
-    return connect(JdbcAddress.of(database), config);
+    return connect(JdbcAddress.of(database, Optional.empty()), config);
+  }
+
+  /**
+   * Connects like {@link #connect(DataSource, ClientConfig)}, with the election tables in the given
+   * PostgreSQL schema, whatever the {@code search_path} is. The schema is created if it is missing.
+   *
+   * @param schema 1 to 63 letters, digits, {@code _}, {@code -} or {@code $}; case-sensitive
+   * @throws IllegalArgumentException also if the name is invalid or the database is not PostgreSQL
+   */
+  public static Coordinator connect(DataSource database, ClientConfig config, String schema) {
+    Objects.requireNonNull(schema, "schema");
+    return connect(JdbcAddress.of(database, Optional.of(schema)), config);
   }
 
   private static Coordinator connect(JdbcAddress address, ClientConfig config) {
@@ -60,6 +74,7 @@ public final class JdbcProvider implements CoordinatorProvider {
 
   @Override
   public List<String> schema(URI uri) {
-    return JdbcAddress.dialectOf(uri).schema();
+    StoreDialect dialect = JdbcAddress.dialectOf(uri);
+    return Stream.concat(dialect.createSchema().stream(), dialect.schema().stream()).toList();
   }
 }

@@ -57,7 +57,7 @@ final class MysqlStoreDialect implements StoreDialect {
   private static final String SETTINGS =
       "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'read_only', 'max_allowed_packet',"
           + " 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog', 'wsrep_on',"
-          + " 'group_replication_single_primary_mode')";
+          + " 'group_replication_single_primary_mode', 'innodb_read_only')";
 
   /** Which server this is, and since when it runs: a later start may lack what was answered. */
   private static final String REMEMBER_SERVER =
@@ -66,9 +66,8 @@ final class MysqlStoreDialect implements StoreDialect {
           + " VARIABLE_NAME = 'UPTIME') AS SIGNED))";
 
   private static final String READ =
-      "SELECT IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), @incumbent_server, NULL),"
-          + " version, token, holder, body"
-          + " FROM (SELECT 1 AS one) AS here LEFT JOIN incumbent_election ON election = ?";
+      StoreStatements.read(
+          "IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), @incumbent_server, NULL)");
 
   /** Takes the server that must answer, or empty for any. */
   private static final String THERE = "? IN ('', @incumbent_server)";
@@ -82,13 +81,14 @@ final class MysqlStoreDialect implements StoreDialect {
       "SELECT election FROM incumbent_election WHERE election > ? AND election >= ?"
           + " AND LEFT(election, LENGTH(?)) = ? ORDER BY election LIMIT ?";
 
+  private static final int LOCK_WAIT_TIMEOUT = 1205;
   private static final int TABLE_EXISTS = 1050;
   private static final int DUPLICATE_KEY = 1062;
   private static final int NO_TABLE = 1146;
   private static final int UNKNOWN_DATABASE = 1049;
 
   /** An option or a transaction that forbids writes: {@code --read-only} and its like. */
-  private static final Set<Integer> READ_ONLY = Set.of(1290, 1792, 1836);
+  private static final Set<Integer> READ_ONLY = Set.of(1036, 1290, 1792, 1836, 1874);
 
   /**
    * Refusals and rollbacks to which both give the state of no class, or a lost connection's:
@@ -97,6 +97,9 @@ final class MysqlStoreDialect implements StoreDialect {
    */
   private static final Set<Integer> NOT_DONE =
       Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969);
+
+  /** How long after its lock timeout the server's answer is still awaited. */
+  private static final int ANSWER_MILLIS = 150;
 
   private final String name;
   private final AtomicBoolean warnedOfDurability = new AtomicBoolean();
@@ -145,8 +148,15 @@ final class MysqlStoreDialect implements StoreDialect {
 
   @Override
   public void prepare(Connection connection, StoreTimeouts timeouts) throws SQLException {
-    connection.setNetworkTimeout(Runnable::run, timeouts.networkMillis());
     int lockSeconds = Math.max(1, timeouts.lockMillis() / 1_000);
+    // Lock timeouts are whole seconds. If the call has time for it, wait for that error: a network
+    // timeout would hide the cause.
+    int untilLockError = lockSeconds * 1_000 + ANSWER_MILLIS;
+    connection.setNetworkTimeout(
+        Runnable::run,
+        untilLockError < timeouts.call().toMillis()
+            ? Math.max(untilLockError, timeouts.networkMillis())
+            : timeouts.networkMillis());
     try (Statement statement = connection.createStatement()) {
       Map<String, String> settings = settings(statement);
       Optional<String> unfit = whyUnfit(settings);
@@ -176,7 +186,7 @@ final class MysqlStoreDialect implements StoreDialect {
 
   /** Why a server with these settings can hold no elections; empty if it can. */
   static Optional<String> whyUnfit(Map<String, String> settings) {
-    if (isOn(settings, "read_only")) {
+    if (isOn(settings, "read_only") || isOn(settings, "innodb_read_only")) {
       return Optional.of("the server is read-only, and elections need the primary");
     }
     String single = settings.getOrDefault("group_replication_single_primary_mode", "ON");
@@ -274,6 +284,11 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
+  public boolean isReadOnly(SQLException failure) {
+    return READ_ONLY.contains(failure.getErrorCode());
+  }
+
+  @Override
   public boolean isNoTable(SQLException failure) {
     return failure.getErrorCode() == NO_TABLE;
   }
@@ -288,6 +303,10 @@ final class MysqlStoreDialect implements StoreDialect {
     if (failure.getErrorCode() == UNKNOWN_DATABASE) {
       return "create the database first: CREATE DATABASE …";
     }
-    return READ_ONLY.contains(failure.getErrorCode()) ? "elections need the primary" : "";
+    if (failure.getErrorCode() == LOCK_WAIT_TIMEOUT) {
+      return "another session has locked the table incumbent_election or its row. If that is a"
+          + " dump, run it with --single-transaction";
+    }
+    return isReadOnly(failure) ? "elections need the primary" : "";
   }
 }

@@ -11,6 +11,7 @@ import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -29,7 +30,7 @@ import org.jspecify.annotations.Nullable;
  * synchronous_commit} and {@code set_config}; PgBouncer's "Features" (transaction pooling).
  */
 final class PostgresStoreDialect implements StoreDialect {
-  static final PostgresStoreDialect INSTANCE = new PostgresStoreDialect();
+  static final PostgresStoreDialect INSTANCE = new PostgresStoreDialect(PostgresSchema.SEARCH_PATH);
 
   /** Where changes are told, with the election's name. */
   static final String CHANNEL = "incumbent_election";
@@ -60,32 +61,31 @@ final class PostgresStoreDialect implements StoreDialect {
 
   /**
    * Which server answers: one that was started later, or promoted, may lack what another had
-   * answered. A pooler can change it from one statement to the next.
+   * answered. A pooler can change it from one statement to the next. NULL on a standby.
    */
-  private static final String SERVER =
-      "concat((extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint,"
-          + " CASE WHEN pg_is_in_recovery() THEN ' standby' END)";
+  static final String SERVER =
+      "CASE WHEN NOT pg_is_in_recovery() THEN"
+          + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text END";
 
   /** Takes the server that must answer, or empty for any. */
   private static final String THERE = " AND CAST(? AS text) IN ('', " + SERVER + ")";
 
-  private static final String READ =
-      "SELECT server, version, token, holder, body FROM (SELECT "
-          + SERVER
-          + " AS server) AS here LEFT JOIN incumbent_election ON election = ?";
-
   private static final StoreCapabilities CAPABILITIES =
       new StoreCapabilities(true, Duration.ofSeconds(1), Duration.ofSeconds(1));
 
-  private static final Set<String> DUPLICATE = Set.of("23505", "42P07");
+  private static final Set<String> DUPLICATE = Set.of("23505", "42P06", "42P07", "42710");
   private static final String NO_TABLE = "42P01";
   private static final String CANCELED = "57014";
   private static final String CHANGED_MEANWHILE = "40001";
   private static final String READ_ONLY = "25006";
 
-  private final AtomicBoolean warnedOfFsync = new AtomicBoolean();
+  private static final AtomicBoolean WARNED_OF_FSYNC = new AtomicBoolean();
 
-  private PostgresStoreDialect() {}
+  private final PostgresSchema schema;
+
+  PostgresStoreDialect(PostgresSchema schema) {
+    this.schema = schema;
+  }
 
   @Override
   public String name() {
@@ -94,7 +94,17 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public List<String> schema() {
-    return List.of(ELECTIONS, StoreStatements.COORDINATOR);
+    return List.of(schema.qualify(ELECTIONS), schema.qualify(StoreStatements.COORDINATOR));
+  }
+
+  @Override
+  public Optional<String> createSchema() {
+    return schema.create();
+  }
+
+  @Override
+  public void inspectTables(Connection connection, String label) throws SQLException {
+    schema.warnOfOtherTables(connection, label);
   }
 
   @Override
@@ -127,9 +137,12 @@ final class PostgresStoreDialect implements StoreDialect {
     PostgresConnections.leaveNothingBehind(connection);
     connection.setNetworkTimeout(Runnable::run, timeouts.networkMillis());
     try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SHOW fsync")) {
+        ResultSet rows = statement.executeQuery("SELECT current_setting('fsync'), pg_is_in_recovery()")) {
       rows.next();
-      if (rows.getString(1).equals("off") && warnedOfFsync.compareAndSet(false, true)) {
+      if (rows.getBoolean(2)) {
+        throw new SQLException("the server is a standby, and elections need the primary", "08004");
+      }
+      if (rows.getString(1).equals("off") && WARNED_OF_FSYNC.compareAndSet(false, true)) {
         LOG.log(
             Level.WARNING,
             "PostgreSQL runs with fsync = off: a crash of its machine takes back what it"
@@ -140,7 +153,17 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String read() {
-    return READ;
+    return schema.qualify(StoreStatements.read(SERVER));
+  }
+
+  @Override
+  public String list() {
+    return schema.qualify(StoreStatements.LIST);
+  }
+
+  @Override
+  public String findCluster() {
+    return schema.qualify(StoreStatements.FIND_CLUSTER);
   }
 
   @Override
@@ -150,12 +173,12 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String nameCluster() {
-    return StoreStatements.NAME_CLUSTER + DURABLY;
+    return schema.qualify(StoreStatements.NAME_CLUSTER) + DURABLY;
   }
 
   @Override
   public String insert(StoreTimeouts timeouts) {
-    return "INSERT INTO incumbent_election (election, version, token, holder, body)"
+    return schema.qualify("INSERT INTO incumbent_election (election, version, token, holder, body)")
         + " SELECT ?, ?, ?, ?, ? WHERE "
         + waitingForLocks(timeouts)
         + THERE
@@ -165,7 +188,7 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String update(StoreTimeouts timeouts) {
-    return StoreStatements.UPDATE + " AND " + waitingForLocks(timeouts) + THERE + DURABLY_AND_TOLD;
+    return schema.qualify(StoreStatements.UPDATE) + " AND " + waitingForLocks(timeouts) + THERE + DURABLY_AND_TOLD;
   }
 
   /** True; from then on, and up to its end, the statement waits no longer for another's row. */
@@ -208,6 +231,11 @@ final class PostgresStoreDialect implements StoreDialect {
   }
 
   @Override
+  public boolean isReadOnly(SQLException failure) {
+    return SqlCodes.state(failure).equals(READ_ONLY);
+  }
+
+  @Override
   public boolean isNoTable(SQLException failure) {
     return SqlCodes.state(failure).equals(NO_TABLE);
   }
@@ -219,7 +247,7 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String hint(SQLException failure) {
-    return SqlCodes.state(failure).equals(READ_ONLY)
+    return isReadOnly(failure)
         ? "elections need the primary, and transactions that may write"
         : "";
   }

@@ -20,6 +20,14 @@ interface StoreDialect {
   /** The statements that make the tables, in order; each may be run again. */
   List<String> schema();
 
+  /** The statement that creates the schema of the tables, if the user named one. */
+  default Optional<String> createSchema() {
+    return Optional.empty();
+  }
+
+  /** Logs what is suspicious about the tables; called once, after they were found. */
+  default void inspectTables(Connection connection, String label) throws SQLException {}
+
   /** How it is told of changes, or polled. */
   StoreCapabilities capabilities();
 
@@ -67,7 +75,8 @@ interface StoreDialect {
 
   /**
    * Takes the election; tells the server that answers, as {@link Sighting} has it, then version,
-   * token, holder and body; without a version, or a row, the election has none. A server that is
+   * token, holder, body and cluster id. Without a version the election has no record; without a row
+   * there is no cluster id. A server that is
    * NULL is not the one that the connection was made with, or may not be written any more.
    */
   default String read() {
@@ -87,6 +96,11 @@ interface StoreDialect {
     return false;
   }
 
+  /** Returns the cluster id, or no row. */
+  default String findCluster() {
+    return StoreStatements.FIND_CLUSTER;
+  }
+
   /** Takes the cluster's id; is refused as a duplicate if there is one. For {@link #change}. */
   default String nameCluster() {
     return StoreStatements.NAME_CLUSTER;
@@ -95,7 +109,7 @@ interface StoreDialect {
   /** Takes election, version, token, holder, body; changes nothing if the election has a row. */
   String insert(StoreTimeouts timeouts);
 
-  /** Takes version, token, holder, body, election, and the version that it must have. */
+  /** Takes version, token, holder, body, election, the version it must have, and the cluster id. */
   String update(StoreTimeouts timeouts);
 
   /**
@@ -107,6 +121,11 @@ interface StoreDialect {
 
   /** Whether a change that failed with this error surely took no effect. */
   boolean isSurelyNotDone(SQLException failure);
+
+  /** Whether the error shows that the connection leads to a server that takes no writes. */
+  default boolean isReadOnly(SQLException failure) {
+    return false;
+  }
 
   boolean isNoTable(SQLException failure);
 

@@ -11,6 +11,7 @@ import java.util.UUID;
 /** Finds the tables, or makes them: several processes may do so at once. */
 final class StoreSchema {
   private static final int ATTEMPTS = 3;
+  private static final String NO_SCHEMA = "3F000";
 
   private StoreSchema() {}
 
@@ -18,7 +19,7 @@ final class StoreSchema {
   static String clusterOf(Connection connection, StoreDialect dialect) throws SQLException {
     for (int i = 0; i < ATTEMPTS; i++) {
       try {
-        Optional<String> found = find(connection);
+        Optional<String> found = find(connection, dialect);
         if (found.isPresent()) {
           return found.get();
         }
@@ -33,10 +34,23 @@ final class StoreSchema {
     throw new SQLException("the tables cannot be made: each time they are gone again", "42000");
   }
 
+  /** The cluster id, without creating anything; empty if it or its table is missing. */
+  static Optional<String> existingCluster(Connection connection, StoreDialect dialect)
+      throws SQLException {
+    try {
+      return find(connection, dialect);
+    } catch (SQLException e) {
+      if (dialect.isNoTable(e)) {
+        return Optional.empty();
+      }
+      throw e;
+    }
+  }
+
   /** Empty if the tables were made by hand, or by a migration, and nobody has used them yet. */
-  private static Optional<String> find(Connection connection) throws SQLException {
+  private static Optional<String> find(Connection connection, StoreDialect dialect) throws SQLException {
     try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery(StoreStatements.FIND_CLUSTER)) {
+        ResultSet rows = statement.executeQuery(dialect.findCluster())) {
       return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();
     }
   }
@@ -45,17 +59,33 @@ final class StoreSchema {
   private static void make(Connection connection, StoreDialect dialect) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       for (String one : dialect.schema()) {
-        ignoringDuplicates(dialect, () -> statement.execute(one));
+        ignoringDuplicates(dialect, () -> createTable(statement, one, dialect));
       }
     } catch (SQLException e) {
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new SQLException(
           "its tables are missing, and this user cannot make them ("
               + why
-              + "): run the migration that is in the jar, under incumbent/election",
+              + "): run the migration that is in the jar, under incumbent/election, or the SQL"
+              + " that `incumbent schema` prints",
           e.getSQLState(),
           e.getErrorCode(),
           e);
+    }
+  }
+
+  /** CREATE SCHEMA needs a privilege even if the schema exists, so it runs only when it must. */
+  private static void createTable(Statement statement, String table, StoreDialect dialect)
+      throws SQLException {
+    try {
+      statement.execute(table);
+    } catch (SQLException e) {
+      Optional<String> schema = dialect.createSchema();
+      if (schema.isEmpty() || !SqlCodes.state(e).equals(NO_SCHEMA)) {
+        throw e;
+      }
+      ignoringDuplicates(dialect, () -> statement.execute(schema.get()));
+      statement.execute(table);
     }
   }
 

@@ -15,7 +15,7 @@ final class StoreStatements {
       "INSERT INTO incumbent_coordinator (one, cluster_id) VALUES (1, ?)";
 
   static final String READ =
-      "SELECT '', version, token, holder, body FROM incumbent_election WHERE election = ?";
+      read("''");
 
   static final String INSERT =
       "INSERT INTO incumbent_election (election, version, token, holder, body)"
@@ -23,7 +23,9 @@ final class StoreStatements {
 
   static final String UPDATE =
       "UPDATE incumbent_election SET version = ?, token = ?, holder = ?, body = ?"
-          + " WHERE election = ? AND version = ?";
+          + " WHERE election = ? AND version = ? AND ? = ("
+          + FIND_CLUSTER
+          + ")";
 
   /**
    * Takes after, prefix, prefix, prefix and limit. The bound on the left lets an index serve it.
@@ -33,4 +35,16 @@ final class StoreStatements {
           + " AND SUBSTR(election, 1, LENGTH(CAST(? AS VARCHAR))) = ? ORDER BY election LIMIT ?";
 
   private StoreStatements() {}
+
+  /**
+   * The statement for {@link StoreDialect#read}.
+   *
+   * @param server an expression that names the server
+   */
+  static String read(String server) {
+    return "SELECT "
+        + server
+        + ", version, token, holder, body, cluster_id FROM incumbent_coordinator"
+        + " LEFT JOIN incumbent_election ON election = ? WHERE one = 1";
+  }
 }

@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.UnavailableException;
@@ -12,6 +13,8 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -98,6 +101,27 @@ abstract class MysqlContract extends StoreContract {
       assertThat(store.read(ORDERS)).contains(Stores.record(1, "first"));
       holder.rollback();
       assertThat(store.compareAndSet(ORDERS, 1, Stores.record(2, "second"))).isTrue();
+    }
+  }
+
+  /** As a dump does without {@code --single-transaction}; at the default TTL of 5 s. */
+  @Test
+  final void namesALockOnItsTableAsTheCause() throws Exception {
+    String url = emptyDatabase();
+    try (JdbcLeaseStore patient = Stores.open(url);
+        JdbcLeaseStore store = Stores.open(url, new StoreTimeouts(Duration.ofMillis(1_250)));
+        Connection dump = DriverManager.getConnection(url);
+        Statement statement = dump.createStatement()) {
+      assertThat(patient.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      statement.execute("LOCK TABLES incumbent_election READ, incumbent_coordinator READ");
+      // On a busy machine the network timeout can come first.
+      List<String> messages = new ArrayList<>();
+      while (messages.size() < 20 && !messages.toString().contains("--single-transaction")) {
+        messages.add(
+            catchThrowable(() -> store.compareAndSet(ORDERS, 1, Stores.record(2, "second")))
+                .getMessage());
+      }
+      assertThat(messages).last().asString().contains("has locked the table incumbent_election");
     }
   }
 

@@ -30,6 +30,7 @@ final class MysqlSettingsTest {
   @CsvSource({
     "read_only, ON, need the primary",
     "read_only, NO_LOCK, need the primary",
+    "innodb_read_only, ON, need the primary",
     "wsrep_on, ON, Galera",
     "group_replication_single_primary_mode, OFF, several primaries",
     "max_allowed_packet, 1048576, SET GLOBAL max_allowed_packet = 16777216",

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
@@ -9,6 +10,9 @@ import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.spi.ClientConfig;
 import java.sql.Connection;
 import java.sql.Statement;
+import java.util.Optional;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.kit.store.TcpProxy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
@@ -45,6 +49,28 @@ final class PostgresDataSourceTest extends DataSourceContract {
 
     try (Coordinator coordinator = JdbcProvider.connect(source, ClientConfig.of("a"))) {
       Leading.within(Leading.lead(coordinator, "own")).requireValid();
+    }
+  }
+
+  /** During a switchover the database's name leads to the standby for a while. */
+  @Test
+  void dropsAConnectionThatReachedAStandby() throws Exception {
+    PostgresServer standby = server.standby("reader");
+    try (TcpProxy name = new TcpProxy(standby.port())) {
+      PGSimpleDataSource source = new PGSimpleDataSource();
+      source.setUrl(server.url(name.port()));
+      JdbcAddress address = JdbcAddress.of(source, Optional.empty());
+      try (JdbcLeaseStore store =
+          new JdbcLeaseStore(address, Stores.PATIENT, address.dialect().capabilities())) {
+        ElectionName election = new ElectionName("switchover");
+        assertThatThrownBy(() -> store.read(election)).hasMessageContaining("is a standby");
+
+        name.leadTo(server.port());
+
+        assertThat(store.compareAndSet(election, 0, Stores.record(1, "first"))).isTrue();
+      }
+    } finally {
+      standby.stop();
     }
   }
 

@@ -144,6 +144,8 @@ final class PostgresStoreTest extends StoreContract {
       if (!inserts) {
         statement.setString(at++, "x");
         statement.setLong(at++, 1);
+        statement.setString(
+            at++, StoreSchema.clusterOf(connection, PostgresStoreDialect.INSTANCE));
       }
       statement.setString(at, "");
       assertThat(PostgresStoreDialect.INSTANCE.change(statement)).isTrue();

@@ -110,7 +110,7 @@ final class SqliteFileTest {
     try (HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl(url());
       pool.setMaximumPoolSize(1);
-      JdbcAddress address = JdbcAddress.of(pool);
+      JdbcAddress address = JdbcAddress.of(pool, Optional.empty());
       try (JdbcLeaseStore one =
           new JdbcLeaseStore(address, Stores.PATIENT, address.dialect().capabilities())) {
         assertThat(one.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();

@@ -7,7 +7,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.error.UnavailableException;
+import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.kit.store.LeaseStoreKit;
 import dev.incumbent.kit.store.StoreUnderFaults;
 import dev.incumbent.kit.store.StoreUnderTest;
@@ -77,14 +77,35 @@ abstract class StoreContract extends LeaseStoreKit {
         JdbcLeaseStore other = Stores.open(url)) {
       assertThat(other.clusterId()).isEqualTo(store.clusterId());
       Stores.execute(url, "DROP TABLE incumbent_election", "DROP TABLE incumbent_coordinator");
+      assertThatThrownBy(() -> other.read(ORDERS))
+          .isInstanceOf(LeadershipLostException.class)
+          .hasMessageContaining("cluster id is missing");
       try (JdbcLeaseStore later = Stores.open(url)) {
         assertThat(later.clusterId()).isNotEqualTo(store.clusterId());
+        for (int i = 0; i < 2; i++) {
+          assertThatThrownBy(() -> store.read(ORDERS))
+              .isInstanceOf(LeadershipLostException.class)
+              .hasMessageContaining(later.clusterId());
+        }
       }
-      Stores.execute(url, "DROP TABLE incumbent_election");
-      assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
-      assertThatThrownBy(() -> store.read(ORDERS))
-          .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("made anew");
+    }
+  }
+
+  @Test
+  void writesNothingOnAnOpenConnectionOnceTheClusterIdHasChanged() throws Exception {
+    String url = emptyDatabase();
+    ElectionName mail = new ElectionName("mail");
+    try (JdbcLeaseStore updating = Stores.open(url);
+        JdbcLeaseStore inserting = Stores.open(url)) {
+      assertThat(updating.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      assertThat(inserting.read(mail)).isEmpty();
+      Stores.execute(url, "UPDATE incumbent_coordinator SET cluster_id = 'other'");
+
+      assertThatThrownBy(() -> updating.compareAndSet(ORDERS, 1, Stores.record(2, "second")))
+          .isInstanceOf(LeadershipLostException.class);
+      assertThatThrownBy(() -> inserting.compareAndSet(mail, 0, Stores.record(2, "second")))
+          .isInstanceOf(LeadershipLostException.class);
+      assertThat(Stores.query(url, "SELECT version FROM incumbent_election")).containsExactly("1");
     }
   }
 
