@@ -1,8 +1,6 @@
 package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
-import dev.incumbent.core.records.RecordSync.KnownRecord;
-import dev.incumbent.core.records.RecordSync.RollbackGuard;
 import dev.incumbent.store.StoreCapabilities;
 import java.util.Optional;
 

@@ -1,6 +1,5 @@
 package dev.incumbent.core.records;
 
-import dev.incumbent.core.records.RecordSync.PendingWrite;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.store.Sighting;

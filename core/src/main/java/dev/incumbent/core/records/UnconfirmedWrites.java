@@ -1,9 +1,7 @@
 package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
-import dev.incumbent.core.records.RecordSync.KnownRecord;
-import dev.incumbent.core.records.RecordSync.PendingWrite;
-import dev.incumbent.core.records.RecordSync.PendingWrite.Asked;
+import dev.incumbent.core.records.PendingWrite.Asked;
 import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;

@@ -123,8 +123,8 @@ class StoreMutationsTest {
             tests,
             mutation(
                 tests,
-                "RecordSync",
-                "best.filter(it -> seen.wentBack(read.state(), it)).isEmpty()",
+                "RecordKnowledge",
+                "best.filter(it -> rollbacks.wentBack(read.state(), it)).isEmpty()",
                 "best.equals(state())"),
             "s1_isNotMisledByAReadOfWhatWasBeforeItsGrant"),
         arguments(
@@ -141,9 +141,9 @@ class StoreMutationsTest {
             StoreStaleReadsTest.class,
             mutation(
                 StoreStaleReadsTest.class,
-                "RecordSync",
-                "return desk.nanos() + 1;",
-                "return guard;"),
+                "RecordKnowledge",
+                "return step.nanos() + 1;",
+                "return rollbacks.guardNanos(OptionalLong.empty());"),
             "s2_grantsNothingWithTheWriteThatShowsThatARecordWentBack"),
         arguments(
             "S-10: refuses by a read alone",
@@ -160,7 +160,7 @@ class StoreMutationsTest {
             mutation(
                 StoreStaleReadsTest.class,
                 "RecordSync",
-                "if (!desk.capabilities().staleReads()) {",
+                "if (!step.capabilities().staleReads()) {",
                 "if (sentNanos != 0) {"),
             "s10_callsNothingLinearizableAndSaysHowOldItCanBe"));
   }
@@ -196,12 +196,15 @@ class StoreMutationsTest {
             "S-1: forgets the largest token that it saw",
             tests,
             mutation(
-                tests, "RecordSync", "floor = Math.max(floor, state.lastToken());", "floor = 0;"),
+                tests,
+                "RollbackGuard",
+                "floor = Math.max(floor, state.lastToken());",
+                "floor = 0;"),
             "s2_waitsForTheLeaseThatItSawToRun"),
         arguments(
             "S-2: grants while a lease that it saw may run",
             tests,
-            mutation(tests, "RecordSync", "guardNanos = endNanos;", "guardNanos = 0;"),
+            mutation(tests, "RollbackGuard", "guardNanos = endNanos;", "guardNanos = 0;"),
             "s2_waitsForTheLeaseThatItSawToRun"));
   }
 
@@ -231,39 +234,40 @@ class StoreMutationsTest {
         arguments(
             "S-2: counts on after a read that failed",
             tests,
-            mutation(tests, "RecordSync", "&& !missed", ""),
+            mutation(tests, "ReadContinuity", "&& !missed", ""),
             "s2_countsALeaseAnewAfterOneReadThatFailed"),
         arguments(
             "S-2: counts the time in which it stood still",
             tests,
             mutation(
                 tests,
-                "RecordSync",
+                "ReadContinuity",
                 "nanos - lastNanos.getAsLong() <= patienceNanos",
                 "nanos != 0"),
             "s2_countsNothingInWhichItStoodStill"),
         arguments(
             "S-2: does not care which server answers",
             tests,
-            mutation(tests, "RecordSync", "&& !now.equals(server)", "&& server.isEmpty()"),
+            mutation(tests, "ReadContinuity", "&& !now.equals(server)", "&& server.isEmpty()"),
             "s2_countsALeaseAnewWhenAnotherServerAnswers"),
         arguments(
             "S-2: goes on counting though the storage may have failed over",
             tests,
-            mutation(tests, "RecordSync", "failedCalls == failures", "failedCalls >= failures"),
+            mutation(tests, "ReadContinuity", "failedCalls == failures", "failedCalls >= failures"),
             "s2_countsALeaseAnewAfterAnyFailedCallOfAStorageThatNamesNoServer"),
         arguments(
             "S-2: writes to whichever server answers",
             tests,
-            mutation(tests, "RecordSync", "attempt, vigil.server(),", "attempt, Optional.empty(),"),
+            mutation(
+                tests, "RecordSync", "attempt, knowledge.server(),", "attempt, Optional.empty(),"),
             "s2_takesNothingFromAServerThatItHasNotRead"),
         arguments(
             "S-2: believes another server that nobody leads",
             tests,
             mutation(
                 tests,
-                "RecordSync",
-                "anotherSinceNanos = OptionalLong.of(desk.nanos());",
+                "RollbackGuard",
+                "anotherSinceNanos = OptionalLong.of(nanos);",
                 "anotherSinceNanos = OptionalLong.empty();"),
             "s2_grantsNothingForALeaseAfterAnotherServerAnsweredThoughNobodySeemsToLead"));
   }

@@ -58,7 +58,7 @@ class UndoneLinesTest {
         new UndoneLines(
             "dev/incumbent/core/records/RecordSync",
             folder,
-            "if (!desk.capabilities().staleReads()) {",
+            "if (!step.capabilities().staleReads()) {",
             "if (sentNanos != 0) {"));
   }
 

@@ -1,0 +1,43 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordEntry.RecordWrite;
+import dev.incumbent.core.protocol.Command;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.store.StoredRecord;
+import java.util.Optional;
+
+/**
+ * A write that was sent, or is about to be.
+ *
+ * @param baseVersion the version that it replaces; 0 for a new record
+ * @param stamp the number of the event at which it was sent
+ */
+record PendingWrite(
+    long baseVersion, StoredRecord next, RecordWrite write, Optional<Asked> asked, long stamp) {
+
+  /**
+   * What the client's session asks of an election.
+   *
+   * @param stamp the number of the event at which it arrived
+   */
+  record Asked(Command command, long sequence, Optional<Operation> operation, long stamp) {
+    /** Whether it makes a record longer for as long as somebody stands in it. */
+    boolean enlarges() {
+      return operation
+          .filter(it -> it instanceof Operation.Campaign || it instanceof Operation.UpdateMetadata)
+          .isPresent();
+    }
+
+    /** Whether the client must be granted by this very operation, or not enter at all. */
+    boolean isOnlyIfVacant() {
+      return operation
+          .filter(it -> it instanceof Operation.Campaign campaign && campaign.onlyIfVacant())
+          .isPresent();
+    }
+  }
+
+  /** What is told to nobody: a session's close. */
+  boolean isClose() {
+    return asked.filter(it -> it.operation().isEmpty()).isPresent();
+  }
+}

@@ -1,0 +1,211 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.election.ElectionName;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Supplier;
+
+/**
+ * What this process believes about one record: each read and each answered write is accepted,
+ * ignored or doubted here. It makes no calls.
+ *
+ * <p>A read that shows a rollback ({@link RollbackGuard}) may be a stale answer. Only a write that
+ * replaces it proves the rollback, and that write heals the record. Where reads may be stale as a
+ * rule, most such reads are ignored ({@link StaleReadGuard}).
+ *
+ * <p>After a gap in the reads ({@link ReadContinuity}), every {@link ObservedDeadlines deadline} is
+ * counted again from the start.
+ */
+final class RecordKnowledge {
+  private final RecordStep step;
+  private final ElectionName name;
+  private final Supplier<Optional<Participation>> part;
+  private final Runnable accepted;
+  private final RollbackGuard rollbacks;
+  private final StaleReadGuard staleReads;
+  private final ReadContinuity continuity = new ReadContinuity();
+  private ObservedDeadlines watches = new ObservedDeadlines();
+  private Optional<KnownRecord> known = Optional.empty();
+  private Optional<RecordState> doubted = Optional.empty();
+
+  /**
+   * Knows nothing yet.
+   *
+   * @param part the client's current participation, if any
+   * @param accepted called for each record that is accepted
+   */
+  RecordKnowledge(
+      RecordStep step,
+      ElectionName name,
+      Supplier<Optional<Participation>> part,
+      StaleReadGuard staleReads,
+      Runnable accepted) {
+    this.step = step;
+    this.name = name;
+    this.part = part;
+    this.staleReads = staleReads;
+    this.accepted = accepted;
+    this.rollbacks = new RollbackGuard(step.nanos());
+  }
+
+  /** The record that the next write replaces. */
+  Optional<KnownRecord> known() {
+    return known;
+  }
+
+  /** The record that was accepted last. */
+  Optional<RecordState> state() {
+    return doubted.isPresent() ? doubted : known.map(KnownRecord::state);
+  }
+
+  /** The state of that version, if it need not be decoded again. */
+  Optional<RecordState> stateAt(long version) {
+    return known.filter(it -> it.version() == version && doubted.isEmpty()).map(KnownRecord::state);
+  }
+
+  /** The newer of that record and the one that is known here. */
+  RecordState newer(RecordState read) {
+    return state()
+        .filter(it -> staleReads.isOlder(rollbacks, read, it) && !staleReads.isPatienceOver())
+        .orElse(read);
+  }
+
+  ObservedDeadlines watches() {
+    return watches;
+  }
+
+  /** The server that answered last; empty if the store does not name it. */
+  Optional<String> server() {
+    return continuity.server();
+  }
+
+  /** The largest token seen. */
+  long floor() {
+    return rollbacks.floor();
+  }
+
+  /** Whether the record seems to have rolled back, and a write has to prove it. */
+  boolean mustHeal() {
+    return doubted.isPresent();
+  }
+
+  /** Until when nothing is granted. */
+  long guardNanos() {
+    if (staleReads.isTesting()) {
+      return step.nanos() + 1;
+    }
+    return rollbacks.guardNanos(
+        part.get()
+            .map(it -> OptionalLong.of(it.session().ttlMillis()))
+            .orElse(OptionalLong.empty()));
+  }
+
+  void readFailed() {
+    continuity.miss();
+  }
+
+  /**
+   * A server answered a read: decides whether what was counted so far still counts.
+   *
+   * @param failedCalls how many calls of the store have failed so far
+   * @param patienceNanos the longest time since the previous read that is not a gap
+   */
+  void answeredBy(Optional<String> server, long failedCalls, long patienceNanos) {
+    if (continuity.isAnother(server)) {
+      rollbacks.serverChanged(step.nanos());
+      state().ifPresent(this::guard);
+    }
+    if (!continuity.seen(server, step.nanos(), failedCalls, patienceNanos)) {
+      watches = new ObservedDeadlines();
+    }
+  }
+
+  void wasRead(KnownRecord read) {
+    Optional<RecordState> best = state();
+    if (best.filter(it -> showsNothing(read.state(), it)).isPresent()) {
+      known = known.map(it -> it.at(read.stamp()));
+      return;
+    }
+    part.get().ifPresent(it -> it.resolve(read));
+    if (best.filter(it -> rollbacks.wentBack(read.state(), it)).isEmpty()) {
+      doubted = Optional.empty();
+      accept(read, false);
+    } else if (part.get().filter(Participation::isActive).isEmpty()) {
+      doubted = Optional.empty();
+      guard(best.get());
+      accept(read, false);
+    } else {
+      doubt(read, best.get());
+    }
+  }
+
+  /**
+   * Whether a read that may be stale is ignored. The leader also ignores one that cannot show
+   * whether it follows the known record: it may date from before a rollback.
+   */
+  private boolean showsNothing(RecordState read, RecordState best) {
+    boolean leads = part.get().filter(it -> it.told().held().isPresent()).isPresent();
+    return !staleReads.mustTest()
+        && (staleReads.isOlder(rollbacks, read, best)
+            || (leads && staleReads.isUnclear(read, best)));
+  }
+
+  /** A rollback is not believed before a write has proved it. */
+  private void doubt(KnownRecord read, RecordState best) {
+    if (step.capabilities().staleReads()) {
+      staleReads.test(known.orElseThrow(), watches);
+      watches = new ObservedDeadlines();
+    } else if (doubted.isEmpty()) {
+      step.warn("record '" + name + "' seems to have gone back: it is written anew");
+      guard(best);
+    }
+    doubted = Optional.of(best);
+    RecordState healed = read.state().healedBy(best, step.wallMillis());
+    known = Optional.of(new KnownRecord(read.version(), healed, read.stamp()));
+    watches.see(healed, step.nanos());
+  }
+
+  /** The last known holder may have renewed just before the rollback: its lease runs from now. */
+  private void guard(RecordState best) {
+    best.lease()
+        .filter(
+            lease -> part.get().filter(it -> lease.session().equals(it.session().id())).isEmpty())
+        .ifPresent(lease -> rollbacks.guard(step.nanos() + lease.ttlMillis() * 1_000_000));
+    // Another write may have the number of one that was seen.
+    watches = new ObservedDeadlines();
+  }
+
+  private void accept(KnownRecord now, boolean granting) {
+    staleReads.accepted(now.version(), granting);
+    known = Optional.of(now);
+    rollbacks.accepted(now.state());
+    watches.see(now.state(), step.nanos());
+    part.get().ifPresent(it -> it.told().sync(now.state(), granting));
+    accepted.run();
+  }
+
+  /** A write took effect. */
+  void wasWritten(Participation writer, PendingWrite attempt) {
+    if (staleReads.isTesting()) {
+      step.warn("record '" + name + "' went back: it was written anew");
+      doubted.ifPresent(this::guard);
+    }
+    doubted = Optional.empty();
+    writer.confirmed(attempt);
+    accept(
+        new KnownRecord(attempt.next().version(), attempt.write().after(), attempt.stamp()), true);
+  }
+
+  /** A write was refused or failed, so it proved no rollback: what was known before still is. */
+  void wasNotWritten() {
+    staleReads
+        .endTest()
+        .ifPresent(
+            before -> {
+              doubted = Optional.empty();
+              known = Optional.of(before.known());
+              watches = before.watches();
+            });
+  }
+}

@@ -1,0 +1,60 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordState;
+import java.util.OptionalLong;
+
+/**
+ * Detects that a record rolled back, and remembers what must hold whatever the record says now.
+ *
+ * <p>A record <i>rolled back</i> if it is gone, has a smaller token or fewer writes than one that
+ * was seen before, or lacks that record's last write.
+ *
+ * <p>Guarantees: S-1 (no token up to the largest seen is granted again), S-2 (after a rollback or a
+ * change of server a lease may run that the record does not show, so nothing is granted for a TTL).
+ */
+final class RollbackGuard {
+  private long floor;
+  private long guardNanos;
+  private OptionalLong anotherSinceNanos = OptionalLong.empty();
+
+  RollbackGuard(long nowNanos) {
+    guardNanos = nowNanos;
+  }
+
+  /** The largest token seen: every new one is larger (S-1). */
+  long floor() {
+    return floor;
+  }
+
+  /** Until when nothing is granted (S-2), for a session with that TTL. */
+  long guardNanos(OptionalLong ttlMillis) {
+    if (anotherSinceNanos.isEmpty() || ttlMillis.isEmpty()) {
+      return guardNanos;
+    }
+    long whole = anotherSinceNanos.getAsLong() + ttlMillis.getAsLong() * 1_000_000;
+    return whole - guardNanos > 0 ? whole : guardNanos;
+  }
+
+  void accepted(RecordState state) {
+    floor = Math.max(floor, state.lastToken());
+  }
+
+  /** Whether what was read cannot follow what was known. */
+  boolean wentBack(RecordState read, RecordState best) {
+    return read.index() < best.index()
+        || read.lastToken() < floor
+        || best.lastMark().flatMap(read::has).filter(has -> !has).isPresent();
+  }
+
+  /** Another server of the store answers from now on. */
+  void serverChanged(long nanos) {
+    anotherSinceNanos = OptionalLong.of(nanos);
+  }
+
+  /** A lease that was seen to run continues to its end, whatever the record says now. */
+  void guard(long endNanos) {
+    if (endNanos - guardNanos > 0) {
+      guardNanos = endNanos;
+    }
+  }
+}
