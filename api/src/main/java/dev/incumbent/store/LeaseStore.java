@@ -30,7 +30,9 @@ import java.util.function.Consumer;
  * dev.incumbent.error.LeadershipLostException} if what was read and written here so far is not what
  * others read and write any more: who leads by it is told to stop at once. Any other exception is
  * taken as an unknown outcome. When in doubt it is unknown: the protocol finds its own write by a
- * mark in the record.
+ * mark in the record. Two kinds of {@code UnavailableException} say more: {@link
+ * dev.incumbent.error.StoreDeniedException} for a rejected login or a missing privilege, and {@link
+ * dev.incumbent.error.StoreThrottledException} for a request to wait.
  *
  * <p>How to write one, with a class to begin from: {@code docs/new-coordinator.md}. What it must
  * pass: the {@code LeaseStoreKit}.

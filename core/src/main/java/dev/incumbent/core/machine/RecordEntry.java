@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.session.SessionId;
 import java.util.List;
+import java.util.Map;
 
 /**
  * What one writer wants to make of a record, in one step.
@@ -51,8 +52,21 @@ public record RecordEntry(
    * @param atMillis its wall clock, for people only
    * @param reads the newest format of a record that it can read: one that the others cannot is not
    *     written while they are in it
+   * @param hints advisory texts by name, stored if the session holds the election after the entry
+   *     ({@link RecordState#holderHint}); no line breaks, and no {@code =} in a name
    */
-  public record Writer(SessionId session, long ttlMillis, String client, long atMillis, int reads) {
+  public record Writer(
+      SessionId session,
+      long ttlMillis,
+      String client,
+      long atMillis,
+      int reads,
+      Map<String, String> hints) {
+    /** One that stores no hints. */
+    public Writer(SessionId session, long ttlMillis, String client, long atMillis, int reads) {
+      this(session, ttlMillis, client, atMillis, reads, Map.of());
+    }
+
     /** One that reads the first format only. */
     public Writer(SessionId session, long ttlMillis, String client, long atMillis) {
       this(session, ttlMillis, client, atMillis, 1);

@@ -155,6 +155,7 @@ final class RecordLength {
     for (SessionRecord session : record.state().tables().sessions().values()) {
       List<Long> answered = new ArrayList<>();
       session.replies().forEach(reply -> answered.add(reply.key()));
+      answered.remove(Long.valueOf(HolderHints.REPLY));
       if (answered.size() > 1) {
         fewer = true;
         long newestForgotten = answered.get((answered.size() + 1) / 2 - 1);

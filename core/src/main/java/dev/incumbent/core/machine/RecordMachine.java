@@ -11,6 +11,7 @@ import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.EndReason;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 
 /**
@@ -66,6 +67,7 @@ final class RecordMachine {
     }
     Optional<Operation.Successor> reserved = grantIfItsTurn();
     hold(false);
+    storeHints();
     forgetIdle();
     RecordState.Mark mark = new RecordState.Mark(draft.index(), entry.randomLow());
     return new RecordWrite(after(mark, results, reserved), mark, results);
@@ -193,6 +195,19 @@ final class RecordMachine {
       }
     }
     return Optional.empty();
+  }
+
+  private void storeHints() {
+    RecordEntry.Writer writer = entry.writer();
+    boolean holds =
+        draft
+            .election(before.name())
+            .flatMap(ElectionRecord::holder)
+            .filter(grant -> grant.session().equals(writer.session()))
+            .isPresent();
+    draft
+        .session(writer.session())
+        .ifPresent(it -> draft.put(HolderHints.written(it, holds ? writer.hints() : Map.of())));
   }
 
   private void forgetIdle() {

@@ -183,6 +183,13 @@ public final class RecordState {
             });
   }
 
+  /** An advisory text that the holder stored with its last write; earlier versions store none. */
+  public Optional<String> holderHint(String hint) {
+    return lease()
+        .flatMap(lease -> state.tables().session(lease.session()))
+        .flatMap(session -> HolderHints.read(session, hint));
+  }
+
   /** The current leadership, if it must end before its lease. */
   public Optional<StateView.Withdrawn> withdrawn() {
     for (StateView.Withdrawn one : state.withdrawn()) {

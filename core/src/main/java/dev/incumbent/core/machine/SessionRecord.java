@@ -54,6 +54,19 @@ record SessionRecord(
         reads);
   }
 
+  SessionRecord withoutReply(long sequence) {
+    return new SessionRecord(
+        id,
+        ttlMillis,
+        client,
+        change,
+        presentTerm,
+        acknowledged,
+        replies.remove(sequence),
+        candidacies,
+        reads);
+  }
+
   /** The same without the answers up to {@code sequence}, which the client has seen. */
   SessionRecord withAcknowledged(long sequence) {
     if (sequence <= acknowledged) {

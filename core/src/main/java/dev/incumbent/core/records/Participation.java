@@ -12,6 +12,7 @@ import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -196,7 +197,8 @@ final class Participation {
             session.ttlMillis(),
             session.client(),
             desk.wallMillis(),
-            RecordState.FORMAT),
+            RecordState.FORMAT,
+            hints()),
         desk.random().nextLong(),
         desk.random().nextLong(),
         now.floor(),
@@ -204,6 +206,11 @@ final class Participation {
         decided,
         session.isClosing() ? List.of() : told.missingIn(known.state()),
         first.map(it -> List.of(it.command())).orElse(List.of()));
+  }
+
+  /** What the record says about this session while it holds the election. */
+  private Map<String, String> hints() {
+    return Map.of(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
   }
 
   /** Who holds the election decides at once; of those who wait each in its turn. */

@@ -1,0 +1,52 @@
+package dev.incumbent.core.machine;
+
+import dev.incumbent.core.protocol.OperationResult;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/**
+ * Advisory data that the holder stores with each of its writes: named texts, such as the time of
+ * the write. No guarantee depends on a hint.
+ *
+ * <p>All hints are kept in one reply of the holder's session, under a number that no operation has.
+ * Earlier versions preserve such a reply without understanding it. It must be a single reply, and
+ * have the largest number: to shorten a record they acknowledge the older half of a session's
+ * replies, which never ends for a number that is acknowledged already, and would silence the
+ * session for a large one.
+ */
+final class HolderHints {
+  static final long REPLY = Long.MAX_VALUE;
+
+  private HolderHints() {}
+
+  /** The session with exactly these hints. */
+  static SessionRecord written(SessionRecord session, Map<String, String> hints) {
+    if (hints.isEmpty()) {
+      return session.withoutReply(REPLY);
+    }
+    String text =
+        new TreeMap<>(hints)
+            .entrySet().stream()
+                .map(hint -> hint.getKey() + "=" + hint.getValue())
+                .collect(Collectors.joining("\n"));
+    return session.withReply(
+        REPLY, new OperationResult.Failed(Failure.of(FailureCode.NOT_FOUND, text)));
+  }
+
+  static Optional<String> read(SessionRecord session, String name) {
+    String prefix = name + "=";
+    return session.replies().find(REPLY).stream()
+        .flatMap(
+            reply ->
+                reply instanceof OperationResult.Failed text
+                    ? text.failure().message().lines()
+                    : "".lines())
+        .filter(line -> line.startsWith(prefix))
+        .map(line -> line.substring(prefix.length()))
+        .findFirst();
+  }
+}
