@@ -10,12 +10,11 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Lab;
 import dev.incumbent.hosts.LabUnavailableException;
 import dev.incumbent.hosts.Shell;
+import dev.incumbent.testing.Await;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import java.util.stream.StreamSupport;
 import org.junit.jupiter.api.Assumptions;
 
@@ -24,7 +23,6 @@ import org.junit.jupiter.api.Assumptions;
  * skipped, or fails if {@code CI} is set.
  */
 public final class DevOnHosts {
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
 
   private final ChildProcess process;
   private final JsonObject said;
@@ -48,7 +46,7 @@ public final class DevOnHosts {
                 "-Djava.io.tmpdir=" + temporary),
             List.of("dev.incumbent.cli.Main", "dev", "--hosts", "--json"),
             lines::add);
-    await(() -> !lines.isEmpty());
+    Await.until(() -> !lines.isEmpty());
     return new DevOnHosts(process, JsonParser.parseString(lines.get(0)).getAsJsonObject());
   }
 
@@ -100,14 +98,5 @@ public final class DevOnHosts {
       rules.append(Shell.ask(List.of("nsenter", "-t", of, "-n", "iptables", "-w", "-S")).text());
     }
     return rules.toString();
-  }
-
-  /** Waits for a condition. */
-  public static void await(BooleanSupplier condition) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - start).isLessThan(PATIENCE.toNanos());
-      Thread.sleep(50);
-    }
   }
 }

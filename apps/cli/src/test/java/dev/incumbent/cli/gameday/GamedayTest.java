@@ -12,6 +12,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.LocalCluster;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
 import java.io.ByteArrayInputStream;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -20,7 +21,6 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
-import java.util.function.BooleanSupplier;
 import javax.xml.parsers.DocumentBuilderFactory;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -31,6 +31,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Game days on a real cluster, with {@code run} candidates as real processes. */
+@Tag("cli")
 @Timeout(300)
 @Tag("long")
 @ExtendWith(ClassArchive.class)
@@ -57,9 +58,9 @@ class GamedayTest {
           call(
               name, "run", "nightly", "--as", name, "--ttl", "4s", "--grace", "1s", "--", "sleep",
               "600"));
-      await(() -> show("nightly").contains(name));
+      Await.until(() -> show("nightly").contains(name));
     }
-    await(() -> show("nightly").contains("\"promoted\":true"));
+    Await.until(() -> show("nightly").contains("\"promoted\":true"));
   }
 
   @AfterEach
@@ -112,7 +113,7 @@ class GamedayTest {
     ChildProcess old = leader();
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess run = act(lines, "leader-pause", "--pause", "10m", "--json");
-    await(() -> state(old) == 'T');
+    Await.until(() -> state(old) == 'T');
 
     run.signal("INT");
 
@@ -136,11 +137,11 @@ class GamedayTest {
             "--election",
             "nightly",
             "--yes");
-    await(() -> state(old) == 'T');
+    Await.until(() -> state(old) == 'T');
 
     run.signal("KILL");
 
-    await(() -> state(old) != 'T');
+    Await.until(() -> state(old) != 'T');
   }
 
   @Test
@@ -247,13 +248,5 @@ class GamedayTest {
     int at = call.contains("--") ? call.indexOf("--") : call.size();
     call.addAll(at, List.of("--coordinator", cluster.uri()));
     return children.java(name, SMALL, call, lines::add);
-  }
-
-  private static void await(BooleanSupplier condition) throws InterruptedException {
-    long start = System.nanoTime();
-    while (!condition.getAsBoolean()) {
-      assertThat(System.nanoTime() - start).isLessThan(PATIENCE.toNanos());
-      Thread.sleep(50);
-    }
   }
 }

@@ -9,6 +9,7 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.DevOnHosts;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,6 +25,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Game days on the hosts of {@code dev --hosts}: the partition, and the crash of a node there. */
+@Tag("cli")
 @Timeout(300)
 @Tag("long")
 @ExtendWith(ClassArchive.class)
@@ -42,9 +44,9 @@ class PartitionScenarioTest {
     dev = DevOnHosts.start(children, folder);
     for (String name : List.of("anna", "bert")) {
       call(name, new CopyOnWriteArrayList<>(), "run nightly --as", name, "--ttl 10s -- sleep 600");
-      DevOnHosts.await(() -> show().contains(name));
+      Await.until(() -> show().contains(name));
     }
-    DevOnHosts.await(() -> show().contains("\"promoted\":true"));
+    Await.until(() -> show().contains("\"promoted\":true"));
   }
 
   @AfterEach
@@ -93,18 +95,18 @@ class PartitionScenarioTest {
   @Test
   void takesTheCutAwayEvenIfItIsKilled() throws Exception {
     ChildProcess run = partition(new CopyOnWriteArrayList<>(), "--pause 10m");
-    DevOnHosts.await(() -> dev.filters().contains("DROP"));
+    Await.until(() -> dev.filters().contains("DROP"));
 
     run.signal("KILL");
 
-    DevOnHosts.await(() -> !dev.filters().contains("incumbent-"));
+    Await.until(() -> !dev.filters().contains("incumbent-"));
   }
 
   @Test
   void aSignalTakesTheCutAway() throws Exception {
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess run = partition(lines, "--pause 10m --json");
-    DevOnHosts.await(() -> dev.filters().contains("DROP"));
+    Await.until(() -> dev.filters().contains("DROP"));
 
     run.signal("INT");
 

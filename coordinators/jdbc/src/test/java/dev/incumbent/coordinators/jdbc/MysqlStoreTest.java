@@ -7,12 +7,14 @@ import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
  * MySQL's driver on MariaDB: only what depends on the combination. {@link MysqlContract} runs for
  * each server with its own driver.
  */
+@Tag("mysql")
 final class MysqlStoreTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static MysqlServer server;

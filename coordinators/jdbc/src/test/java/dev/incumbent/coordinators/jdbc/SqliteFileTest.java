@@ -28,12 +28,14 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** S-1, S-2: what people do to a file that holds elections, while somebody leads by it. */
+@Tag("sqlite")
 @Timeout(240)
 @Isolated("it sets a property of the whole process")
 final class SqliteFileTest {
@@ -98,7 +100,7 @@ final class SqliteFileTest {
         assertThatThrownBy(() -> one.compareAndSet(ORDERS, 1, Stores.record(2, "second")))
             .isInstanceOf(LeadershipLostException.class)
             .hasMessageContaining("deleted or replaced");
-        assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("made anew");
+        assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("dropped or replaced");
         assertThat(two.read(ORDERS)).isEmpty();
       }
     }
@@ -118,7 +120,7 @@ final class SqliteFileTest {
         try (JdbcLeaseStore two = Stores.open(url())) {
           assertThat(two.read(ORDERS)).isEmpty();
           assertThatThrownBy(() -> one.read(ORDERS)).isInstanceOf(LeadershipLostException.class);
-          assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("made anew");
+          assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("dropped or replaced");
         }
       }
     }
