@@ -5,12 +5,24 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.spi.ClientConfig;
 import java.time.Duration;
 import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -65,6 +77,57 @@ final class TestCoordinatorTest {
     assertThat(paused.stopSignal().cause()).isEmpty();
     wake.run();
     assertThat(paused.stopSignal().cause()).contains(Cause.LOST);
+  }
+
+  @Test
+  void pausingTheOnlyReplicaClaimsItsFence(TestCoordinator coordinator, Incumbent replica) {
+    List<FencingToken> claimed = new CopyOnWriteArrayList<>();
+    Fence fence =
+        new Fence() {
+          @Override
+          public String name() {
+            return "database";
+          }
+
+          @Override
+          public void claim(Claim claim) {
+            claimed.add(claim.token());
+          }
+        };
+    replica.lead("report", LeadOptions.defaults().fencedBy(fence), UNTIL_STOPPED);
+    Leadership paused = coordinator.awaitLeadership("report");
+
+    Runnable wake = coordinator.pause("report");
+
+    assertThat(claimed).last().matches(it -> it.compareTo(paused.token()) > 0);
+    assertThat(paused.stopSignal().cause()).isEmpty();
+    wake.run();
+    assertThat(coordinator.awaitLeadership("report").candidate()).isEqualTo(paused.candidate());
+  }
+
+  @Test
+  void wrappedWorkHasTheLeadershipOfItsSubmitter(TestCoordinator coordinator, Incumbent replica)
+      throws Exception {
+    stand(replica, "a");
+    Leadership leadership = coordinator.awaitLeadership("report");
+    ExecutorService plain = Executors.newSingleThreadExecutor();
+    ExecutorService wrapped = CurrentLeadership.wrap(plain);
+    Callable<Optional<Leadership>> find = CurrentLeadership::find;
+
+    List<Future<Optional<Leadership>>> seen =
+        leadership.call(
+            () ->
+                List.of(
+                    wrapped.submit(find),
+                    wrapped.invokeAll(List.of(find)).get(0),
+                    plain.submit(CurrentLeadership.wrapCallable(find)),
+                    CompletableFuture.supplyAsync(
+                        CurrentLeadership.wrapSupplier(CurrentLeadership::find), plain)));
+
+    assertThat(seen).allSatisfy(it -> assertThat(it.get()).contains(leadership));
+    assertThat(wrapped.submit(find).get()).isEmpty();
+    wrapped.shutdown();
+    assertThat(plain.isShutdown()).isTrue();
   }
 
   @Test

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.test.TestCoordinator;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -10,6 +11,8 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.BeanWrapperImpl;
 
 @Tag("spring")
@@ -34,6 +37,30 @@ class HealthTest {
       }
     } finally {
       server.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, UNKNOWN, UP", "true, DOWN, DOWN"})
+  void anOutageOfAnExternalCoordinatorFailsHealthOnlyOnRequest(
+      boolean downOnOutage, String own, String overall) throws Exception {
+    try (TestCoordinator coordinator = TestCoordinator.start();
+        Replica replica =
+            Replica.start(
+                "a",
+                Replica.memory("outage" + downOnOutage),
+                "incumbent.coordinator=" + coordinator.uri(),
+                "incumbent.ttl=2s",
+                "management.endpoints.web.exposure.include=health",
+                "incumbent.down-on-outage=" + downOnOutage)) {
+      Runnable unused = coordinator.cutOff("job");
+
+      Replica.await(() -> !replica.bean(ReplicaStatus.class).isConnected(), "it is cut off");
+
+      assertThat(status(replica)).isEqualTo(own);
+      Object endpoint = replica.bean("healthEndpoint", Object.class);
+      Object health = endpoint.getClass().getMethod("health").invoke(endpoint);
+      assertThat(new BeanWrapperImpl(health).getPropertyValue("status")).hasToString(overall);
     }
   }
 

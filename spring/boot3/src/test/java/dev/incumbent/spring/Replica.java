@@ -35,6 +35,11 @@ final class Replica implements AutoCloseable {
 
   /** Starts one; all on a URL share the database. */
   static Replica start(String name, String url, String... properties) {
+    return start(List.of(Application.class), name, url, properties);
+  }
+
+  /** Starts one that consists of the given beans and configurations. */
+  static Replica start(List<Class<?>> beans, String name, String url, String... properties) {
     List<String> settings = new ArrayList<>(List.of(properties));
     addUnlessSet(settings, "incumbent.coordinator", "datasource");
     addUnlessSet(settings, "incumbent.ttl", "20s");
@@ -48,11 +53,13 @@ final class Replica implements AutoCloseable {
             + "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration");
     settings.add("spring.main.register-shutdown-hook=false");
     settings.add("logging.level.root=warn");
+    settings.add("logging.level.dev.incumbent.spring=info");
     // Two that start at once would set up the process's one logging system together.
     synchronized (Replica.class) {
       return new Replica(
           name,
-          new SpringApplicationBuilder(Application.class)
+          new SpringApplicationBuilder(Boot.class)
+.sources(beans.toArray(Class<?>[]::new))
               .web(WebApplicationType.NONE)
               .run(settings.stream().map(it -> "--" + it).toArray(String[]::new)));
     }
@@ -79,6 +86,10 @@ final class Replica implements AutoCloseable {
     return application.getBean(bean, type);
   }
 
+  ConfigurableApplicationContext context() {
+    return application;
+  }
+
   /** The scheduled job. */
   Job job() {
     return bean(Job.class);
@@ -93,6 +104,10 @@ final class Replica implements AutoCloseable {
   /** Waits until this replica leads. */
   void awaitLeading() {
     await(() -> bean(LeaderElections.class).findLeadership("job").isPresent(), name + " leads");
+  }
+
+  boolean leads(String election) {
+    return bean(LeaderElections.class).findLeadership(election).isPresent();
   }
 
   /** The leadership under which its job runs. */
@@ -135,9 +150,16 @@ final class Replica implements AutoCloseable {
     stop();
   }
 
-  /** What a user writes. */
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
+  static class Boot {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableScheduling
+  static class Scheduling {}
+
+  /** What a user writes. */
+  @Configuration(proxyBeanMethods = false)
   @EnableScheduling
   static class Application {
     @Bean

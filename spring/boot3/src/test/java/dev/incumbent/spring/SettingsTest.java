@@ -3,11 +3,13 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import java.lang.reflect.Proxy;
 import java.lang.reflect.RecordComponent;
 import java.nio.charset.StandardCharsets;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
@@ -39,6 +41,9 @@ class SettingsTest {
     refuses("incumbent.candidate=a\nb", "incumbent.candidate: candidate name");
     refuses(
         "incumbent.coordinator=datasource", "the application has none: add spring-boot-starter");
+    refuses("incumbent.startup-wait=-1s", "incumbent.startup-wait is PT-1S: allowed 0s to");
+    refuses("incumbent.max-failures=-1", "incumbent.max-failures is -1: allowed");
+    refuses("incumbent.claims-data-source=none", "incumbent.claims-data-source is 'none': allowed");
     refuses("incumbent.coordinator=nowhere:1", "no known scheme");
   }
 
@@ -61,6 +66,22 @@ class SettingsTest {
                 assertThat(it.getStartupFailure())
                     .rootCause()
                     .hasMessageContaining("@LeaderOnly(\"job\") needs a coordinator: set"));
+  }
+
+  @Test
+  void periodicOptionsAreRejectedOnlyIfAMethodWouldUseThem() {
+    ApplicationContextRunner periodic =
+        application
+            .withPropertyValues("incumbent.coordinator=mem:periodic")
+            .withBean(LeadOptions.class, () -> LeadOptions.every(Duration.ofDays(1)));
+    periodic.run(it -> assertThat(it).hasNotFailed());
+    periodic
+        .withUserConfiguration(Guarded.class)
+        .run(
+            it ->
+                assertThat(it.getStartupFailure())
+                    .rootCause()
+                    .hasMessageContaining("was created with LeadOptions.every()"));
   }
 
   @Test

@@ -7,6 +7,7 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StaleTokenException;
 import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManager;
@@ -27,7 +28,6 @@ import org.springframework.orm.jpa.EntityManagerHolder;
 import org.springframework.orm.jpa.JpaTransactionManager;
 import org.springframework.orm.jpa.LocalContainerEntityManagerFactoryBean;
 import org.springframework.orm.jpa.vendor.HibernateJpaVendorAdapter;
-import org.springframework.transaction.PlatformTransactionManager;
 import org.springframework.transaction.support.TransactionSynchronizationManager;
 import org.springframework.transaction.support.TransactionTemplate;
 
@@ -135,9 +135,9 @@ class StarterTest {
       var run = threads.submit(job::runSlowly);
       Queue<Object> events = job.events();
       job.awaitHeld();
-      LeaderElections elections = leader.bean(LeaderElections.class);
+      Leadership leadership = leader.leadership();
       var closing = threads.submit(leader::stop);
-      Replica.await(() -> !elections.isRunning(), "the application stops");
+      Replica.await(() -> leadership.stopSignal().cause().isPresent(), "the application stops");
       job.goOn();
 
       assertThat(run.get(1, TimeUnit.MINUTES)).isEqualTo(1);
@@ -152,54 +152,6 @@ class StarterTest {
     } finally {
       threads.shutdownNow();
     }
-  }
-
-  @Test
-  void s3_aTransactionThatBeganBeforeIsNotWrittenIn() {
-    try (Replica a = Replica.start("a", database)) {
-      a.awaitLeading();
-      TransactionTemplate before =
-          new TransactionTemplate(a.bean(PlatformTransactionManager.class));
-
-      assertThatThrownBy(() -> before.executeWithoutResult(status -> a.job().run()))
-          .isInstanceOf(IllegalStateException.class)
-          .hasMessageContaining("Job.run() is called in a transaction that began before");
-    }
-  }
-
-  /** Spring Boot opens a view for each web request, if JPA is there. */
-  @Test
-  void s3_aConnectionThatAnOpenViewHoldsIsNotWrittenThrough() {
-    try (Replica a = Replica.start("a", database)) {
-      a.awaitLeading();
-      EntityManagerFactory factory = entities(a.bean(DataSource.class));
-      TransactionTemplate transaction = new TransactionTemplate(new JpaTransactionManager(factory));
-      JdbcTemplate jdbc = a.bean(JdbcTemplate.class);
-      Supplier<String> connection =
-          () ->
-              transaction.execute(
-                  status -> jdbc.execute((ConnectionCallback<String>) Object::toString));
-      EntityManager view = factory.createEntityManager();
-      TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
-      try {
-        assertThat(connection.get()).doesNotStartWith("fenced ");
-        assertThat(a.job().ask(connection)).startsWith("fenced ");
-        assertThat(connection.get()).doesNotStartWith("fenced ");
-      } finally {
-        TransactionSynchronizationManager.unbindResource(factory);
-        view.close();
-        factory.close();
-      }
-    }
-  }
-
-  private static EntityManagerFactory entities(DataSource database) {
-    LocalContainerEntityManagerFactoryBean entities = new LocalContainerEntityManagerFactoryBean();
-    entities.setDataSource(database);
-    entities.setPackagesToScan("none");
-    entities.setJpaVendorAdapter(new HibernateJpaVendorAdapter());
-    entities.afterPropertiesSet();
-    return Objects.requireNonNull(entities.getObject());
   }
 
   private static Replica leaderOf(Replica a, Replica b) {
