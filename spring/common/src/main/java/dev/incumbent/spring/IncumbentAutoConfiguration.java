@@ -4,6 +4,7 @@ import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spi.Counters;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -143,7 +144,7 @@ public class IncumbentAutoConfiguration {
   private static Incumbent connect(
       IncumbentProperties properties,
       ApplicationDatabase database,
-      Optional<FencedDataSource> fenced) {
+      Optional<FencedDataSource> fenced) throws SQLException {
     String coordinator = properties.coordinator();
     if (coordinator != null && !properties.isInDataSource()) {
       return Incumbent.connect(coordinator, properties.client());
@@ -151,9 +152,16 @@ public class IncumbentAutoConfiguration {
     DataSource pool =
         EvictingDataSource.around(fenced.map(FencedDataSource::unfenced).orElseGet(database::get));
     String schema = properties.schema();
-    return schema == null
+    return schema == null || !isPostgres(pool)
         ? Incumbent.connect(pool, properties.client())
         : Incumbent.connect(pool, properties.client(), schema);
+  }
+
+  /** Elsewhere the election tables are in the database that the URL names. */
+  private static boolean isPostgres(DataSource pool) throws SQLException {
+    try (Connection connection = pool.getConnection()) {
+      return String.valueOf(connection.getMetaData().getURL()).startsWith("jdbc:postgresql:");
+    }
   }
 
   /** Also for an {@link Incumbent} that the application declares itself. */
