@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadershipListener;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.test.TestCoordinator;
@@ -65,6 +67,13 @@ class CampaignTest {
     assertThat(log)
         .containsOnlyOnce("Started leading election 'job' as a with token 1")
         .containsOnlyOnce("Stopped leading election 'job' as a with token 1: closed");
+  }
+
+  @Test
+  void anEarlyCallDoesNotTakeItsOwnRenewalsForThoseOfAnotherLeader() {
+    try (Replica only = start(List.of(Ready.class, SlowToBegin.class), "a", "incumbent.ttl=3s")) {
+      assertThat(only.bean(Ready.class).runs()).isEqualTo(1);
+    }
   }
 
   @Test
@@ -204,6 +213,19 @@ class CampaignTest {
     @LeaderOnly("job")
     public void warmUp() {
       runs.incrementAndGet();
+    }
+  }
+
+  /** Delays the work of each leadership for two renewals. */
+  static class SlowToBegin implements LeadershipListener {
+    SlowToBegin(Incumbent incumbent) {
+      var unused = incumbent.observe(this);
+    }
+
+    @Override
+    public void started(Leadership leadership) {
+      long endNanos = System.nanoTime() + Duration.ofMillis(1_500).toNanos();
+      Await.until(() -> System.nanoTime() - endNanos > 0);
     }
   }
 

@@ -124,10 +124,6 @@ class PostgresTest {
     return () -> jdbc.update("INSERT INTO entry VALUES (?)", what);
   }
 
-  private void pause() {
-    Runnable unused = coordinator.pause("job");
-  }
-
   @ParameterizedTest
   @ValueSource(classes = {Plain.class, BehindLazyProxy.class})
   void s3_everyPropagationOfCallerAndJobWritesAsLeaderAndNotAfterwards(Class<?> dataSource) {
@@ -145,7 +141,7 @@ class PostgresTest {
       assertThat(written).hasSize(7 * 8 - 3 - 4);
       assertThat(entries()).containsExactlyInAnyOrderElementsOf(written);
 
-      pause();
+      replica.pause(coordinator);
 
       assertThat(callEveryCombination(replica, "stale ", StaleTokenException.class)).isEmpty();
       assertThat(entries()).containsExactlyInAnyOrderElementsOf(written);
@@ -211,7 +207,7 @@ class PostgresTest {
       Runnable pausedBeforeCommit =
           () -> {
             jobs.required(() -> entities.persist(new Line("stale")));
-            pause();
+            replica.pause(coordinator);
           };
 
       assertThatThrownBy(() -> within(replica, Propagation.REQUIRED, pausedBeforeCommit))
@@ -228,7 +224,7 @@ class PostgresTest {
           Propagation.REQUIRED,
           () -> {
             replica.bean(Jobs.class).requiresNew(write(replica, "job"));
-            pause();
+            replica.pause(coordinator);
             write(replica, "caller").run();
           });
       assertThat(entries()).containsExactlyInAnyOrder("job", "caller");
@@ -244,7 +240,7 @@ class PostgresTest {
       try (EntityManager view = factory.createEntityManager()) {
         TransactionSynchronizationManager.bindResource(factory, new EntityManagerHolder(view));
         jobs.required(write(replica, "job"));
-        pause();
+        replica.pause(coordinator);
         assertThatThrownBy(() -> jobs.required(write(replica, "stale")))
             .isInstanceOf(StaleTokenException.class);
         within(replica, Propagation.REQUIRED, write(replica, "request"));
@@ -261,7 +257,7 @@ class PostgresTest {
     try (Replica replica = start(Jobs.class, async)) {
       Jobs jobs = replica.bean(Jobs.class);
       assertThat(Await.answer(jobs.async(write(replica, "current")))).isNotSameAs(Thread.currentThread());
-      pause();
+      replica.pause(coordinator);
       assertThatThrownBy(() -> Await.answer(jobs.async(write(replica, "stale"))))
           .hasCauseInstanceOf(StaleTokenException.class);
       assertThat(entries()).containsExactly("current");
@@ -274,7 +270,7 @@ class PostgresTest {
       Jobs jobs = replica.bean(Jobs.class);
       Helper helper = replica.bean(Helper.class);
       jobs.run(() -> helper.async(write(replica, "current")).join());
-      pause();
+      replica.pause(coordinator);
       assertThatThrownBy(() -> jobs.run(() -> helper.async(write(replica, "stale")).join()))
           .hasCauseInstanceOf(StaleTokenException.class);
       assertThat(entries()).containsExactly("current");
@@ -304,7 +300,7 @@ class PostgresTest {
       var read = coordinator.connect().coordinator().elections().find(new ElectionName("job"), Freshness.LINEARIZABLE);
       assertThat(read.join().value().orElseThrow().view().holder().orElseThrow().revocation())
           .isEqualTo(Revocation.AFTER_LEASE);
-      pause();
+      replica.pause(coordinator);
       assertThatThrownBy(() -> maintenance.job(() -> jobs.run(write(replica, "stale"))))
           .isInstanceOf(StaleTokenException.class);
     }
@@ -386,14 +382,14 @@ class PostgresTest {
   @Test
   void aPoolThatLeavesTheApplicationNothingFailsTheStart() {
     String remedy = "maximum-pool-size to at least 4 (9 or more is recommended)";
-    assertThatThrownBy(() -> startInDatabase(POOL + 2)).hasStackTraceContaining(remedy);
-    assertThatThrownBy(() -> Replica.start(List.of(ShutdownTest.Jobs.class), "a", url, POOL + 3))
+    assertThatThrownBy(() -> startInDatabase(POOL + 1)).hasStackTraceContaining(remedy);
+    assertThatThrownBy(() -> startInDatabase(POOL + 3))
         .hasStackTraceContaining(remedy);
   }
 
   @Test
   void aTightPoolWorksWithAWarning(CapturedOutput log) {
-    try (Replica replica = startInDatabase(POOL + 3)) {
+    try (Replica replica = startInDatabase(POOL + 4)) {
       replica.bean(Jobs.class).required(write(replica, "job"));
       assertThat(replica.bean(ReplicaStatus.class).details()).containsKey("elections");
       write(replica, "request").run();

@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.test.TestCoordinator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -27,6 +28,7 @@ final class Replica implements AutoCloseable {
 
   private final String name;
   private final ConfigurableApplicationContext application;
+  private volatile Runnable wake = () -> {};
 
   private Replica(String name, ConfigurableApplicationContext application) {
     this.name = name;
@@ -115,6 +117,11 @@ final class Replica implements AutoCloseable {
     return bean(LeaderElections.class).findLeadership("job").orElseThrow();
   }
 
+  /** Pauses it until it is stopped, which would otherwise wait for its lease. */
+  void pause(TestCoordinator coordinator) {
+    wake = coordinator.pause("job");
+  }
+
   /** Tells this replica to stop leading, as an operator would. */
   void revoke() {
     Leadership leadership = leadership();
@@ -142,6 +149,7 @@ final class Replica implements AutoCloseable {
 
   /** Ends it in good order, as SIGTERM does. */
   void stop() {
+    wake.run();
     application.close();
   }
 

@@ -14,7 +14,6 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.springframework.beans.factory.DisposableBean;
-import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 
 /**
@@ -24,7 +23,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * <p>Threads: safe for use by any thread.
  */
 final class DatabaseSetup
-    implements SmartInitializingSingleton, LeadershipListener, DisposableBean {
+    implements LeadershipListener, DisposableBean {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   /** The maximum size of a pool, if it is of a known kind. */
@@ -34,25 +33,25 @@ final class DatabaseSetup
 
   private final Optional<FencedDataSource> fenced;
   private final Optional<PoolBudget> budget;
-  private final LeaderElections elections;
   private final IncumbentProperties properties;
   private final AtomicBoolean prepared = new AtomicBoolean();
   private final CompletableFuture<ClaimReservation> reservation = new CompletableFuture<>();
 
   /**
-   * @throws IllegalStateException if the pool is too small for any election
+   * @throws IllegalStateException if the pool is too small for the elections
    */
   DatabaseSetup(
       ApplicationDatabase database,
       PoolSizes sizes,
-      LeaderElections elections,
       IncumbentProperties properties) {
-    this.elections = elections;
     this.properties = properties;
     fenced = database.findFence();
     budget =
         fenced.map(FencedDataSource::unfenced).or(database::find).flatMap(it -> budget(it, sizes));
-    budget.ifPresent(it -> it.requireRoom(1));
+    budget.ifPresent(PoolBudget::requireRoom);
+    if (properties.campaign()) {
+      budget.flatMap(PoolBudget::findWarning).ifPresent(it -> LOG.log(Level.WARNING, it));
+    }
   }
 
   private Optional<PoolBudget> budget(DataSource pool, PoolSizes sizes) {
@@ -63,14 +62,6 @@ final class DatabaseSetup
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "Connecting to the elections will report this failure", e);
       return Optional.empty();
-    }
-  }
-
-  @Override
-  public void afterSingletonsInstantiated() {
-    if (properties.campaign()) {
-      budget.ifPresent(it -> it.requireRoom(elections.names().size()));
-      budget.flatMap(PoolBudget::findWarning).ifPresent(it -> LOG.log(Level.WARNING, it));
     }
   }
 

@@ -68,6 +68,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   /** The same, once the listeners of {@link LeadershipStarted} have returned. */
   private volatile Optional<Leadership> announced = Optional.empty();
 
+  private volatile Optional<CandidateName> name = Optional.empty();
   private volatile boolean stopping;
 
   ElectionCampaign(Environment environment, String election, PendingAnswer answer, boolean isGuest) {
@@ -83,7 +84,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   }
 
   void start() {
-    LeadOptions options = environment.options();
+    LeadOptions options = environment.options().campaign(this::noteName);
     Candidacy started =
         environment
             .incumbent()
@@ -91,6 +92,11 @@ final class ElectionCampaign implements AsyncLeaderTask {
     candidacy.complete(started);
     var unused = started.finished().thenRun(this::finished);
     pollLater(Freshness.STALE);
+  }
+
+  private CampaignConfig.Builder noteName(CampaignConfig.Builder config) {
+    name = Optional.of(config.build().candidate());
+    return config;
   }
 
   private void finished() {
@@ -205,15 +211,23 @@ final class ElectionCampaign implements AsyncLeaderTask {
   }
 
   private void polled(Listed read, long askedNanos) {
-    boolean isRenewed = renewals.showsRenewal(read, askedNanos, System.nanoTime());
+    boolean isStandby =
+        renewals.showsRenewal(read, askedNanos, System.nanoTime()) && isHeldByAnother(read.view());
     synchronized (this) {
-      if (isRenewed && held.isEmpty()) {
+      if (isStandby && held.isEmpty()) {
         answer.answer();
       }
     }
     if (isGuest) {
       findSuccessor(read).ifPresent(this::handOver);
     }
+  }
+
+  /** This replica holds and renews an election before its work begins. Replicas can share a name. */
+  private boolean isHeldByAnother(ElectionView view) {
+    return !view.holder().map(ElectionView.Holder::candidate).equals(name)
+        || (view.queue().stream().anyMatch(it -> name.equals(Optional.of(it.candidate())))
+            && candidacy.join().findLeadership().isEmpty());
   }
 
   /** Passes the name of a waiting candidate to {@code action}, if there is one while this leads. */

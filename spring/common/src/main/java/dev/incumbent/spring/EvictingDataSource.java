@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
@@ -36,15 +37,22 @@ final class EvictingDataSource {
     }
 
     private static Connection evicting(DataSource pool, Connection connection) {
+      AtomicBoolean evicted = new AtomicBoolean();
       return proxy(
           Connection.class,
           connection,
           call -> {
-            Object result = call.proceed();
-            if (call.getMethod().getName().equals("abort")) {
-              evict(pool, connection);
+            if (!call.getMethod().getName().equals("abort")) {
+              return call.proceed();
             }
-            return result;
+            // The thread that uses the connection aborts it too, and must not close it earlier.
+            synchronized (evicted) {
+              if (!evicted.getAndSet(true) && !connection.isClosed()) {
+                Object unused = call.proceed();
+                evict(pool, connection);
+              }
+              return null;
+            }
           });
     }
 

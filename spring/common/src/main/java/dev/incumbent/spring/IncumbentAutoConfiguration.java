@@ -113,10 +113,9 @@ public class IncumbentAutoConfiguration {
   DatabaseSetup incumbentDatabaseSetup(
       ApplicationDatabase database,
       ObjectProvider<DatabaseSetup.PoolSizes> sizes,
-      LeaderElections elections,
       IncumbentProperties properties) {
     return new DatabaseSetup(
-        database, sizes.getIfAvailable(() -> pool -> OptionalInt.empty()), elections, properties);
+        database, sizes.getIfAvailable(() -> pool -> OptionalInt.empty()), properties);
   }
 
   /** Created after migrations have run, and closed before the data source is. */

@@ -39,13 +39,12 @@ record PoolBudget(int size, int elections, int claims) {
   }
 
   /**
-   * A single election gets by with one connection less, because its calls do not overlap.
+   * Returns if the application is left a connection.
    *
-   * @throws IllegalStateException if the application would be left without a connection
+   * @throws IllegalStateException if it is not
    */
-  void requireRoom(int electionCount) {
-    int kept = electionCount > 1 ? elections : elections - 1;
-    if (size <= kept) {
+  void requireRoom() {
+    if (size <= elections) {
       throw new IllegalStateException(
           "The elections keep up to "
               + elections
