@@ -112,7 +112,7 @@ class ShutdownTest {
 
       inBackground(replica::close).get(1, TimeUnit.MINUTES);
 
-      assertThat(Await.answer(successor("busy")).token()).isGreaterThan(leadership.token());
+      assertThat(leadership.remaining()).isZero();
     } finally {
       finish.complete(true);
     }

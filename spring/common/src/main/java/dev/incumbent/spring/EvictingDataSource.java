@@ -3,10 +3,12 @@ package dev.incumbent.spring;
 import com.zaxxer.hikari.HikariDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.concurrent.atomic.AtomicBoolean;
 import javax.sql.DataSource;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.springframework.aop.framework.ProxyFactory;
+import org.springframework.aop.support.AopUtils;
 import org.springframework.util.ClassUtils;
 
 /**
@@ -17,7 +19,7 @@ final class EvictingDataSource {
   private EvictingDataSource() {}
 
   /** Any other pool is returned as it is. */
-  static DataSource around(DataSource pool) {
+  static DataSource around(DataSource pool) throws SQLException {
     return ClassUtils.isPresent(
             "com.zaxxer.hikari.HikariDataSource", EvictingDataSource.class.getClassLoader())
         ? Hikari.around(pool)
@@ -26,22 +28,31 @@ final class EvictingDataSource {
 
   /** Loaded only if the library is present. */
   private static final class Hikari {
-    static DataSource around(DataSource pool) {
+    static DataSource around(DataSource pool) throws SQLException {
+      if (!pool.isWrapperFor(HikariDataSource.class)) {
+        return pool;
+      }
+      HikariDataSource hikari = pool.unwrap(HikariDataSource.class);
       return proxy(
           DataSource.class,
           pool,
           call -> {
             Object result = call.proceed();
-            return result instanceof Connection connection ? evicting(pool, connection) : result;
+            return result instanceof Connection connection ? evicting(hikari, connection) : result;
           });
     }
 
-    private static Connection evicting(DataSource pool, Connection connection) {
+    private static Connection evicting(HikariDataSource pool, Connection connection) {
       AtomicBoolean evicted = new AtomicBoolean();
       return proxy(
           Connection.class,
           connection,
           call -> {
+            if (Statement.class.isAssignableFrom(call.getMethod().getReturnType())) {
+              // The pool's own statements would report an abort during their execution.
+              return AopUtils.invokeJoinpointUsingReflection(
+                  connection.unwrap(Connection.class), call.getMethod(), call.getArguments());
+            }
             if (!call.getMethod().getName().equals("abort")) {
               return call.proceed();
             }
@@ -49,17 +60,11 @@ final class EvictingDataSource {
             synchronized (evicted) {
               if (!evicted.getAndSet(true) && !connection.isClosed()) {
                 Object unused = call.proceed();
-                evict(pool, connection);
+                pool.evictConnection(connection);
               }
               return null;
             }
           });
-    }
-
-    private static void evict(DataSource pool, Connection connection) throws SQLException {
-      if (pool.isWrapperFor(HikariDataSource.class)) {
-        pool.unwrap(HikariDataSource.class).evictConnection(connection);
-      }
     }
 
     private static <T> T proxy(Class<T> type, T target, MethodInterceptor advice) {
