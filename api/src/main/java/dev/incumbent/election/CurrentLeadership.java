@@ -65,8 +65,8 @@ public final class CurrentLeadership {
   }
 
   /**
-   * Like {@link #wrap(Runnable)}, for work that returns a value. It is no overload, because a lambda
-   * would then fit several.
+   * Like {@link #wrap(Runnable)}, for work that returns a value. It is no overload, because a
+   * lambda would then fit several.
    */
   public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
     Leadership leadership = HELD.get();

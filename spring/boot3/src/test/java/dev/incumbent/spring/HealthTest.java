@@ -17,15 +17,18 @@ import org.springframework.beans.BeanWrapperImpl;
 
 @Tag("spring")
 class HealthTest {
+  /** Otherwise the shutdown waits 30 s for a job that waits for a connection. */
+  private static final String IMPATIENT = "spring.datasource.hikari.connection-timeout=2000";
+
   @Test
   void aReplicaOnStandbyIsToldFromOneThatIsCutOff(@TempDir Path folder) throws Exception {
     Server server =
         Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", folder.toString())
             .start();
     String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/./app";
-    try (Replica leader = Replica.start("a", url, "incumbent.ttl=5s")) {
+    try (Replica leader = Replica.start("a", url, "incumbent.ttl=5s", IMPATIENT)) {
       leader.awaitLeading();
-      try (Replica standby = Replica.start("b", url, "incumbent.ttl=5s")) {
+      try (Replica standby = Replica.start("b", url, "incumbent.ttl=5s", IMPATIENT)) {
         Replica.await(
             () -> election(standby).equals("{role=standby, leader=a}"), "it is connected");
         Replica.await(() -> election(leader).equals("{role=leading, leader=a}"), "it leads");

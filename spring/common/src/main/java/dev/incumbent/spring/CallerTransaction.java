@@ -35,7 +35,8 @@ final class CallerTransaction {
   static Optional<CallerTransaction> find() {
     return TransactionSynchronizationManager.isActualTransactionActive()
         ? Optional.of(
-            new CallerTransaction(new HashMap<>(TransactionSynchronizationManager.getResourceMap())))
+            new CallerTransaction(
+                new HashMap<>(TransactionSynchronizationManager.getResourceMap())))
         : Optional.empty();
   }
 

@@ -45,7 +45,9 @@ final class LeaderOnlyInterceptor {
   LeaderOnlyInterceptor(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
     elections = SingletonSupplier.of(() -> beans.getBean(LeaderElections.class));
-    fenced = SingletonSupplier.of(() -> beans.getBean(ApplicationDatabase.class).findFence().isPresent());
+    fenced =
+        SingletonSupplier.of(
+            () -> beans.getBean(ApplicationDatabase.class).findFence().isPresent());
   }
 
   /** Not by computeIfAbsent: resolving a cron expression can create other beans. */
@@ -117,7 +119,8 @@ final class LeaderOnlyInterceptor {
     Runnable restoreView = CallerTransaction.suspendView();
     try {
       if (call.invocation instanceof ProxyMethodInvocation invocation) {
-        CallerTransaction.find().ifPresent(it -> invocation.setUserAttribute(CALLER_TRANSACTION, it));
+        CallerTransaction.find()
+            .ifPresent(it -> invocation.setUserAttribute(CALLER_TRANSACTION, it));
       }
       return leadership.call(call);
     } finally {

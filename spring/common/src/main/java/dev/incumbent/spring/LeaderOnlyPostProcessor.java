@@ -46,9 +46,7 @@ final class LeaderOnlyPostProcessor extends AbstractBeanFactoryAwareAdvisingPost
         new DefaultPointcutAdvisor(
             new ComposablePointcut(leaderOnly).union(unfenced),
             (MethodInterceptor) interceptor::enter);
-    inner =
-        new DefaultPointcutAdvisor(
-            leaderOnly, (MethodInterceptor) interceptor::verify);
+    inner = new DefaultPointcutAdvisor(leaderOnly, (MethodInterceptor) interceptor::verify);
     advisor = outer;
     setBeforeExistingAdvisors(true);
     setOrder(LOWEST_PRECEDENCE - 1);

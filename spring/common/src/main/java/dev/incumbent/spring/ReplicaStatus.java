@@ -65,7 +65,8 @@ public final class ReplicaStatus {
 
   /**
    * Each election with this replica's role in it ({@code leading}, {@code standby}, {@code cut off}
-   * or {@code not campaigning}) and, where it is known, the candidate that leads; and why this replica cannot lead.
+   * or {@code not campaigning}) and, where it is known, the candidate that leads; and why this
+   * replica cannot lead.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();
