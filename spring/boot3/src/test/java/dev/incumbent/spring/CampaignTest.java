@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.LeadershipListener;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
@@ -21,21 +22,21 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.boot.context.event.ApplicationReadyEvent;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
+import org.springframework.context.annotation.Bean;
 import org.springframework.context.event.EventListener;
 import org.springframework.scheduling.annotation.Scheduled;
 
 /** Which replica campaigns, what the first calls do, and what is logged about it. */
 @Tag("spring")
 @Isolated
-@ExtendWith(OutputCaptureExtension.class)
 class CampaignTest {
   private static final List<Class<?>> WORKER = List.of(Daily.class, Replica.Scheduling.class);
+
+  @RegisterExtension final ConsoleLog log = new ConsoleLog();
 
   private final TestCoordinator coordinator = TestCoordinator.start();
   private final String database = Replica.memory(UUID.randomUUID().toString());
@@ -59,12 +60,12 @@ class CampaignTest {
   }
 
   @Test
-  void theFirstScheduledRunAndAReadyListenerWaitForTheGrant(CapturedOutput log) {
+  void theFirstScheduledRunAndAReadyListenerWaitForTheGrant() {
     try (Replica only = start(List.of(Daily.class, Ready.class, Replica.Scheduling.class), "a")) {
       assertThat(only.bean(Ready.class).runs()).isEqualTo(1);
       Await.until(() -> only.bean(Daily.class).runs() == 1);
     }
-    assertThat(log)
+    assertThat(log.text())
         .containsOnlyOnce("Started leading election 'job' as a with token 1")
         .containsOnlyOnce("Stopped leading election 'job' as a with token 1: closed");
   }
@@ -91,17 +92,17 @@ class CampaignTest {
   }
 
   @Test
-  void anEarlyCallOnAStandbyReturnsOnceTheLeaderHasRenewed(CapturedOutput log) {
+  void anEarlyCallOnAStandbyReturnsOnceTheLeaderHasRenewed() {
     try (Replica leader = start(List.of(Ready.class), "a", "incumbent.ttl=10s");
         Replica standby = start(List.of(Ready.class), "b", "incumbent.startup-wait=2m")) {
       assertThat(leader.bean(Ready.class).runs()).isEqualTo(1);
       assertThat(standby.bean(Ready.class).runs()).isZero();
-      assertThat(log).doesNotContain("did not run");
+      assertThat(log.text()).doesNotContain("did not run");
     }
   }
 
   @Test
-  void theWaitIsBoundedAndACallThatRanNowhereIsLoggedOnce(CapturedOutput log) {
+  void theWaitIsBoundedAndACallThatRanNowhereIsLoggedOnce() {
     Incumbent operator = coordinator.connect();
     var candidacy = operator.lead("job", leadership -> leadership.stopSignal().await());
     var election = coordinator.awaitLeadership("job").election();
@@ -111,16 +112,16 @@ class CampaignTest {
     try (Replica only = start(List.of(Ready.class), "a", "incumbent.startup-wait=300ms")) {
       only.bean(Ready.class).warmUp();
       assertThat(only.bean(Ready.class).runs()).isZero();
-      assertThat(log).containsOnlyOnce("Ready.warmUp() did not run, because");
+      assertThat(log.text()).containsOnlyOnce("Ready.warmUp() did not run, because");
     }
   }
 
   @Test
-  void aCallWhileBeansAreCreatedIsLoggedAndDoesNotDelayTheStart(CapturedOutput log) {
+  void aCallWhileBeansAreCreatedIsLoggedAndDoesNotDelayTheStart() {
     try (Replica only =
         start(List.of(Ready.class, TooEarly.class), "a", "incumbent.startup-wait=1h")) {
       assertThat(only.bean(Ready.class).runs()).isEqualTo(1);
-      assertThat(log).contains("it was called before the application had started");
+      assertThat(log.text()).contains("it was called before the application had started");
     }
   }
 
@@ -150,7 +151,7 @@ class CampaignTest {
   }
 
   @Test
-  void aReplicaWhoseJobKeepsThrowingHandsOverWhenAnotherWaits(CapturedOutput log) {
+  void aReplicaWhoseJobKeepsThrowingHandsOverWhenAnotherWaits() {
     List<Class<?>> beans = List.of(Failing.class, Replica.Scheduling.class);
     try (Replica broken =
         start(beans, "a", "broken=true", "logging.level.org.springframework=off")) {
@@ -159,17 +160,27 @@ class CampaignTest {
 
       try (Replica healthy = start(beans, "b", "broken=false")) {
         Await.until(() -> healthy.bean(Failing.class).runs() > 0);
-        assertThat(log).containsOnlyOnce("Handing election 'job' over to b");
+        assertThat(log.text()).containsOnlyOnce("Handing election 'job' over to b");
       }
     }
   }
 
   @Test
-  void aMessageListenerGetsAWarningThatNamesTheAlternative(CapturedOutput log) {
+  void aMessageListenerGetsAWarningThatNamesTheAlternative() {
     start(List.of(Orders.class), "a").close();
-    assertThat(log)
+    assertThat(log.text())
         .containsOnlyOnce("Orders.on() has @KafkaListener and @LeaderOnly")
         .contains("start it on LeadershipStarted and stop it on LeadershipEnded");
+  }
+
+  @Test
+  void optionsThatEndTheCandidacyGetAWarning() {
+    try (Replica leader = start(List.of(Ready.class), "a");
+        Replica other = start(List.of(Ready.class, OnlyIfVacant.class), "b")) {
+      Await.until(() -> log.text().contains("This replica has left election 'job'"));
+      assertThat(leader.leads("job")).isTrue();
+      assertThat(other.bean(Ready.class).runs()).isZero();
+    }
   }
 
   @Test
@@ -229,6 +240,13 @@ class CampaignTest {
     public void started(Leadership leadership) {
       long endNanos = System.nanoTime() + Duration.ofMillis(1_500).toNanos();
       Await.until(() -> System.nanoTime() - endNanos > 0);
+    }
+  }
+
+  static class OnlyIfVacant {
+    @Bean
+    LeadOptions options() {
+      return LeadOptions.defaults().campaign(it -> it.onlyIfVacant());
     }
   }
 

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.extension.RegisterExtension;
 import org.junit.jupiter.api.parallel.Isolated;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -46,8 +46,6 @@ import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
 import org.springframework.beans.factory.annotation.Qualifier;
 import org.springframework.beans.factory.annotation.Value;
 import org.springframework.beans.factory.config.BeanDefinition;
-import org.springframework.boot.test.system.CapturedOutput;
-import org.springframework.boot.test.system.OutputCaptureExtension;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Primary;
 import org.springframework.context.annotation.Role;
@@ -75,11 +73,12 @@ import org.springframework.transaction.support.TransactionTemplate;
 /** The fence, the pool and the schema, against a real PostgreSQL. */
 @Tag("spring")
 @Isolated
-@ExtendWith(OutputCaptureExtension.class)
 class PostgresTest {
   private static final String POOL = "spring.datasource.hikari.maximum-pool-size=";
 
   private static PostgresServer server;
+
+  @RegisterExtension final ConsoleLog log = new ConsoleLog();
 
   private final TestCoordinator coordinator = TestCoordinator.start();
   private final String schema = "test_" + UUID.randomUUID().toString().replace("-", "");
@@ -338,7 +337,7 @@ class PostgresTest {
   }
 
   @Test
-  void aPoolerGetsAWarningThatNamesTheClaimsProperty(CapturedOutput log) throws Exception {
+  void aPoolerGetsAWarningThatNamesTheClaimsProperty() throws Exception {
     String remedy = "incumbent.claims-data-source";
     try (PgBouncer pooler = PgBouncer.before(server.port())) {
       String pooled = server.url(pooler.port()) + "&prepareThreshold=0";
@@ -347,7 +346,7 @@ class PostgresTest {
           Replica.start(
               List.of(Jobs.class), "a", pooled, elections, "incumbent.schema=" + schema)) {
         replica.awaitLeading();
-        Await.until(() -> log.getAll().contains(remedy));
+        Await.until(() -> log.text().contains(remedy));
       }
     }
   }
@@ -403,22 +402,22 @@ class PostgresTest {
   }
 
   @Test
-  void aTightPoolWorksWithAWarning(CapturedOutput log) {
+  void aTightPoolWorksWithAWarning() {
     try (Replica replica = startInDatabase(POOL + 4)) {
       replica.bean(Jobs.class).required(write(replica, "job"));
       assertThat(replica.bean(ReplicaStatus.class).details()).containsKey("elections");
       write(replica, "request").run();
       assertThat(entries()).hasSize(2);
-      assertThat(log).containsOnlyOnce("The connection pool is tight");
+      assertThat(log.text()).containsOnlyOnce("The connection pool is tight");
     }
   }
 
   @Test
-  void aCleanStartAndShutdownLogNoWarning(CapturedOutput log) {
+  void aCleanStartAndShutdownLogNoWarning() {
     try (Replica replica = Replica.start(List.of(ShutdownTest.Jobs.class), "a", url)) {
       replica.bean(ShutdownTest.Jobs.class).idle();
     }
-    assertThat(log).contains("Stopped leading").doesNotContain("WARN", "ERROR");
+    assertThat(log.text()).contains("Stopped leading").doesNotContain("WARN", "ERROR");
   }
 
   @Test

@@ -19,7 +19,7 @@ final class EvictingDataSource {
   private EvictingDataSource() {}
 
   /** Any other pool is returned as it is. */
-  static DataSource around(DataSource pool) throws SQLException {
+  static DataSource around(DataSource pool) {
     return ClassUtils.isPresent(
             "com.zaxxer.hikari.HikariDataSource", EvictingDataSource.class.getClassLoader())
         ? Hikari.around(pool)
@@ -28,11 +28,16 @@ final class EvictingDataSource {
 
   /** Loaded only if the library is present. */
   private static final class Hikari {
-    static DataSource around(DataSource pool) throws SQLException {
-      if (!pool.isWrapperFor(HikariDataSource.class)) {
+    static DataSource around(DataSource pool) {
+      HikariDataSource hikari;
+      try {
+        hikari = pool.unwrap(HikariDataSource.class);
+      } catch (SQLException | RuntimeException e) {
         return pool;
       }
-      HikariDataSource hikari = pool.unwrap(HikariDataSource.class);
+      if (hikari == null) {
+        return pool;
+      }
       return proxy(
           DataSource.class,
           pool,
@@ -70,7 +75,7 @@ final class EvictingDataSource {
     private static <T> T proxy(Class<T> type, T target, MethodInterceptor advice) {
       ProxyFactory factory = new ProxyFactory(type, advice);
       factory.setTarget(target);
-      return type.cast(factory.getProxy(target.getClass().getClassLoader()));
+      return type.cast(factory.getProxy(EvictingDataSource.class.getClassLoader()));
     }
   }
 }

@@ -5,6 +5,8 @@ import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import javax.sql.DataSource;
 import org.postgresql.PGConnection;
@@ -68,20 +70,16 @@ record PoolBudget(int size, int elections, int claims) {
     if (size >= recommended() || elections + claims == 0) {
       return Optional.empty();
     }
+    List<String> effects = new ArrayList<>();
+    if (elections > 0) {
+      effects.add("the elections keep up to " + elections + " of them");
+    }
+    if (claims > 0) {
+      effects.add("a new leader has to wait for a free one before it can start");
+    }
     return Optional.of(
-        "The connection pool is tight: the elections keep up to "
-            + elections
-            + " of its "
-            + size
-            + " connections"
-            + (claims == 0
-                ? ""
-                : ", and a new leader has to wait for a free one before it can start")
-            + ". Set "
-            + PROPERTY
-            + " to "
-            + recommended()
-            + " or more.");
+        "The connection pool is tight at %d connections: %s. Set %s to %d or more."
+            .formatted(size, String.join(", and ", effects), PROPERTY, recommended()));
   }
 
   private int recommended() {
