@@ -63,7 +63,8 @@ final class LeaderOnlyInterceptor {
   /** The outer advice: binds the leadership to the thread before any transaction begins. */
   @Nullable Object enter(MethodInvocation invocation) throws Exception {
     Method target = targetMethod(invocation);
-    GuardedCall call = new GuardedCall(invocation, AnnotatedElementUtils.hasAnnotation(target, Unfenced.class));
+    GuardedCall call =
+        new GuardedCall(invocation, AnnotatedElementUtils.hasAnnotation(target, Unfenced.class));
     Optional<LeaderOnlyMethod> declared = find(target);
     if (declared.isEmpty()) {
       return call.call().orElse(null);
@@ -99,7 +100,8 @@ final class LeaderOnlyInterceptor {
   }
 
   /** Runs even after the stop signal, so that work that has begun can finish as a whole. */
-  private static Optional<Object> callNested(Leadership leadership, GuardedCall call) throws Exception {
+  private static Optional<Object> callNested(Leadership leadership, GuardedCall call)
+      throws Exception {
     try {
       // Counts the call, which can be on another thread than the job that started it.
       return leadership.call(call);
@@ -112,7 +114,8 @@ final class LeaderOnlyInterceptor {
     return call.call();
   }
 
-  private static Optional<Object> callOutermost(Leadership leadership, GuardedCall call) throws Exception {
+  private static Optional<Object> callOutermost(Leadership leadership, GuardedCall call)
+      throws Exception {
     if (!HAS_SPRING_JDBC) {
       return leadership.call(call);
     }
