@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.test.TestCoordinator;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Objects;
@@ -10,19 +11,24 @@ import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.springframework.beans.BeanWrapperImpl;
 
 @Tag("spring")
 class HealthTest {
+  /** Otherwise the shutdown waits 30 s for a job that waits for a connection. */
+  private static final String IMPATIENT = "spring.datasource.hikari.connection-timeout=2000";
+
   @Test
   void aReplicaOnStandbyIsToldFromOneThatIsCutOff(@TempDir Path folder) throws Exception {
     Server server =
         Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", folder.toString())
             .start();
     String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/./app";
-    try (Replica leader = Replica.start("a", url, "incumbent.ttl=5s")) {
+    try (Replica leader = Replica.start("a", url, "incumbent.ttl=5s", IMPATIENT)) {
       leader.awaitLeading();
-      try (Replica standby = Replica.start("b", url, "incumbent.ttl=5s")) {
+      try (Replica standby = Replica.start("b", url, "incumbent.ttl=5s", IMPATIENT)) {
         Replica.await(
             () -> election(standby).equals("{role=standby, leader=a}"), "it is connected");
         Replica.await(() -> election(leader).equals("{role=leading, leader=a}"), "it leads");
@@ -34,6 +40,30 @@ class HealthTest {
       }
     } finally {
       server.stop();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"false, UNKNOWN, UP", "true, DOWN, DOWN"})
+  void anOutageOfAnExternalCoordinatorFailsHealthOnlyOnRequest(
+      boolean downOnOutage, String own, String overall) throws Exception {
+    try (TestCoordinator coordinator = TestCoordinator.start();
+        Replica replica =
+            Replica.start(
+                "a",
+                Replica.memory("outage" + downOnOutage),
+                "incumbent.coordinator=" + coordinator.uri(),
+                "incumbent.ttl=2s",
+                "management.endpoints.web.exposure.include=health",
+                "incumbent.down-on-outage=" + downOnOutage)) {
+      Runnable unused = coordinator.cutOff("job");
+
+      Replica.await(() -> !replica.bean(ReplicaStatus.class).isConnected(), "it is cut off");
+
+      assertThat(status(replica)).isEqualTo(own);
+      Object endpoint = replica.bean("healthEndpoint", Object.class);
+      Object health = endpoint.getClass().getMethod("health").invoke(endpoint);
+      assertThat(new BeanWrapperImpl(health).getPropertyValue("status")).hasToString(overall);
     }
   }
 

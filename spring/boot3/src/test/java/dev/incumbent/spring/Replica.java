@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.test.TestCoordinator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Queue;
@@ -27,6 +28,7 @@ final class Replica implements AutoCloseable {
 
   private final String name;
   private final ConfigurableApplicationContext application;
+  private volatile Runnable wake = () -> {};
 
   private Replica(String name, ConfigurableApplicationContext application) {
     this.name = name;
@@ -35,6 +37,11 @@ final class Replica implements AutoCloseable {
 
   /** Starts one; all on a URL share the database. */
   static Replica start(String name, String url, String... properties) {
+    return start(List.of(Application.class), name, url, properties);
+  }
+
+  /** Starts one that consists of the given beans and configurations. */
+  static Replica start(List<Class<?>> beans, String name, String url, String... properties) {
     List<String> settings = new ArrayList<>(List.of(properties));
     addUnlessSet(settings, "incumbent.coordinator", "datasource");
     addUnlessSet(settings, "incumbent.ttl", "20s");
@@ -48,11 +55,13 @@ final class Replica implements AutoCloseable {
             + "org.springframework.boot.autoconfigure.orm.jpa.HibernateJpaAutoConfiguration");
     settings.add("spring.main.register-shutdown-hook=false");
     settings.add("logging.level.root=warn");
+    settings.add("logging.level.dev.incumbent.spring=info");
     // Two that start at once would set up the process's one logging system together.
     synchronized (Replica.class) {
       return new Replica(
           name,
-          new SpringApplicationBuilder(Application.class)
+          new SpringApplicationBuilder(Boot.class)
+              .sources(beans.toArray(Class<?>[]::new))
               .web(WebApplicationType.NONE)
               .run(settings.stream().map(it -> "--" + it).toArray(String[]::new)));
     }
@@ -79,6 +88,10 @@ final class Replica implements AutoCloseable {
     return application.getBean(bean, type);
   }
 
+  ConfigurableApplicationContext context() {
+    return application;
+  }
+
   /** The scheduled job. */
   Job job() {
     return bean(Job.class);
@@ -95,9 +108,18 @@ final class Replica implements AutoCloseable {
     await(() -> bean(LeaderElections.class).findLeadership("job").isPresent(), name + " leads");
   }
 
+  boolean leads(String election) {
+    return bean(LeaderElections.class).findLeadership(election).isPresent();
+  }
+
   /** The leadership under which its job runs. */
   Leadership leadership() {
     return bean(LeaderElections.class).findLeadership("job").orElseThrow();
+  }
+
+  /** Pauses it until it is stopped, which would otherwise wait for its lease. */
+  void pause(TestCoordinator coordinator) {
+    wake = coordinator.pause("job");
   }
 
   /** Tells this replica to stop leading, as an operator would. */
@@ -127,6 +149,7 @@ final class Replica implements AutoCloseable {
 
   /** Ends it in good order, as SIGTERM does. */
   void stop() {
+    wake.run();
     application.close();
   }
 
@@ -135,9 +158,16 @@ final class Replica implements AutoCloseable {
     stop();
   }
 
-  /** What a user writes. */
   @Configuration(proxyBeanMethods = false)
   @EnableAutoConfiguration
+  static class Boot {}
+
+  @Configuration(proxyBeanMethods = false)
+  @EnableScheduling
+  static class Scheduling {}
+
+  /** What a user writes. */
+  @Configuration(proxyBeanMethods = false)
   @EnableScheduling
   static class Application {
     @Bean

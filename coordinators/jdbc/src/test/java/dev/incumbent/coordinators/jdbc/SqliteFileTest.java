@@ -100,7 +100,7 @@ final class SqliteFileTest {
         assertThatThrownBy(() -> one.compareAndSet(ORDERS, 1, Stores.record(2, "second")))
             .isInstanceOf(LeadershipLostException.class)
             .hasMessageContaining("deleted or replaced");
-        assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("made anew");
+        assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("dropped or replaced");
         assertThat(two.read(ORDERS)).isEmpty();
       }
     }
@@ -112,7 +112,7 @@ final class SqliteFileTest {
     try (HikariDataSource pool = new HikariDataSource()) {
       pool.setJdbcUrl(url());
       pool.setMaximumPoolSize(1);
-      JdbcAddress address = JdbcAddress.of(pool);
+      JdbcAddress address = JdbcAddress.of(pool, Optional.empty());
       try (JdbcLeaseStore one =
           new JdbcLeaseStore(address, Stores.PATIENT, address.dialect().capabilities())) {
         assertThat(one.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
@@ -120,7 +120,7 @@ final class SqliteFileTest {
         try (JdbcLeaseStore two = Stores.open(url())) {
           assertThat(two.read(ORDERS)).isEmpty();
           assertThatThrownBy(() -> one.read(ORDERS)).isInstanceOf(LeadershipLostException.class);
-          assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("made anew");
+          assertThatThrownBy(() -> one.read(ORDERS)).hasMessageContaining("dropped or replaced");
         }
       }
     }
