@@ -26,7 +26,8 @@ import java.util.TreeSet;
  * @param health when it is checked, and when it counts as unhealthy; empty for never
  * @param preference when it takes the leadership back from a holder of lower priority; empty for
  *     never
- * @param onlyIfVacant granted at once, or the candidacy finishes without having led
+ * @param onlyIfVacant granted at once, or the candidacy finishes without having led. Over a store
+ *     it first watches out a lease or lock delay that seems to be a dead holder's
  * @param campaignAgainAfterLoss whether to campaign again once the work of a lost leadership has
  *     returned
  * @param lockDelay the pause between an end of its leadership that nobody confirmed (its session

@@ -67,6 +67,10 @@ public interface Elections {
    * its former leaders writes any more. The name is free; no token of it is ever granted again
    * (S-1). Keys that its leaders wrote stay. Observers are not told of it one by one.
    *
+   * <p>Over a store, the call first finds out whether the holder and the waiters are alive. That
+   * can take their TTLs, so use a client whose timeout allows for it. A small record remains as the
+   * election's token floor.
+   *
    * @return when it is removed; with {@code REJECTED} while anybody stands in it or leads it, or
    *     its lock delay runs, and {@code NOT_FOUND} if there is no such election
    */
@@ -112,8 +116,26 @@ public interface Elections {
    *
    * @param leaseLeftMillis the time left to the holder's lease; −1 if there is no holder, or the
    *     node asked does not know
+   * @param renewalAgeMillis over a store, the time since the holder's last renewal. It is advisory:
+   *     unless this client has seen the holder renew, it compares the wall clocks of two machines.
+   *     Empty without a holder, for a holder of an earlier version, and in the built-in cluster,
+   *     which ends a dead holder's lease itself
+   * @param stalled over a store, whether dead processes seem to block the election, so that a
+   *     candidate that keeps waiting will unblock it: the holder or a lock delay is overdue, or no
+   *     waiter has taken the vacant election. Advisory, and never true while it is paused
    */
-  record Listed(ElectionView view, long leaseLeftMillis) {}
+  record Listed(
+      ElectionView view, long leaseLeftMillis, OptionalLong renewalAgeMillis, boolean stalled) {
+    /** An election about whose renewals nothing is known. */
+    public Listed(ElectionView view, long leaseLeftMillis) {
+      this(view, leaseLeftMillis, OptionalLong.empty(), false);
+    }
+
+    /** Whether the holder's last renewal is older than its TTL, so that it is probably dead. */
+    public boolean isOverdue() {
+      return view.holder().filter(it -> renewalAgeMillis.orElse(0) > it.ttlMillis()).isPresent();
+    }
+  }
 
   /** A page of a listing. */
   record Page(List<Listed> elections, boolean more) {

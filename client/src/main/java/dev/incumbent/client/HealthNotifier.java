@@ -131,6 +131,7 @@ final class HealthNotifier {
       case DEGRADED ->
           Stream.of(it.why(), trouble.get())
               .filter(text -> !text.isEmpty())
+              .distinct()
               .collect(Collectors.joining(": "));
       case UNREACHABLE, CLOSED -> it.why();
     };

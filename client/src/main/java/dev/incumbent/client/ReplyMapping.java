@@ -43,8 +43,14 @@ final class ReplyMapping {
     }
     List<Elections.Listed> listed = new ArrayList<>();
     for (int i = 0; i < elections.views().size(); i++) {
+      Answer.Liveness liveness =
+          elections.liveness().isEmpty() ? Answer.Liveness.UNKNOWN : elections.liveness().get(i);
       listed.add(
-          new Elections.Listed(elections.views().get(i), elections.leaseLeftMillis().get(i)));
+          new Elections.Listed(
+              elections.views().get(i),
+              elections.leaseLeftMillis().get(i),
+              liveness.renewalAgeMillis(),
+              liveness.stalled()));
     }
     return new Elections.Page(listed, elections.more());
   }

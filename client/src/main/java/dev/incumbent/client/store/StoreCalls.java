@@ -6,6 +6,8 @@ import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.error.StoreThrottledException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -112,7 +114,11 @@ final class StoreCalls {
       return failed(opened, failure.getCause());
     }
     if (failure instanceof IncumbentException e) {
-      return failed(opened, codeOf(opened, e.code()), e.failure().message());
+      return new StoreEvent.Failed(
+          opened.call(),
+          Failure.of(codeOf(opened, e.code()), e.failure().message()),
+          e instanceof StoreDeniedException,
+          e instanceof StoreThrottledException throttled ? throttled.retryAfter() : Duration.ZERO);
     }
     return failed(
         opened,

@@ -74,7 +74,7 @@ public final class StoreCoordinators {
         config.timeout().map(Duration::toNanos).map(OptionalLong::of).orElse(OptionalLong.empty());
     List<String> addresses = List.of(label);
     ClientSettings settings =
-        new ClientSettings(config.timings(), config.label(), addresses, timeout, wallGain);
+        new ClientSettings(config.timings(), config.label(), addresses, timeout, wallGain, false);
     SecureRandom random = new SecureRandom();
     Clocks clocks = Clocks.ofSystem();
     StoreNode.Setup setup =

@@ -218,6 +218,11 @@ final class StoreNode implements Transport {
     }
 
     @Override
+    public void reportDenial(StoreAction.ReportDenial action) {
+      client.accept(new ClientEvent.Denied(action.cause()));
+    }
+
+    @Override
     public void log(StoreAction.Log action) {
       (action.outage() ? OUTAGES : LOG).log(Level.WARNING, action.message());
     }

@@ -57,6 +57,21 @@ record ElectionConditions(
     return new ElectionConditions(now, lockDelay, raises, failedPromotion, notes, lastRun);
   }
 
+  /**
+   * The same with the pause and the notes of conditions that were seen before a rollback, unless an
+   * operator has acted here since: then the newest note is one that they lack.
+   */
+  ElectionConditions withOperatorActsOf(ElectionConditions seen) {
+    boolean actedSince =
+        !notes.isEmpty()
+            && !seen.notes.contains(notes.get(0))
+            && (seen.notes.isEmpty() || notes.get(0).atMillis() >= seen.notes.get(0).atMillis());
+    return actedSince
+        ? this
+        : new ElectionConditions(
+            seen.paused, lockDelay, raises, failedPromotion, seen.notes, lastRun);
+  }
+
   ElectionConditions withLockDelay(Optional<LockDelay> now) {
     return new ElectionConditions(paused, now, raises, failedPromotion, notes, lastRun);
   }

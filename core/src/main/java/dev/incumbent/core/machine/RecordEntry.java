@@ -4,6 +4,7 @@ import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.session.SessionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 
@@ -37,6 +38,13 @@ public record RecordEntry(
   public RecordEntry withoutAsked() {
     return new RecordEntry(
         writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, List.of());
+  }
+
+  /** The same with more decided commands. */
+  public RecordEntry alsoDeciding(List<Command> more) {
+    List<Command> all = new ArrayList<>(decided);
+    all.addAll(more);
+    return new RecordEntry(writer, randomHigh, randomLow, floor, mayGrant, all, rejoins, asked);
   }
 
   /** The same without the candidates that the record lost. */

@@ -50,6 +50,27 @@ final class RecordLength {
 
   private RecordLength() {}
 
+  /**
+   * The record as a renewal writes it: without the events that are older than the last {@value
+   * #MARKS_KEPT} writes, which is some three leases. If no event is left, the older writes were
+   * renewals too, and their names are forgotten.
+   */
+  static RecordState steady(RecordState record) {
+    RecordState.Extras extras = record.extras();
+    long oldest = record.index() - MARKS_KEPT;
+    List<ElectionEvent> events = new ArrayList<>();
+    long forgottenUpTo = extras.forgottenUpTo();
+    for (ElectionEvent event : extras.events()) {
+      if (event.position().index() > oldest) {
+        events.add(event);
+      } else {
+        forgottenUpTo = event.position().index();
+      }
+    }
+    List<RecordState.Mark> marks = events.isEmpty() ? newest(extras.marks()) : extras.marks();
+    return record.with(new RecordState.Extras(extras.reserved(), marks, events, forgottenUpTo));
+  }
+
   /** The record with as little forgotten as makes it fit; longer than that if nothing does. */
   static RecordState.Fitted within(RecordState record, int bytes) {
     RecordState shorter = record;

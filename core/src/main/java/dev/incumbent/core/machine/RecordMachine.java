@@ -70,7 +70,9 @@ final class RecordMachine {
     storeHints();
     forgetIdle();
     RecordState.Mark mark = new RecordState.Mark(draft.index(), entry.randomLow());
-    return new RecordWrite(after(mark, results, reserved), mark, results);
+    RecordState after = after(mark, results, reserved);
+    return new RecordWrite(
+        entry.asked().isEmpty() ? RecordLength.steady(after) : after, mark, results);
   }
 
   /** A record has no log: whoever writes it decides. What was applied before is never refused. */
@@ -265,9 +267,33 @@ final class RecordMachine {
             .flatMap(ElectionRecord::holder)
             .filter(grant -> grant.token().value() > now.lastToken());
     Optional<ElectionRecord> election = now.state().tables().election(now.name());
-    return lost.isPresent() && election.isPresent()
-        ? withLost(now, election.get(), lost.get(), atMillis)
-        : now;
+    RecordState healed =
+        lost.isPresent() && election.isPresent()
+            ? withLost(now, election.get(), lost.get(), atMillis)
+            : now;
+    return seen.state()
+        .tables()
+        .election(seen.name())
+        .map(it -> withSeen(healed, it.upkeep()))
+        .orElse(healed);
+  }
+
+  /** Restores the completed run and the operators' pause or resumption that a rollback lost. */
+  private static RecordState withSeen(RecordState now, ElectionConditions seen) {
+    StateTables tables = now.state().tables();
+    Optional<ElectionRecord> election = tables.election(now.name());
+    if (election.isEmpty()) {
+      return now;
+    }
+    ElectionConditions kept = election.get().upkeep().withOperatorActsOf(seen);
+    boolean readable = true;
+    for (SessionRecord session : tables.sessions().values()) {
+      readable &= session.reads() >= RecordCodec.VERSION;
+    }
+    if (readable && seen.lastRun().isPresent()) {
+      kept = kept.withRun(seen.lastRun().get());
+    }
+    return now.with(tables.with(election.get().withUpkeep(kept)));
   }
 
   private static RecordState withLost(

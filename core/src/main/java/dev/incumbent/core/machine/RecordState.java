@@ -232,6 +232,14 @@ public final class RecordState {
     return List.copyOf(order);
   }
 
+  /** The longest TTL among the sessions whose candidates wait; 0 if none does. */
+  public long longestWaiterTtlMillis() {
+    return turns().stream()
+        .mapToLong(id -> state.tables().session(id).orElseThrow().ttlMillis())
+        .max()
+        .orElse(0);
+  }
+
   /** Whether that candidate waits, or leads. */
   public boolean stands(SessionId session, CandidateName candidate) {
     Campaign.Standing standing = new Campaign.Standing(name, candidate);
@@ -308,7 +316,8 @@ public final class RecordState {
 
   /**
    * This record, which went back, with what {@code seen} knows better: each of that holder's
-   * leaderships that it lost has ended, {@code RESTORED}, and not cleanly.
+   * leaderships that it lost has ended, {@code RESTORED}, and not cleanly; a completed run, a pause
+   * and a resumption are kept.
    */
   public RecordState healedBy(RecordState seen, long atMillis) {
     return RecordMachine.heal(this, seen, atMillis);

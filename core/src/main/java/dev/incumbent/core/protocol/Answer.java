@@ -7,6 +7,7 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.NodeView;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** The answer to a {@link Query}. */
 public sealed interface Answer {
@@ -29,18 +30,30 @@ public sealed interface Answer {
    *
    * @param leaseLeftMillis for each, the time left to its holder's lease as the leader counts it;
    *     −1 if there is no holder or the node asked does not know
+   * @param liveness for each, or empty. Only a client's private node fills it: it is not encoded
    */
-  record Elections(List<ElectionView> views, List<Long> leaseLeftMillis, boolean more)
+  record Elections(
+      List<ElectionView> views, List<Long> leaseLeftMillis, boolean more, List<Liveness> liveness)
       implements Answer {
+    public Elections(List<ElectionView> views, List<Long> leaseLeftMillis, boolean more) {
+      this(views, leaseLeftMillis, more, List.of());
+    }
+
     public Elections {
       views = List.copyOf(views);
       leaseLeftMillis = List.copyOf(leaseLeftMillis);
+      liveness = List.copyOf(liveness);
     }
 
     @Override
     public <R> R match(Cases<R> cases) {
       return cases.elections(this);
     }
+  }
+
+  /** As the fields of the same names in {@link dev.incumbent.election.Elections.Listed}. */
+  record Liveness(OptionalLong renewalAgeMillis, boolean stalled) {
+    public static final Liveness UNKNOWN = new Liveness(OptionalLong.empty(), false);
   }
 
   /** A key's value, empty if it does not exist. */

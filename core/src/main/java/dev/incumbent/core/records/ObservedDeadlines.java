@@ -44,6 +44,16 @@ final class ObservedDeadlines {
     running.forEach(delay -> delays.putIfAbsent(delay, nanos));
   }
 
+  /** Whether the current beat was seen to appear, rather than found at the first read. */
+  boolean sawRenewal() {
+    return lease.since().isPresent() && lease.sawChange();
+  }
+
+  /** For how long the holder's beat has been seen unchanged; 0 without a holder. */
+  long beatAgeMillis(long nanos) {
+    return (nanos - lease.since().orElse(nanos)) / 1_000_000;
+  }
+
   /** When the holder's lease is over. */
   OptionalLong leaseEnd(RecordState state) {
     return after(lease.since(), state.lease().map(RecordState.Lease::ttlMillis));
@@ -121,13 +131,21 @@ final class ObservedDeadlines {
   private static final class UnchangedTimer<K> {
     private Optional<K> key = Optional.empty();
     private long sinceNanos;
+    private boolean seen;
+    private boolean sawChange;
 
     /** Sees it as it is now; what changed, or came, is counted from here. */
     void see(Optional<K> now, long nanos) {
       if (!now.equals(key)) {
         key = now;
         sinceNanos = nanos;
+        sawChange = seen;
       }
+      seen = true;
+    }
+
+    boolean sawChange() {
+      return sawChange;
     }
 
     /** When it was first seen as it is; empty if there is nothing to be seen. */

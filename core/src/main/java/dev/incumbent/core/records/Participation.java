@@ -8,6 +8,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.records.PendingWrite.Asked;
 import dev.incumbent.error.Failure;
+import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -21,7 +22,8 @@ import java.util.OptionalLong;
  *
  * <p>Guarantees: S-1 (a new token is above the largest that this process has seen), S-9 ({@link
  * UnconfirmedWrites}), lease rule 1 (a renewal counts once a write that began after it had arrived
- * has taken effect), L-4 ({@link TakeoverOrder}).
+ * has taken effect), L-4 ({@link TakeoverOrder}), L-1 without candidates ({@link
+ * DeadProcessWatch}).
  */
 final class Participation {
   /** A version lasts for four thousand million writes. */
@@ -31,6 +33,7 @@ final class Participation {
   private final LocalSession session;
   private final ReportedState told;
   private final UnconfirmedWrites doubts;
+  private final DeadProcessWatch dead;
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private long renewalStamp;
   private long writtenStamp;
@@ -40,6 +43,7 @@ final class Participation {
     this.session = session;
     this.told = new ReportedState(session);
     this.doubts = new UnconfirmedWrites();
+    this.dead = new DeadProcessWatch(desk, session);
   }
 
   LocalSession session() {
@@ -51,7 +55,17 @@ final class Participation {
   }
 
   boolean isActive() {
-    return told.hasPart() || !asked.isEmpty() || !doubts.isEmpty();
+    return told.hasPart() || !asked.isEmpty() || !doubts.isEmpty() || dead.isRevoking();
+  }
+
+  /**
+   * A record was accepted.
+   *
+   * @param granting whether a write of this process made it
+   */
+  void accepted(RecordState state, boolean granting) {
+    told.sync(state, granting);
+    dead.see(state);
   }
 
   void ask(Command command, long sequence, Optional<Operation> operation) {
@@ -73,6 +87,8 @@ final class Participation {
   /** The session closes: nothing is entered any more, and what the record knows of it ends. */
   void close(boolean known) {
     told.forgetStanding();
+    // No write has carried such a request, and its waiters have not had their time.
+    asked.removeIf(it -> dead.awaitsRollCall(it) && !doubts.contain(it));
     if (known || isActive()) {
       ask(new Command.CloseSession(session.id()), 0, Optional.empty());
     }
@@ -97,20 +113,35 @@ final class Participation {
     }
     TakeoverOrder turn = turn(known, watches, guardNanos);
     OptionalLong decided =
-        told.hasPart() ? watches.next(known.state(), session.id()) : OptionalLong.empty();
+        decides(known, watches) ? watches.next(known.state(), session.id()) : OptionalLong.empty();
     if (decided.isPresent()) {
       decided = OptionalLong.of(decided.getAsLong() + patience(turn));
     }
-    boolean waits = !told.queued().isEmpty() || !asked.isEmpty();
+    boolean waits = !told.queued().isEmpty() || entersIfVacant();
     OptionalLong own = waits ? turn.atNanos() : OptionalLong.empty();
-    return MonotonicTimes.earlier(decided, own);
+    OptionalLong rollCall = asked.isEmpty() ? OptionalLong.empty() : dead.wakeAt(asked.getFirst());
+    return MonotonicTimes.earlier(MonotonicTimes.earlier(decided, own), rollCall);
+  }
+
+  /** Whether this session ends the leases and delays that it has watched to their end. */
+  private boolean decides(KnownRecord known, ObservedDeadlines watches) {
+    return told.hasPart() || entersIfVacant() || dead.isRevoking() || isDeferred(known, watches);
+  }
+
+  private boolean entersIfVacant() {
+    return !asked.isEmpty() && asked.getFirst().isOnlyIfVacant();
+  }
+
+  private boolean isDeferred(KnownRecord known, ObservedDeadlines watches) {
+    return !asked.isEmpty()
+        && dead.defers(asked.getFirst(), asked.size() == 1, known.state(), watches);
   }
 
   /** The write that is due now, if any is. */
   Optional<PendingWrite> next(KnownRecord known, ObservedDeadlines watches, WriteContext now) {
     while (true) {
       TakeoverOrder turn = turn(known, watches, now.guardNanos());
-      Optional<Asked> first = ready(known, turn);
+      Optional<Asked> first = isDeferred(known, watches) ? Optional.empty() : ready(known, turn);
       RecordEntry entry = withRoom(known, entry(known, watches, turn, now, first));
       if (!isDue(known, turn, now, entry)) {
         return Optional.empty();
@@ -119,11 +150,16 @@ final class Participation {
       boolean isDueAnyway = !entry.decided().isEmpty() || now.mustHeal();
       Optional<Failure> tooLong =
           first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after()));
+      Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
+      Optional<PendingWrite> rollCall =
+          first.filter(it -> failed.isPresent()).flatMap(it -> rollCall(known, entry, it));
+      if (rollCall.isPresent()) {
+        return rollCall;
+      }
       if (tooLong.isPresent() && isDueAnyway) {
         RecordWrite others = known.state().apply(entry.withoutAsked());
         return Optional.of(attempt(known, others, Optional.empty()));
       }
-      Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
       boolean isShown = tooLong.isPresent() || isShownByReads(known);
       if (failed.isEmpty() || isDueAnyway || !isShown) {
         return Optional.of(attempt(known, write, first));
@@ -134,6 +170,31 @@ final class Participation {
       }
       settle(first.get(), new OperationResult.Failed(failed.get()));
     }
+  }
+
+  /** The write that drops all other waiters, if they alone obstruct the request. */
+  private Optional<PendingWrite> rollCall(KnownRecord known, RecordEntry entry, Asked request) {
+    RecordState state = known.state();
+    List<Command> drops = new ArrayList<>();
+    for (SessionId waiter : state.turns()) {
+      if (!waiter.equals(session.id()) && state.heldBy(waiter).isEmpty()) {
+        drops.add(new Command.ExpireSession(waiter, state.nextTerm()));
+      }
+    }
+    if (drops.isEmpty() || !dead.mayCallRoll(request)) {
+      return Optional.empty();
+    }
+    RecordEntry cleared = entry.alsoDeciding(drops);
+    RecordWrite trial = state.apply(cleared);
+    if (failure(trial).isPresent() || excess(known, trial.after()).isPresent()) {
+      return Optional.empty();
+    }
+    dead.callsRoll(
+        request.isRemoval()
+            ? state.longestWaiterTtlMillis() * 1_000_000
+            : TakeoverOrder.turnNanos(session, desk.pollNanos()));
+    return Optional.of(
+        attempt(known, state.apply(cleared.withoutAsked()), Optional.empty()).asRollCall(request));
   }
 
   /**
@@ -179,16 +240,15 @@ final class Participation {
       TakeoverOrder turn,
       WriteContext now,
       Optional<Asked> first) {
-    boolean entersNow = first.filter(Asked::isOnlyIfVacant).isPresent();
     List<Command> decided = new ArrayList<>();
     if (told.isGhost(known.state())) {
       decided.add(new Command.ExpireSession(session.id(), known.state().nextTerm()));
     }
-    if (told.hasPart() || entersNow) {
+    if (decides(known, watches)) {
       long past = desk.nanos() - patience(turn);
       decided.addAll(watches.decided(known.state(), session.id(), past));
     }
-    if ((isWaiting() || entersNow) && turn.hasCome(desk.nanos())) {
+    if ((isWaiting() || entersIfVacant()) && turn.hasCome(desk.nanos())) {
       decided.addAll(turn.passesOver(known.state().nextTerm()));
     }
     return new RecordEntry(
@@ -262,7 +322,7 @@ final class Participation {
         after.view().flatMap(view -> view.holder().map(it -> it.candidate().value())).orElse("");
     StoredRecord next = new StoredRecord(version, after.lastToken(), holder, fitted.body());
     RecordWrite write = new RecordWrite(after, whole.mark(), whole.results());
-    return new PendingWrite(known.version(), next, write, first, desk.stamp());
+    return new PendingWrite(known.version(), next, write, first, desk.stamp(), Optional.empty());
   }
 
   /**
@@ -288,6 +348,7 @@ final class Participation {
   void confirmed(PendingWrite attempt) {
     writtenStamp = Math.max(writtenStamp, attempt.stamp());
     doubts.clear();
+    attempt.rollCall().ifPresent(dead::calledRoll);
     attempt
         .asked()
         .ifPresent(
@@ -322,6 +383,7 @@ final class Participation {
   private void settle(Asked it, OperationResult result) {
     asked.remove(it);
     if (it.operation().isPresent()) {
+      dead.applied(it.operation().get(), result);
       session.answer(it.sequence(), result);
     }
   }

@@ -11,9 +11,20 @@ import java.util.Optional;
  *
  * @param baseVersion the version that it replaces; 0 for a new record
  * @param stamp the number of the event at which it was sent
+ * @param rollCall the request for which it drops all waiters ({@link DeadProcessWatch})
  */
 record PendingWrite(
-    long baseVersion, StoredRecord next, RecordWrite write, Optional<Asked> asked, long stamp) {
+    long baseVersion,
+    StoredRecord next,
+    RecordWrite write,
+    Optional<Asked> asked,
+    long stamp,
+    Optional<Asked> rollCall) {
+
+  /** The same as a roll call for that request. */
+  PendingWrite asRollCall(Asked request) {
+    return new PendingWrite(baseVersion, next, write, asked, stamp, Optional.of(request));
+  }
 
   /**
    * What the client's session asks of an election.
@@ -26,6 +37,10 @@ record PendingWrite(
       return operation
           .filter(it -> it instanceof Operation.Campaign || it instanceof Operation.UpdateMetadata)
           .isPresent();
+    }
+
+    boolean isRemoval() {
+      return operation.filter(Operation.Remove.class::isInstance).isPresent();
     }
 
     /** Whether the client must be granted by this very operation, or not enter at all. */

@@ -1,16 +1,30 @@
 package dev.incumbent.core.records;
 
+import dev.incumbent.core.machine.RecordState;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Decides when a record is read: on demand, and periodically while it is followed. */
+/**
+ * Decides when a record is read: on demand, on a notification, and periodically while it is
+ * followed.
+ *
+ * <p>A holder renews every fifth of its TTL, and a store that pushes notifies each renewal. While
+ * those notifications arrive, the next poll is a quarter of the TTL away and so never happens. If
+ * one is missing, polling returns to the store's own interval until the next notification.
+ */
 final class PollSchedule {
+  private static final int POLLS_A_LEASE = 4;
+
   private final RecordStep step;
   private long wantedStamp;
   private long pollNanos;
+  private long intervalNanos;
+  private boolean notified;
 
   PollSchedule(RecordStep step) {
     this.step = step;
+    pollNanos = step.nanos();
+    intervalNanos = step.pollNanos();
   }
 
   /** Asks for a read that starts at this event or later. */
@@ -23,9 +37,30 @@ final class PollSchedule {
     wantedStamp = Math.max(wantedStamp, stamp);
   }
 
+  /** The store notified a change. */
+  void notified() {
+    notified = true;
+    want();
+  }
+
   /** The record was read: the next poll is one interval away. */
-  void wasRead() {
-    pollNanos = step.nanos() + step.pollNanos();
+  void wasRead(RecordState state) {
+    long slowNanos = state.lease().map(it -> it.ttlMillis() * 1_000_000 / POLLS_A_LEASE).orElse(0L);
+    intervalNanos = Math.max(step.pollNanos(), notified ? slowNanos : 0);
+    pollNanos = step.nanos() + intervalNanos;
+  }
+
+  /** A read starts. If no notification came for a whole interval, none is expected any more. */
+  void reading() {
+    boolean wasSlow = intervalNanos > step.pollNanos();
+    if (wasSlow && pollNanos - step.nanos() <= 0) {
+      notified = false;
+    }
+  }
+
+  /** The time that was planned between the last read and the next. */
+  long intervalNanos() {
+    return intervalNanos;
   }
 
   /** Whether a read must precede any write. */

@@ -60,13 +60,24 @@ public final class RecordCoordinator {
     renewing = new RenewalRounds(desk, calls, tracks);
     sessions = new LocalSessionLifecycle(desk, tracks, renewing);
     reads = new StoreReads(desk, calls, tracks, self);
-    contact = new StoreReachability(desk, calls, self);
+    contact =
+        new StoreReachability(desk, calls, self, () -> renewing.hasSession() || tracks.anyActive());
   }
 
   /** Something happened at that time: what is to be done now, in this order. */
   public List<StoreAction> on(StoreEvent event, ClockReading now) {
     desk.begin(now);
-    event.match(new Dispatch());
+    Optional<? extends StoreEvent> next = Optional.of(event);
+    while (next.isPresent()) {
+      next.get().match(new Dispatch());
+      settle();
+      next = calls.takeWithheld();
+    }
+    calls.denials().settle();
+    return desk.take();
+  }
+
+  private void settle() {
     tracks.wake();
     do {
       renewing.settle(tracks.settle());
@@ -74,13 +85,13 @@ public final class RecordCoordinator {
     observers.settle();
     sessions.settle();
     contact.settle();
-    return desk.take();
   }
 
   /** When {@link StoreEvent.Woken} is due, if nothing happens before. */
   public OptionalLong wakeAtNanos() {
     return MonotonicTimes.earlier(
-        MonotonicTimes.earlier(tracks.wakeAt(), contact.wakeAt()),
+        MonotonicTimes.earlier(
+            tracks.wakeAt(), MonotonicTimes.earlier(contact.wakeAt(), calls.denials().wakeAt())),
         MonotonicTimes.earlier(renewing.wakeAt(), observers.wakeAt()));
   }
 
@@ -227,7 +238,9 @@ public final class RecordCoordinator {
     public void failed(Failure failure) {
       if (!self.saysWhy) {
         self.saysWhy = true;
-        desk.act(new StoreAction.Log(true, "no election can be held now: " + failure.message()));
+        boolean denied = calls.denials().isDenied(StoreDenials.LOGIN);
+        String prefix = denied ? "" : "no election can be held now: ";
+        desk.act(new StoreAction.Log(true, prefix + failure.message()));
       }
       refuse(Failure.of(FailureCode.UNAVAILABLE, failure.message()));
     }

@@ -181,7 +181,7 @@ final class RecordKnowledge {
     known = Optional.of(now);
     rollbacks.accepted(now.state());
     watches.see(now.state(), step.nanos());
-    part.get().ifPresent(it -> it.told().sync(now.state(), granting));
+    part.get().ifPresent(it -> it.accepted(now.state(), granting));
     accepted.run();
   }
 

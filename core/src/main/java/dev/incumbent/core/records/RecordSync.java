@@ -50,7 +50,8 @@ final class RecordSync {
   private final Listener listener;
   private final ElectionName name;
   private final PollSchedule polls;
-  private final StoreRetryTimer retrying;
+  private final StoreRetryTimer readRetries;
+  private final StoreRetryTimer writeRetries;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
   private Optional<Participation> part = Optional.empty();
@@ -64,7 +65,8 @@ final class RecordSync {
     this.listener = listener;
     this.name = name;
     this.polls = new PollSchedule(step);
-    this.retrying = new StoreRetryTimer(step);
+    this.readRetries = new StoreRetryTimer(step);
+    this.writeRetries = new StoreRetryTimer(step);
     this.staleReads = new StaleReadGuard(step);
     this.knowledge =
         new RecordKnowledge(step, name, this::part, staleReads, () -> listener.accepted(this));
@@ -113,6 +115,18 @@ final class RecordSync {
     polls.want();
   }
 
+  /** The store notified a change of the record. */
+  void notified() {
+    polls.notified();
+  }
+
+  /** What this process has counted of that record's lease; nothing if it knows another lease. */
+  ObservedDeadlines watchesOf(RecordState state) {
+    boolean same =
+        knowledge.known().filter(it -> it.state().lease().equals(state.lease())).isPresent();
+    return same ? knowledge.watches() : new ObservedDeadlines();
+  }
+
   /** The time left to the holder's lease as it is counted here. */
   OptionalLong leaseLeftMillis() {
     OptionalLong end =
@@ -145,8 +159,11 @@ final class RecordSync {
     if (busy) {
       return OptionalLong.empty();
     }
-    if (retrying.isWaiting()) {
-      return OptionalLong.of(retrying.atNanos());
+    if (readRetries.isWaiting()) {
+      return OptionalLong.of(readRetries.atNanos());
+    }
+    if (writeRetries.isWaiting()) {
+      return OptionalLong.of(writeRetries.atNanos());
     }
     if (staleReads.isWaiting()) {
       return OptionalLong.of(staleReads.atNanos());
@@ -162,7 +179,7 @@ final class RecordSync {
 
   /** Begins the call that is due, if any is. */
   void step() {
-    if (busy || retrying.isWaiting() || staleReads.isWaiting()) {
+    if (busy || readRetries.isWaiting() || writeRetries.isWaiting() || staleReads.isWaiting()) {
       return;
     }
     Optional<KnownRecord> known = knowledge.known();
@@ -171,6 +188,7 @@ final class RecordSync {
     }
     if (!busy && mustRead()) {
       busy = true;
+      polls.reading();
       calls.read(name, new ReadCall(step.stamp(), step.nanos()));
     }
   }
@@ -201,7 +219,7 @@ final class RecordSync {
         askedNanos = OptionalLong.of(sentNanos);
       }
       knowledge.answeredBy(
-          sighting.server(), calls.failures(), step.pollNanos() + longestCallNanos());
+          sighting.server(), calls.failures(), polls.intervalNanos() + longestCallNanos());
       wasRead(sighting.stored(), stamp);
     }
 
@@ -210,7 +228,7 @@ final class RecordSync {
       answered();
       knowledge.readFailed();
       loseIfGone(failure);
-      backOff(failure);
+      backOff(failure, readRetries, StoreDenials.readOf(name));
     }
   }
 
@@ -226,14 +244,17 @@ final class RecordSync {
     long version = stored.map(StoredRecord::version).orElse(0L);
     try {
       RecordState state = knowledge.stateAt(version).orElseGet(() -> decode(stored));
-      retrying.succeeded();
-      polls.wasRead();
+      readRetries.succeeded();
+      polls.wasRead(state);
       knowledge.wasRead(new KnownRecord(version, state, stamp));
       if (staleReads.mustReadAgain()) {
         polls.want();
       }
     } catch (CodecException e) {
-      backOff(Failure.of(FailureCode.UNAVAILABLE, "record '" + name + "' is unreadable: " + e));
+      backOff(
+          Failure.of(FailureCode.UNAVAILABLE, "record '" + name + "' is unreadable: " + e),
+          readRetries,
+          StoreDenials.readOf(name));
     }
   }
 
@@ -265,7 +286,7 @@ final class RecordSync {
     @Override
     public void wasSet(boolean done) {
       answered();
-      retrying.succeeded();
+      writeRetries.succeeded();
       if (done) {
         if (step.capabilities().staleReads()) {
           askedNanos = OptionalLong.of(sentNanos);
@@ -288,7 +309,7 @@ final class RecordSync {
       }
       knowledge.wasNotWritten();
       loseIfGone(failure);
-      backOff(failure);
+      backOff(failure, writeRetries, StoreDenials.writeOf(name));
     }
   }
 
@@ -304,10 +325,21 @@ final class RecordSync {
     }
   }
 
-  private void backOff(Failure failure) {
+  /** Reads and writes back off separately: a read that succeeds says nothing about writes. */
+  private void backOff(Failure failure, StoreRetryTimer retries, String call) {
+    boolean denied = calls.denials().isDenied(call);
+    // NO_QUORUM fails a user's call immediately, whereas UNAVAILABLE is retried until its timeout.
+    Failure told =
+        denied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
     // Whatever became of that call: it was none of what is not in doubt.
-    part.ifPresent(it -> it.unavailable(step.unavailable(failure)));
-    retrying.failed();
+    part.ifPresent(it -> it.unavailable(told));
+    if (denied && part.flatMap(it -> it.told().held()).isEmpty()) {
+      retries.denied();
+    } else if (part.isPresent()) {
+      retries.failed(longestCallNanos());
+    } else {
+      retries.failed();
+    }
   }
 
   private void answered() {

@@ -53,6 +53,10 @@ final class RecordSyncs implements RecordSync.Listener {
     return new ArrayList<>(byName.values());
   }
 
+  boolean anyActive() {
+    return byName.values().stream().anyMatch(RecordSync::isActive);
+  }
+
   /** The track of that election, if there is one. */
   Optional<RecordSync> find(ElectionName name) {
     return Optional.ofNullable(byName.get(name));
@@ -74,7 +78,7 @@ final class RecordSyncs implements RecordSync.Listener {
         .filter(RecordSync::isActive)
         .ifPresent(
             track -> {
-              track.want();
+              track.notified();
               touched.add(name);
             });
   }

@@ -21,13 +21,12 @@ import java.util.TreeSet;
  * <p>What arrives while a round of writes is under way waits for the next round.
  */
 final class RenewalRounds {
-  private static final long RETRY_NANOS = 100_000_000;
-
   private record Renewal(long number, long stamp, boolean opens) {}
 
   private final RecordStep desk;
   private final StoreCallTable calls;
   private final RecordSyncs tracks;
+  private final StoreRetryTimer retries;
   private final ArrayDeque<Renewal> waiting = new ArrayDeque<>();
   private final TreeSet<ElectionName> heldUpBy = new TreeSet<>();
   private Optional<LocalSession> session = Optional.empty();
@@ -39,6 +38,7 @@ final class RenewalRounds {
     this.desk = desk;
     this.calls = calls;
     this.tracks = tracks;
+    this.retries = new StoreRetryTimer(desk);
   }
 
   /** From now on it is this session that is renewed. */
@@ -53,6 +53,11 @@ final class RenewalRounds {
   void arrived(long number, boolean opens) {
     waiting.removeIf(it -> it.number() == number);
     waiting.add(new Renewal(number, desk.stamp(), opens));
+  }
+
+  /** Whether a session is open, whose renewals call the store regularly. */
+  boolean hasSession() {
+    return session.isPresent();
   }
 
   OptionalLong wakeAt() {
@@ -122,13 +127,15 @@ final class RenewalRounds {
     @Override
     public void listed(List<ElectionName> names) {
       asking = false;
+      retries.succeeded();
     }
 
     @Override
     public void failed(Failure failure) {
       asking = false;
       refuseOpens(failure);
-      askAtNanos = OptionalLong.of(desk.nanos() + RETRY_NANOS);
+      retries.failed(session.map(it -> it.ttlMillis() * 1_000_000 / 4).orElse(Long.MAX_VALUE));
+      askAtNanos = OptionalLong.of(retries.atNanos());
     }
   }
 

@@ -1,30 +1,71 @@
 package dev.incumbent.core.records;
 
 import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.election.ElectionView;
+import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The holder's wall clock at its last write, which is its last renewal.
+ * Estimates from wall-clock timestamps whether an election is stalled by dead processes. The holder
+ * stores its wall clock with each write, and so with each renewal.
  *
- * <p>The stamp is advisory: it is compared with another machine's clock, so it never ends a lease.
- * It only decides whether a lease is worth watching, and what people are shown.
+ * <p>A timestamp is advisory: it is compared with another machine's clock, so it never ends a lease
+ * or a delay (S-2). It only decides whether one is worth watching, and what people are shown. Once
+ * this process has seen the holder renew, its own monotonic clock replaces the timestamp.
  */
 final class RenewalStamp {
   /** The name of the hint. */
   static final String HINT = "at";
 
-  private RenewalStamp() {}
+  private final RecordStep step;
+  private final RecordState state;
+  private final ObservedDeadlines watches;
 
-  /** The age of the last renewal; empty without a holder, or if the holder writes no stamp. */
-  static OptionalLong ageMillis(RecordState state, long wallMillis) {
+  RenewalStamp(RecordStep step, RecordState state, ObservedDeadlines watches) {
+    this.step = step;
+    this.state = state;
+    this.watches = watches;
+  }
+
+  /** The age of the last renewal; empty without a holder, or if that is not known. */
+  OptionalLong ageMillis() {
+    long watchedMillis = watches.beatAgeMillis(step.nanos());
+    if (watches.sawRenewal()) {
+      return OptionalLong.of(watchedMillis);
+    }
     return state.holderHint(HINT).filter(text -> text.matches("-?[0-9]{1,18}")).stream()
-        .mapToLong(text -> Math.max(0, wallMillis - Long.parseLong(text)))
+        .mapToLong(text -> Math.max(watchedMillis, step.wallMillis() - Long.parseLong(text)))
         .findFirst();
   }
 
-  /** Whether the holder seems dead: its last renewal is older than its TTL. */
-  static boolean isOverdue(RecordState state, long wallMillis) {
-    long ageMillis = ageMillis(state, wallMillis).orElse(0);
-    return state.lease().filter(lease -> ageMillis > lease.ttlMillis()).isPresent();
+  /**
+   * Whether the holder seems dead: it has not renewed for its TTL. An earlier version stores no
+   * timestamp, so its grant is taken for its last renewal until it is seen to renew.
+   */
+  boolean isHolderOverdue() {
+    return state
+        .view()
+        .flatMap(ElectionView::holder)
+        .filter(it -> ageMillis().orElse(step.wallMillis() - it.grantedAtMillis()) > it.ttlMillis())
+        .isPresent();
+  }
+
+  /** Whether a lock delay seems to have passed without any process watching it. */
+  boolean isLockDelayOverdue() {
+    Optional<ElectionView> view = state.view();
+    long endedAtMillis =
+        view.flatMap(it -> it.history().stream().findFirst())
+            .map(ElectionView.Past::endedAtMillis)
+            .orElse(0L);
+    return view.flatMap(it -> it.conditions().lockDelay())
+        .filter(delay -> step.wallMillis() - endedAtMillis > delay.millis())
+        .isPresent();
+  }
+
+  /** Whether a candidate that keeps watching will probably unblock the election. */
+  boolean isStalled() {
+    boolean paused = state.view().filter(it -> it.conditions().paused()).isPresent();
+    boolean untaken = state.isOpen() && !state.turns().isEmpty();
+    return !paused && (untaken || isHolderOverdue() || isLockDelayOverdue());
   }
 }

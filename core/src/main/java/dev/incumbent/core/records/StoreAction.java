@@ -24,6 +24,8 @@ public sealed interface StoreAction {
     void list(ListNames action);
 
     void log(Log action);
+
+    void reportDenial(ReportDenial action);
   }
 
   /** Takes the action apart: calls the one method of {@code cases} that is its kind's. */
@@ -76,6 +78,18 @@ public sealed interface StoreAction {
     @Override
     public void match(Cases cases) {
       cases.list(this);
+    }
+  }
+
+  /**
+   * Tell the client that the store rejects its login or its calls, for its health.
+   *
+   * @param cause empty once it no longer does
+   */
+  record ReportDenial(Optional<String> cause) implements StoreAction {
+    @Override
+    public void match(Cases cases) {
+      cases.reportDenial(this);
     }
   }
 

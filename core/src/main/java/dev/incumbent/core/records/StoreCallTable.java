@@ -2,7 +2,10 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.store.Sighting;
+import java.time.Duration;
+import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -11,6 +14,9 @@ import java.util.TreeMap;
 /**
  * The calls of the storage that have not been answered. What is answered late, after it was given
  * up, is not heard any more.
+ *
+ * <p>While the store has asked for a pause, and for two seconds after it denied a login, no call is
+ * made: each fails here, as the last one did.
  */
 final class StoreCallTable {
   /** Where an answer goes. */
@@ -38,19 +44,53 @@ final class StoreCallTable {
     void identified(String cluster);
   }
 
-  private record Open<S extends Sink>(long stamp, S sink) {}
+  private static final Duration LONGEST_PAUSE = Duration.ofMinutes(1);
+  private static final Duration LOGIN_PAUSE = Duration.ofSeconds(2);
+
+  /** A call that is under way; {@code what} names it for {@link StoreDenials}. */
+  private record Open<S extends Sink>(long stamp, String what, S sink) {}
+
+  /** No call is made until then, because of that failure. */
+  private record Pause(long endNanos, Failure why) {}
 
   private final RecordStep desk;
   private final TreeMap<Long, Open<Reading>> readings = new TreeMap<>();
   private final TreeMap<Long, Open<Setting>> settings = new TreeMap<>();
   private final TreeMap<Long, Open<Listing>> listings = new TreeMap<>();
   private final TreeMap<Long, Open<Naming>> namings = new TreeMap<>();
+  private final StoreDenials denials;
+  private final ArrayDeque<StoreEvent.Failed> withheld = new ArrayDeque<>();
+  private Optional<Pause> pause = Optional.empty();
   private long last;
   private long answered;
   private long failures;
 
   StoreCallTable(RecordStep desk) {
     this.desk = desk;
+    this.denials = new StoreDenials(desk);
+  }
+
+  StoreDenials denials() {
+    return denials;
+  }
+
+  /** The failure of the next call that was not made because of a pause. */
+  Optional<StoreEvent.Failed> takeWithheld() {
+    return Optional.ofNullable(withheld.poll());
+  }
+
+  private void start(StoreAction call) {
+    pause = pause.filter(it -> it.endNanos() - desk.nanos() > 0);
+    pause.ifPresentOrElse(
+        it -> withheld.add(new StoreEvent.Failed(last, it.why())), () -> desk.act(call));
+  }
+
+  private void pauseFor(Duration time, Failure why) {
+    long endNanos =
+        desk.nanos() + (time.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : time).toNanos();
+    if (!time.isZero() && pause.filter(it -> it.endNanos() - endNanos > 0).isEmpty()) {
+      pause = Optional.of(new Pause(endNanos, Failure.of(FailureCode.UNAVAILABLE, why.message())));
+    }
   }
 
   /** The number of the newest event at which a call began that was answered. */
@@ -64,31 +104,32 @@ final class StoreCallTable {
   }
 
   void identify(Naming sink) {
-    namings.put(++last, new Open<>(desk.stamp(), sink));
-    desk.act(new StoreAction.Identify(last));
+    namings.put(++last, new Open<>(desk.stamp(), StoreDenials.LOGIN, sink));
+    start(new StoreAction.Identify(last));
   }
 
   void read(ElectionName election, Reading sink) {
-    readings.put(++last, new Open<>(desk.stamp(), sink));
-    desk.act(new StoreAction.Read(last, election));
+    readings.put(++last, new Open<>(desk.stamp(), StoreDenials.readOf(election), sink));
+    start(new StoreAction.Read(last, election));
   }
 
   void set(ElectionName election, PendingWrite attempt, Optional<String> server, Setting sink) {
-    settings.put(++last, new Open<>(desk.stamp(), sink));
-    desk.act(
+    settings.put(++last, new Open<>(desk.stamp(), StoreDenials.writeOf(election), sink));
+    start(
         new StoreAction.CompareAndSet(
             last, election, attempt.baseVersion(), attempt.next(), server));
   }
 
   void list(String prefix, String after, int limit, Listing sink) {
-    listings.put(++last, new Open<>(desk.stamp(), sink));
-    desk.act(new StoreAction.ListNames(last, prefix, after, limit));
+    listings.put(++last, new Open<>(desk.stamp(), StoreDenials.LIST, sink));
+    start(new StoreAction.ListNames(last, prefix, after, limit));
   }
 
   void identified(StoreEvent.Identified event) {
     // A store may answer this from memory: it shows nothing about the storage.
     Open<Naming> open = namings.remove(event.call());
     if (open != null) {
+      denials.succeeded(open.what());
       open.sink().identified(event.cluster());
     }
   }
@@ -109,10 +150,14 @@ final class StoreCallTable {
   void failed(StoreEvent.Failed event) {
     failures++;
     long call = event.call();
+    boolean writes = settings.containsKey(call);
+    boolean deniedLogin = event.denied() && namings.containsKey(call);
+    pauseFor(deniedLogin ? LOGIN_PAUSE : event.retryAfter(), event.failure());
     Optional<? extends Open<? extends Sink>> open = Optional.ofNullable(readings.remove(call));
     open = open.isPresent() ? open : Optional.ofNullable(settings.remove(call));
     open = open.isPresent() ? open : Optional.ofNullable(listings.remove(call));
     open = open.isPresent() ? open : Optional.ofNullable(namings.remove(call));
+    open.ifPresent(it -> denials.failed(it.what(), writes, event));
     open.ifPresent(it -> it.sink().failed(event.failure()));
   }
 
@@ -122,6 +167,7 @@ final class StoreCallTable {
       return Optional.empty();
     }
     answered = Math.max(answered, taken.stamp());
+    denials.succeeded(taken.what());
     return Optional.of(taken.sink());
   }
 }

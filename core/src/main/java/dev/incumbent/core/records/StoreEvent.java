@@ -5,6 +5,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoredRecord;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
@@ -105,8 +106,15 @@ public sealed interface StoreEvent {
    *
    * @param failure {@code UNAVAILABLE} if surely nothing took effect; otherwise a write may have,
    *     or may yet
+   * @param denied the store rejected the login, or a privilege is missing
+   * @param retryAfter how long the store asks not to be called; zero if it does not
    */
-  record Failed(long call, Failure failure) implements StoreEvent {
+  record Failed(long call, Failure failure, boolean denied, Duration retryAfter)
+      implements StoreEvent {
+    public Failed(long call, Failure failure) {
+      this(call, failure, false, Duration.ZERO);
+    }
+
     @Override
     public void match(Cases cases) {
       cases.failed(this);

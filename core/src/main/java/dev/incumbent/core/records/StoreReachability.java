@@ -9,14 +9,16 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
 
 /**
  * Whether the storage answers, and who is told (S-10). The client takes its own node for one that
  * leads while it does: each time that it answers again begins a new term, in which the client
  * attaches and renews at once.
  *
- * <p>It is taken to be out of reach when calls have failed for a while and none was answered. If
- * nobody calls it, it is asked once in a while.
+ * <p>It is taken to be out of reach when calls have failed for a while and none was answered. If no
+ * session renews and no record is followed, it is probed once a second. After a failure it is
+ * probed in any case, less and less often.
  */
 final class StoreReachability {
   private static final long PATIENCE_NANOS = 250_000_000;
@@ -26,6 +28,7 @@ final class StoreReachability {
   private final RecordStep desk;
   private final StoreCallTable calls;
   private final NodeSelf self;
+  private final BooleanSupplier inUse;
   private final TreeSet<Long> connections = new TreeSet<>();
   private OptionalLong failingSinceNanos = OptionalLong.empty();
   private OptionalLong askAtNanos = OptionalLong.empty();
@@ -33,10 +36,11 @@ final class StoreReachability {
   private boolean lost;
   private long term = 1;
 
-  StoreReachability(RecordStep desk, StoreCallTable calls, NodeSelf self) {
+  StoreReachability(RecordStep desk, StoreCallTable calls, NodeSelf self, BooleanSupplier inUse) {
     this.desk = desk;
     this.calls = calls;
     this.self = self;
+    this.inUse = inUse;
   }
 
   /** It is welcome: from now on it is told. */
@@ -65,7 +69,8 @@ final class StoreReachability {
 
   /** A call failed. */
   void failed(Failure failure) {
-    askIn(RETRY_NANOS);
+    long failingNanos = desk.nanos() - failingSinceNanos.orElse(desk.nanos());
+    askIn(Math.min(Math.max(RETRY_NANOS, failingNanos / 4), IDLE_NANOS));
     if (failingSinceNanos.isEmpty()) {
       failingSinceNanos = OptionalLong.of(desk.nanos());
     } else if (desk.nanos() - failingSinceNanos.getAsLong() >= PATIENCE_NANOS) {
@@ -102,6 +107,10 @@ final class StoreReachability {
   /** Asks anything, if nothing was asked for long. */
   void settle() {
     if (asking || askAtNanos.isEmpty() || askAtNanos.getAsLong() - desk.nanos() > 0) {
+      return;
+    }
+    if (failingSinceNanos.isEmpty() && inUse.getAsBoolean()) {
+      askIn(IDLE_NANOS);
       return;
     }
     asking = true;

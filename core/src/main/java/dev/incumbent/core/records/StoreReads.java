@@ -175,7 +175,8 @@ final class StoreReads {
           connection,
           new ServerMessage.ReadAnswer(
               id,
-              new Answer.Elections(views, leases, false),
+              new Answer.Elections(
+                  views, leases, false, views.stream().map(view -> liveness(state)).toList()),
               state.index(),
               false,
               track.ageMillis()));
@@ -204,6 +205,13 @@ final class StoreReads {
         .filter(it -> it.state().flatMap(RecordState::lease).equals(state.lease()))
         .map(it -> it.leaseLeftMillis().orElse(-1))
         .orElse(-1L);
+  }
+
+  private Answer.Liveness liveness(RecordState state) {
+    ObservedDeadlines watches =
+        tracks.find(state.name()).map(it -> it.watchesOf(state)).orElseGet(ObservedDeadlines::new);
+    RenewalStamp stamp = new RenewalStamp(desk, state, watches);
+    return new Answer.Liveness(stamp.ageMillis(), stamp.isStalled());
   }
 
   /** Reads elections, and answers once all are read, or one could not be. */
@@ -273,6 +281,7 @@ final class StoreReads {
     private boolean finish() {
       List<ElectionView> views = new ArrayList<>();
       List<Long> leases = new ArrayList<>();
+      List<Answer.Liveness> liveness = new ArrayList<>();
       long index = 0;
       int found = 0;
       for (RecordState state : read.values()) {
@@ -282,13 +291,15 @@ final class StoreReads {
         if (view.isPresent() && views.size() < limit) {
           views.add(view.get());
           leases.add(leaseLeftMillis(state));
+          liveness.add(liveness(state));
         }
       }
       if (views.isEmpty() && more.isPresent()) {
         more.get().accept(names.get(names.size() - 1).value());
         return true;
       }
-      Answer answer = new Answer.Elections(views, leases, more.isPresent() || found > limit);
+      Answer answer =
+          new Answer.Elections(views, leases, more.isPresent() || found > limit, liveness);
       return desk.capabilities().staleReads()
           ? asked.answer(answer, index, false, ageMillis())
           : asked.answer(answer, index, true);

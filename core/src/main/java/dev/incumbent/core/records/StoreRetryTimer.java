@@ -3,7 +3,8 @@ package dev.incumbent.core.records;
 import dev.incumbent.core.session.Backoff;
 
 /**
- * When to try again after calls that failed: waits that double, with jitter, up to a second (L-5).
+ * When to try again after calls that failed: waits that double, with jitter, up to a second (L-5);
+ * one to two seconds after a denial.
  */
 final class StoreRetryTimer {
   private static final long BASE_NANOS = 20_000_000;
@@ -23,7 +24,18 @@ final class StoreRetryTimer {
   }
 
   void failed() {
-    atNanos = desk.nanos() + backoff.nextAtLeastHalfNanos(CAP_NANOS);
+    failed(CAP_NANOS);
+  }
+
+  /** The same with a wait of at most that long. */
+  void failed(long capNanos) {
+    atNanos = desk.nanos() + backoff.nextAtLeastHalfNanos(Math.min(capNanos, CAP_NANOS));
+  }
+
+  /** The store denied the call: retrying soon is pointless, so the wait is the longest. */
+  void denied() {
+    failed();
+    atNanos = desk.nanos() + CAP_NANOS + desk.random().nextLong(CAP_NANOS);
   }
 
   boolean isWaiting() {

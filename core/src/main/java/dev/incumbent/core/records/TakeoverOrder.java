@@ -10,13 +10,17 @@ import java.util.OptionalLong;
 
 /**
  * Whose turn it is to take an election that is open, or whose holder is silent for too long: the
- * successor that was named, then the queue in its order, each for a few polls of the record. Who
- * does not take it in time is passed over (L-4), and enters again at the end if it still lives.
+ * successor that was named, then the queue in its order.
+ *
+ * <p>The first has a turn of a few polls to itself. All others share a second turn, in their order,
+ * so that any number of dead waiters costs less than two turns (L-4). The candidate that takes the
+ * election drops those ahead of it; the live ones among them rejoin at the end.
  *
  * @param ahead the sessions whose turn comes before one's own
  * @param atNanos when it is one's own; empty while the election is held
+ * @param patienceNanos how long those ahead are waited for
  */
-record TakeoverOrder(List<SessionId> ahead, OptionalLong atNanos, long eachNanos) {
+record TakeoverOrder(List<SessionId> ahead, OptionalLong atNanos, long patienceNanos) {
   private static final int POLLS = 3;
   private static final long MIN_NANOS = 100_000_000;
 
@@ -28,35 +32,29 @@ record TakeoverOrder(List<SessionId> ahead, OptionalLong atNanos, long eachNanos
       long guardNanos) {
     SessionId own = session.id();
     Optional<SessionId> holder = state.lease().map(RecordState.Lease::session);
-    List<SessionId> ahead = new ArrayList<>();
-    for (SessionId one : state.turns()) {
-      if (one.equals(own)) {
-        break;
-      }
-      if (!holder.equals(Optional.of(one))) {
-        ahead.add(one);
-      }
-    }
-    long each =
-        Math.min(Math.max(POLLS * pollNanos, MIN_NANOS), session.ttlMillis() * 1_000_000 / 4);
+    List<SessionId> others = new ArrayList<>(state.turns());
+    holder.filter(it -> !it.equals(own)).ifPresent(others::remove);
+    int place = others.indexOf(own);
+    others.remove(own);
+    List<SessionId> ahead = place < 0 ? others : others.subList(0, place);
+    long turn = turnNanos(session, pollNanos);
+    long patience = ahead.isEmpty() ? 0 : turn + turn * (ahead.size() - 1) / others.size();
     OptionalLong open = watches.openSince(state, own);
     OptionalLong at =
         open.isEmpty()
             ? open
             : OptionalLong.of(
-                open.getAsLong()
-                    + Math.max(0, guardNanos - open.getAsLong())
-                    + ahead.size() * each);
-    return new TakeoverOrder(ahead, at, each);
+                open.getAsLong() + Math.max(0, guardNanos - open.getAsLong()) + patience);
+    return new TakeoverOrder(ahead, at, patience);
+  }
+
+  /** The length of a turn: enough for a live waiter to read the record and write it. */
+  static long turnNanos(LocalSession session, long pollNanos) {
+    return Math.min(Math.max(POLLS * pollNanos, MIN_NANOS), session.ttlMillis() * 1_000_000 / 4);
   }
 
   boolean hasCome(long nanos) {
     return atNanos.isPresent() && atNanos.getAsLong() - nanos <= 0;
-  }
-
-  /** How long those ahead are waited for. */
-  long patienceNanos() {
-    return ahead.size() * eachNanos;
   }
 
   /** The end of those who had their turn, in the record's next term. */

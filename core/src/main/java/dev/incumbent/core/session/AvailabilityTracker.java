@@ -1,6 +1,7 @@
 package dev.incumbent.core.session;
 
 import dev.incumbent.election.CoordinatorHealth.State;
+import java.util.Optional;
 
 /**
  * What the coordinator can do for this client, as its streams and renewals show it: looked at after
@@ -18,6 +19,8 @@ final class AvailabilityTracker {
   private final long beganNanos;
   private State told = State.UNREACHABLE;
   private boolean explained;
+  private Optional<String> denial = Optional.empty();
+  private Optional<String> toldDenial = Optional.empty();
 
   AvailabilityTracker(
       ClientStep step, NodeLinks links, SessionProtocol session, ClientLease lease) {
@@ -28,10 +31,16 @@ final class AvailabilityTracker {
     beganNanos = step.nanos();
   }
 
+  /** The store rejects this client's login or calls, or no longer does. */
+  void denied(Optional<String> cause) {
+    denial = cause;
+  }
+
   void assess() {
     State state = state();
-    if (state != told || (!explained && canExplain())) {
+    if (state != told || !denial.equals(toldDenial) || (!explained && canExplain())) {
       told = state;
+      toldDenial = denial;
       explained = true;
       step.act(new ClientAction.Availability(state, why(state)));
     }
@@ -48,7 +57,9 @@ final class AvailabilityTracker {
     if (!links.anyUp()) {
       return State.UNREACHABLE;
     }
-    return links.main().isPresent() && !isSilent() ? State.AVAILABLE : State.DEGRADED;
+    return links.main().isPresent() && !isSilent() && denial.isEmpty()
+        ? State.AVAILABLE
+        : State.DEGRADED;
   }
 
   /** Whether renewals have been unanswered for long: connected is not enough. */
@@ -61,10 +72,12 @@ final class AvailabilityTracker {
       case AVAILABLE -> "";
       case CLOSED -> "the client is closed";
       case DEGRADED ->
-          links.main().isPresent()
-              ? "renewals have not been answered for a while"
-              : links.unreachable().message();
-      case UNREACHABLE -> links.unreachable().message();
+          denial.orElseGet(
+              () ->
+                  links.main().isPresent()
+                      ? "renewals have not been answered for a while"
+                      : links.unreachable().message());
+      case UNREACHABLE -> denial.orElseGet(() -> links.unreachable().message());
     };
   }
 }

@@ -28,6 +28,8 @@ public sealed interface ClientEvent {
 
     R disconnected(Disconnected event);
 
+    R denied(Denied event);
+
     R leaseSeenExpired(LeaseSeenExpired event);
 
     R change(Change event);
@@ -75,6 +77,18 @@ public sealed interface ClientEvent {
     @Override
     public <R> R match(Cases<R> cases) {
       return cases.woken(this);
+    }
+  }
+
+  /**
+   * The store behind a private node rejects this client's login or calls.
+   *
+   * @param cause empty once it no longer does
+   */
+  record Denied(Optional<String> cause) implements ClientEvent {
+    @Override
+    public <R> R match(Cases<R> cases) {
+      return cases.denied(this);
     }
   }
 

@@ -104,6 +104,12 @@ public final class ClientProtocol {
     }
 
     @Override
+    public Boolean denied(ClientEvent.Denied event) {
+      availability.denied(event.cause());
+      return true;
+    }
+
+    @Override
     public Boolean leaseSeenExpired(ClientEvent.LeaseSeenExpired event) {
       lease.seenExpired(event.generation());
       return true;
@@ -270,9 +276,13 @@ public final class ClientProtocol {
       }
     }
 
-    /** The time to live stays what it is, so that another try is refused as well. */
-    private static boolean isForGood(Failure failure) {
-      return failure.code() == FailureCode.REJECTED && failure.message().startsWith("ttl ");
+    /**
+     * Whether the rejected value is this client's TTL, which a retry would not change. Nodes of
+     * every version name it in milliseconds. A full coordinator names its number of sessions.
+     */
+    private boolean isForGood(Failure failure) {
+      String ttlMillis = Long.toString(step.settings().timings().ttl().toMillis());
+      return failure.code() == FailureCode.REJECTED && failure.value().equals(ttlMillis);
     }
 
     @Override

@@ -12,13 +12,16 @@ import java.util.OptionalLong;
  * @param addresses the front addresses of the nodes to start from, at least one, without repeats
  * @param timeoutNanos how long a read or a change may take; empty for no bound
  * @param maxWallGainMillis S-7's second opinion; empty to leave the wall clock out of it
+ * @param suspects whether the coordinator detects a silent client before its TTL. Only then does an
+ *     {@code ON_SUSPICION} candidate renew more often
  */
 public record ClientSettings(
     LeaseTimings timings,
     String label,
     List<String> addresses,
     OptionalLong timeoutNanos,
-    OptionalLong maxWallGainMillis) {
+    OptionalLong maxWallGainMillis,
+    boolean suspects) {
   private static final long MIN_WALL_GAIN_MILLIS = 100;
 
   public ClientSettings {
@@ -27,6 +30,16 @@ public record ClientSettings(
       throw new IllegalArgumentException(
           addresses.size() + " addresses given: allowed 1 to " + NodeLinks.MAX_ADDRESSES);
     }
+  }
+
+  /** For the built-in cluster. */
+  public ClientSettings(
+      LeaseTimings timings,
+      String label,
+      List<String> addresses,
+      OptionalLong timeoutNanos,
+      OptionalLong maxWallGainMillis) {
+    this(timings, label, addresses, timeoutNanos, maxWallGainMillis, true);
   }
 
   /** What the wall clock may gain by default: the margin, at least 100 ms. */

@@ -97,7 +97,7 @@ final class SessionProtocol {
 
   /** Whether a candidacy stands whose silence is told early ({@code ON_SUSPICION}). */
   void setFast(boolean value) {
-    if (renewals.setFast(value) && state == State.OPEN) {
+    if (renewals.setFast(value && step.settings().suspects()) && state == State.OPEN) {
       renew();
     }
   }

@@ -28,6 +28,7 @@ import java.util.TreeSet;
 final class StoreClient {
   final List<ServerMessage> told = new ArrayList<>();
   final List<String> logged = new ArrayList<>();
+  final List<Optional<String>> denials = new ArrayList<>();
   private final StoreWorld world;
   private final String name;
   private final double rate;

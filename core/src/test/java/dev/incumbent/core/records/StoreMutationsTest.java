@@ -171,7 +171,7 @@ class StoreMutationsTest {
         arguments(
             "L-4: waits for nobody ahead",
             tests,
-            mutation(tests, "TakeoverOrder", "+ ahead.size() * each);", ");"),
+            mutation(tests, "TakeoverOrder", "+ patience);", ");"),
             "grantsInTheOrderOfTheQueue"),
         arguments(
             "L-4: passes nobody over",

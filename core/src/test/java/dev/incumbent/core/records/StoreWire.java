@@ -111,6 +111,11 @@ final class StoreWire implements StoreAction.Cases {
   }
 
   @Override
+  public void reportDenial(StoreAction.ReportDenial action) {
+    client.denials.add(action.cause());
+  }
+
+  @Override
   public void log(StoreAction.Log action) {
     client.logs(action.message());
   }

@@ -3,8 +3,14 @@ package dev.incumbent.cli.command;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
+import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
+import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -14,9 +20,13 @@ import picocli.CommandLine.Parameters;
     description = {
       "Removes an election in which nobody stands, with its history.",
       "Say it only if none of its former leaders can still write: the next one does not look after",
-      "them. The name is free; no token of it is ever granted again."
+      "them. The name is free; no token of it is ever granted again.",
+      "Over a store it first finds out whether the holder and the waiters are dead, in up to a TTL each."
     })
 public final class DeleteElectionCommand implements Runnable {
+  /** More than the longest TTL over a store twice: for the holder, then for the waiters. */
+  private static final Duration LONGEST_WATCH = Duration.ofSeconds(150);
+
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
 
@@ -32,9 +42,30 @@ public final class DeleteElectionCommand implements Runnable {
     JsonObject object = new JsonObject();
     object.addProperty("election", name.value());
     object.addProperty("deleted", true);
-    try (Coordinator coordinator = options.connect()) {
+    try (Coordinator coordinator = connect(name)) {
       Waiting.on(coordinator.elections().remove(name));
       options.output().answer(() -> "'" + name + "' is deleted", () -> object);
     }
+  }
+
+  /** Connects with a timeout that allows for the watch, once the coordinator is known to answer. */
+  private Coordinator connect(ElectionName name) {
+    if (options.givenTimeout().isPresent()) {
+      return options.connect();
+    }
+    Optional<Elections.Listed> listed;
+    try (Coordinator coordinator = options.connect()) {
+      listed = Waiting.on(coordinator.elections().find(name, Freshness.LINEARIZABLE)).value();
+    }
+    if (listed.filter(Elections.Listed::stalled).isPresent()) {
+      options.output().aside("'" + name + "' seems blocked by a dead process: watching it");
+    }
+    long delayMillis =
+        listed
+            .flatMap(it -> it.view().conditions().lockDelay())
+            .map(Conditions.LockDelay::millis)
+            .orElse(0L);
+    return options.connect(
+        Optional.of(LONGEST_WATCH.plusMillis(delayMillis)), LeaseTimings.defaults());
   }
 }

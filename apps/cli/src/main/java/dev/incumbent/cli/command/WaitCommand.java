@@ -2,11 +2,20 @@ package dev.incumbent.cli.command;
 
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.Waiting;
+import dev.incumbent.cli.output.ElectionText;
+import dev.incumbent.cli.output.Json;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Read;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,6 +28,8 @@ import picocli.CommandLine.Parameters;
         "Waits until an election is held, by anybody or by the candidate named; prints who.",
     footer = "Waits without bound unless --timeout is given; then exits with 3 when it has passed.")
 public final class WaitCommand implements Runnable {
+  private static final long LOOK_MILLIS = 200;
+
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
 
@@ -37,39 +48,75 @@ public final class WaitCommand implements Runnable {
     Optional<CandidateName> wanted = Optional.ofNullable(holder).map(CandidateName::new);
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
-      await(watch, wanted);
-      HolderWatch.Holder found =
-          watch.holder().orElseThrow(() -> CommandAnswers.noSuchElection(name));
+      Elections.Listed listed = await(coordinator, watch, name, wanted);
+      ElectionView.Holder found = listed.view().holder().orElseThrow();
+      if (listed.renewalAgeMillis().isPresent()) {
+        options.output().aside(ElectionText.renewal(listed));
+      }
       options
           .output()
-          .answer(() -> found.candidate() + " " + found.token(), () -> object(name, found));
+          .answer(() -> found.candidate() + " " + found.token(), () -> object(name, listed));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void await(HolderWatch watch, Optional<CandidateName> wanted)
+  /** A renewal is no event, so an overdue holder is looked at again and again. */
+  private Elections.Listed await(
+      Coordinator coordinator, HolderWatch watch, ElectionName name, Optional<CandidateName> wanted)
       throws InterruptedException {
-    Optional<Duration> timeout = options.givenTimeout();
-    boolean held =
-        watch.await(
-            h -> h.isPresent() && wanted.map(w -> w.equals(h.get().candidate())).orElse(true),
-            timeout);
-    if (!held) {
-      throw CommandAnswers.waitedInVain(
-          "election '"
-              + election
-              + "' was not held by "
-              + wanted.map(w -> "'" + w + "'").orElse("anybody"),
-          timeout.orElse(Duration.ZERO));
+    Predicate<CandidateName> isWanted = it -> wanted.map(it::equals).orElse(true);
+    long startNanos = System.nanoTime();
+    Optional<Duration> left = options.givenTimeout();
+    String overdue = "";
+    while (left.filter(Duration::isNegative).isEmpty()
+        && watch.await(
+            h -> h.map(HolderWatch.Holder::candidate).filter(isWanted).isPresent(), left)) {
+      Optional<Elections.Listed> listed =
+          find(coordinator, name)
+              .filter(
+                  it ->
+                      it.view()
+                          .holder()
+                          .map(ElectionView.Holder::candidate)
+                          .filter(isWanted)
+                          .isPresent());
+      if (listed.isPresent() && !listed.get().isOverdue()) {
+        return listed.get();
+      }
+      if (listed.isPresent() && overdue.isEmpty()) {
+        overdue = ElectionText.line(listed.get());
+        options.output().aside(overdue);
+      }
+      TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
+      left = options.givenTimeout().map(it -> it.minusNanos(System.nanoTime() - startNanos));
     }
+    throw CommandAnswers.waitedInVain(
+        "election '"
+            + election
+            + "' was not held by "
+            + wanted.map(w -> "'" + w + "'").orElse("anybody")
+            + (overdue.isEmpty() ? "" : " that renews its lease"),
+        options.givenTimeout().orElse(Duration.ZERO));
   }
 
-  private static JsonObject object(ElectionName election, HolderWatch.Holder holder) {
+  /** The election as this client follows it; empty if that fails, as it may during a failover. */
+  private static Optional<Elections.Listed> find(Coordinator coordinator, ElectionName name) {
+    return Waiting.on(
+        coordinator
+            .elections()
+            .find(name, Freshness.STALE)
+            .thenApply(Read::value)
+            .exceptionally(failure -> Optional.empty()));
+  }
+
+  private static JsonObject object(ElectionName election, Elections.Listed listed) {
+    ElectionView.Holder holder = listed.view().holder().orElseThrow();
     JsonObject object = new JsonObject();
     object.addProperty("election", election.value());
     object.addProperty("candidate", holder.candidate().value());
     object.addProperty("token", holder.token().value());
+    Json.addRenewalAge(object, listed);
     return object;
   }
 }

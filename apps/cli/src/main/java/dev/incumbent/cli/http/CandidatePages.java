@@ -77,7 +77,7 @@ final class CandidatePages implements Coordinator {
   private HttpPage ready() {
     CoordinatorHealth health = coordinator.health();
     if (health.state() != CoordinatorHealth.State.AVAILABLE) {
-      return HttpPage.verdict(false, "no coordinator: " + health.why());
+      return HttpPage.verdict(false, health.why());
     }
     String obstacle = health.why();
     return HttpPage.verdict(

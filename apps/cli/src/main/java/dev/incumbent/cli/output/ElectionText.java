@@ -4,6 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
+import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
@@ -21,7 +22,7 @@ public final class ElectionText {
         view.holder()
             .map(
                 h ->
-                    "led by "
+                    (listed.isOverdue() ? "overdue: held by " : "led by ")
                         + h.candidate()
                         + " with token "
                         + h.token()
@@ -93,9 +94,26 @@ public final class ElectionText {
   }
 
   private static String leaseLeft(Elections.Listed listed) {
-    return listed.leaseLeftMillis() < 0
-        ? ""
-        : ", lease ends in " + listed.leaseLeftMillis() + " ms";
+    String left = ", lease ends in " + listed.leaseLeftMillis() + " ms";
+    if (listed.leaseLeftMillis() < 0) {
+      return ", " + renewal(listed);
+    }
+    return listed.renewalAgeMillis().isEmpty() ? left : left + ", " + renewal(listed);
+  }
+
+  /** When the holder renewed last, and whether that is too long ago. */
+  public static String renewal(Elections.Listed listed) {
+    if (listed.renewalAgeMillis().isEmpty()) {
+      return "last renewal unknown";
+    }
+    Duration age = Duration.ofMillis(listed.renewalAgeMillis().getAsLong());
+    String text =
+        age.toHours() > 1
+            ? age.toHours() + " h"
+            : age.toMinutes() > 1
+                ? age.toMinutes() + " min"
+                : age.toSeconds() > 1 ? age.toSeconds() + " s" : age.toMillis() + " ms";
+    return "last renewal " + text + " ago" + (listed.isOverdue() ? " (probably dead)" : "");
   }
 
   /** One event. */

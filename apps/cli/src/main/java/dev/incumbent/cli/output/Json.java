@@ -89,7 +89,15 @@ public final class Json {
         listed.leaseLeftMillis() < 0
             ? JsonNull.INSTANCE
             : new JsonPrimitive(listed.leaseLeftMillis()));
+    addRenewalAge(object, listed);
+    object.addProperty("overdue", listed.isOverdue());
     return object;
+  }
+
+  /** Adds the age of the holder's last renewal; null if it is unknown. */
+  public static void addRenewalAge(JsonObject object, Elections.Listed listed) {
+    object.addProperty(
+        "renewalAgeMillis", listed.renewalAgeMillis().stream().boxed().findFirst().orElse(null));
   }
 
   private static JsonObject waiting(ElectionView.Waiting waiting) {

@@ -54,6 +54,13 @@ public final class Output {
     }
   }
 
+  /** Adds to an answer what scripts must not find on stdout. With JSON the answer has it. */
+  public void aside(String line) {
+    if (!json) {
+      note(line);
+    }
+  }
+
   /** Says what must be heard, even by those who asked for quiet. */
   public void warn(String line) {
     println(err, "incumbent: " + line);

@@ -21,6 +21,7 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.function.BooleanSupplier;
 
 /**
  * Runs a command only while leading: campaigns, waits for its turn, and turns what happened into an
@@ -37,6 +38,7 @@ public final class LeaderCommandRunner {
   private final CompletedRuns runs;
   private final LeaderCommand job;
   private final WaitNotices notices;
+  private final StalledElection stalled;
   private final long startNanos = System.nanoTime();
 
   /** The exit code: whoever completes it first ends the wait. */
@@ -50,6 +52,7 @@ public final class LeaderCommandRunner {
     this.runs = new CompletedRuns(coordinator.elections(), config.election(), repetition);
     this.job = new LeaderCommand(config, coordinatorUri, runs, output, this::settled);
     this.notices = new WaitNotices(config, coordinator, job, output, new Noticed());
+    this.stalled = new StalledElection(config, coordinator, output);
   }
 
   /**
@@ -74,9 +77,9 @@ public final class LeaderCommandRunner {
   private Optional<Integer> look() throws InterruptedException {
     while (true) {
       CompletableFuture<Optional<ElectionView>> view = runs.look();
-      await(CompletableFuture.anyOf(view.exceptionally(failure -> Optional.empty()), end));
+      await(CompletableFuture.anyOf(view.exceptionally(failure -> Optional.empty()), end), false);
       if (end.isDone()) {
-        return Optional.of(await(end));
+        return Optional.of(await(end, false));
       }
       try {
         runs.begin(view.join());
@@ -110,7 +113,7 @@ public final class LeaderCommandRunner {
                     }
                   });
       var unusedToo = job.over().thenAccept(code -> end.complete(code));
-      return await(end);
+      return await(end, true);
     } finally {
       if (!mustNotRelease()) {
         candidacy.close();
@@ -127,8 +130,12 @@ public final class LeaderCommandRunner {
     return job.outcome().map(o -> !o.groupEmpty()).orElse(false);
   }
 
-  /** Waits, but for its first turn no longer than the user wants to. */
-  private <T> T await(CompletableFuture<T> awaited) throws InterruptedException {
+  /**
+   * Waits, but for its first turn no longer than the user wants to.
+   *
+   * @param campaigns whether it is a candidate, which waits longer for a stalled election
+   */
+  private <T> T await(CompletableFuture<T> awaited, boolean campaigns) throws InterruptedException {
     try {
       Optional<Duration> patience = config.patience().turn();
       if (patience.isEmpty()) {
@@ -137,7 +144,11 @@ public final class LeaderCommandRunner {
       long left = patience.get().toNanos() - (System.nanoTime() - startNanos);
       return awaited.get(Math.max(left, 0), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      if (job.outcome().isEmpty() && job.callOff()) {
+      BooleanSupplier over = () -> awaited.isDone() || job.hasTurn() || job.outcome().isPresent();
+      if (campaigns && !over.getAsBoolean()) {
+        stalled.outwait(over);
+      }
+      if (!awaited.isDone() && job.outcome().isEmpty() && job.callOff()) {
         throw CommandFailedException.of(waitedInVain(config.patience().turn().orElseThrow()));
       }
       return awaited.join();

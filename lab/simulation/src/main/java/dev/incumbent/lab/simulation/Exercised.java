@@ -112,6 +112,12 @@ public enum Exercised {
   RECORDS_FAILOVER,
   /** A record that had gone back was written anew from what a process remembered. */
   RECORD_HEALED,
+  /** A standby joined a queue in a record and crashed, again and again. */
+  STANDBY_CRASH_LOOP,
+  /** After a holder crashed, only callers that do not wait were left. */
+  SHORT_LIVED_CALLERS,
+  /** After a holder crashed, only an operator was left. */
+  OPERATOR_ALONE,
   /** A holder whose claim was refused raised the floor. */
   FLOOR_RAISED,
   /** A leader wrote a key of the cluster's. */

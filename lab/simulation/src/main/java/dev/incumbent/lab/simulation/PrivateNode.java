@@ -253,6 +253,11 @@ final class PrivateNode implements SimWire {
     }
 
     @Override
+    public void reportDenial(StoreAction.ReportDenial action) {
+      client.tell(new ClientEvent.Denied(action.cause()));
+    }
+
+    @Override
     public void log(StoreAction.Log action) {
       world.trace.line(machine, 5, action::message);
     }

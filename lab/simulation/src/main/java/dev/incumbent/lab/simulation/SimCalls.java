@@ -10,6 +10,7 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /** A process' changes and reads that are under way, and what became of them. */
@@ -24,6 +25,7 @@ final class SimCalls {
   private final SimWorld world;
   private final TreeMap<Long, OpenWrite> writes = new TreeMap<>();
   private final TreeMap<Long, OpenRead> reads = new TreeMap<>();
+  private final TreeSet<Long> changes = new TreeSet<>();
   private long last;
 
   SimCalls(SimWorld world) {
@@ -35,7 +37,13 @@ final class SimCalls {
   }
 
   void change(SimClient client, Operation operation) {
-    client.tell(new ClientEvent.Change(next(), operation));
+    long call = next();
+    changes.add(call);
+    client.tell(new ClientEvent.Change(call, operation));
+  }
+
+  boolean hasOpenChange() {
+    return !changes.isEmpty();
   }
 
   /** A write of a key, or a deletion; {@code then} is told what became of it. */
@@ -66,6 +74,7 @@ final class SimCalls {
   }
 
   void answered(long call, OperationResult result) {
+    changes.remove(call);
     OpenWrite write = writes.remove(call);
     if (write != null) {
       world.judge.store().answered(write.asked, result);

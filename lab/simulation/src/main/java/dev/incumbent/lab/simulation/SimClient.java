@@ -44,7 +44,8 @@ final class SimClient {
         machine.toString(),
         world.coordinator.addresses(),
         OptionalLong.of(3 * shape.timings().ttl().toNanos()),
-        OptionalLong.of(ClientSettings.defaultMaxWallGainMillis(shape.timings())));
+        OptionalLong.of(ClientSettings.defaultMaxWallGainMillis(shape.timings())),
+        shape.records().isEmpty());
   }
 
   SimMachine machine() {
@@ -59,9 +60,9 @@ final class SimClient {
     return standing;
   }
 
-  void start() {
+  void start(SimStanding.Role role) {
     tell(new ClientEvent.Started());
-    standing.begin();
+    standing.begin(role);
   }
 
   void died(boolean seen) {

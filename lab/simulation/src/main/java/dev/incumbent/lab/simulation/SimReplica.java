@@ -25,11 +25,15 @@ final class SimReplica {
   }
 
   void start() {
+    start(SimStanding.Role.CANDIDATE);
+  }
+
+  void start(SimStanding.Role role) {
     machine.start();
     lives++;
     SimClient begun = new SimClient(world, machine, number, lives);
     client = begun;
-    begun.start();
+    begun.start(role);
   }
 
   void crash(boolean seen) {

@@ -22,6 +22,16 @@ import java.util.function.Consumer;
 
 /** One process' candidacies, one an election, and their leaderships. */
 final class SimStanding {
+  /** What a process does in elections. */
+  enum Role {
+    /** It campaigns in each, again and again. */
+    CANDIDATE,
+    /** It campaigns once in the first, and only if that is vacant. */
+    CALLER,
+    /** It does not campaign. */
+    OPERATOR
+  }
+
   private final SimWorld world;
   private final SimClient client;
   private final int number;
@@ -35,6 +45,7 @@ final class SimStanding {
   private final List<SimNetwork.Pipe> out = new ArrayList<>();
   private final List<SimNetwork.Pipe> back = new ArrayList<>();
   private final List<FencingStep> fencing;
+  private Role role = Role.CANDIDATE;
   private long lastCandidacy;
   private boolean closing;
   private boolean sick;
@@ -120,11 +131,18 @@ final class SimStanding {
     stuck = now;
   }
 
-  void begin() {
+  void begin(Role newRole) {
+    role = newRole;
     SimMachine storage = world.storage.machine();
     for (int i = 0; i < 2; i++) {
       out.add(world.network.pipe(client.machine(), storage));
       back.add(world.network.pipe(storage, client.machine()));
+    }
+    if (role == Role.CALLER) {
+      campaign(0);
+    }
+    if (role != Role.CANDIDATE) {
+      return;
     }
     for (int i = 0; i < world.scenario.shape().elections(); i++) {
       campaign(i);
@@ -151,7 +169,7 @@ final class SimStanding {
             fences(election(election).value()),
             "host/" + number + "/" + life + "/1",
             Bytes.EMPTY,
-            false,
+            role == Role.CALLER,
             shape.lockDelayMillis());
     client.tell(new ClientEvent.Campaign(candidacy, campaign, settings(shape)));
   }
@@ -221,7 +239,7 @@ final class SimStanding {
   /** A candidacy is over: the candidate stands again, at once or some time later. */
   void finished(long candidacy) {
     Integer election = elections.remove(candidacy);
-    if (election != null && !closing) {
+    if (election != null && !closing && role == Role.CANDIDATE) {
       long pause = client.draw().chance(50) ? 0 : client.draw().between(20, 400);
       client.machine().after(pause * Agenda.MILLI, () -> campaign(election));
     }

@@ -7,7 +7,7 @@ import java.util.stream.Stream;
 
 /**
  * Runs scenarios: faults first, then everything is healed, and progress is required; then nothing
- * goes wrong, and nothing may change; then everybody leaves.
+ * goes wrong, and nothing may change; then, over a store, processes die; then everybody leaves.
  *
  * <p>Guarantees: one scenario gives one run, on every machine and in every JVM. Threads: none; two
  * runs share nothing.
@@ -17,6 +17,7 @@ import java.util.stream.Stream;
  */
 public final class Simulation {
   private static final long STEP_NANOS = 50 * Agenda.MILLI;
+  private static final int PERCENT_WITH_DEATHS = 50;
 
   private final SimWorld world;
   private final Injector injector;
@@ -87,6 +88,7 @@ public final class Simulation {
     injector.heal();
     progress();
     quiet();
+    deadProcesses();
     readBack();
     leave();
   }
@@ -113,6 +115,18 @@ public final class Simulation {
     int ends = world.judge.grants().ends().size();
     world.run(world.agenda.now() + 3 * shape.ttlMillis() * Agenda.MILLI);
     Progress.unchanged(world, ends);
+  }
+
+  /** L-1 over a store: what dead processes leave behind blocks an election for a bounded time. */
+  private void deadProcesses() {
+    SimScenario.Shape shape = world.scenario.shape();
+    Draw draw = world.draw("dead processes");
+    if (shape.records().isPresent()
+        && shape.withinRateBound()
+        && draw.chance(PERCENT_WITH_DEATHS)) {
+      new DeadProcesses(world, draw).run();
+      progress();
+    }
   }
 
   /** I4, at the end: every process reads every key once more. */

@@ -1,0 +1,119 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
+import dev.incumbent.core.records.PendingWrite.Asked;
+import dev.incumbent.fencing.FencingToken;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * Keeps a client watching an election in which it is not a candidate, where dead processes would
+ * otherwise block its request permanently (L-1).
+ *
+ * <pre>
+ * request                     watches
+ * campaign only if vacant     an overdue holder, until it renews or its lease ends; an overdue lock delay
+ * revocation                  the revoked leadership, until it has ended
+ * removal                     any holder, until it renews or its lease ends; an overdue lock delay
+ * campaign in a full queue    a roll call, for one turn
+ * removal with a queue        a roll call, for the longest TTL of the waiters
+ * </pre>
+ *
+ * <p>Waiters send no heartbeat. A <i>roll call</i> drops them all from the record; the live ones
+ * notice that and rejoin. A request causes at most one.
+ */
+final class DeadProcessWatch {
+  /** A live holder renews more often than this many times in a TTL. */
+  private static final int RENEWALS_A_LEASE = 4;
+
+  private final RecordStep step;
+  private final LocalSession session;
+  private Optional<FencingToken> revoked = Optional.empty();
+  private long calledSequence;
+  private long rollCallNanos;
+  private long rollCallEndNanos;
+
+  DeadProcessWatch(RecordStep step, LocalSession session) {
+    this.step = step;
+    this.session = session;
+  }
+
+  /** An operation took effect. */
+  void applied(Operation operation, OperationResult result) {
+    if (operation instanceof Operation.Revoke && result instanceof OperationResult.Noted noted) {
+      revoked = Optional.of(noted.token());
+    }
+  }
+
+  /** A record was accepted. */
+  void see(RecordState state) {
+    revoked = revoked.filter(it -> state.lease().filter(l -> l.token().equals(it)).isPresent());
+  }
+
+  /** Whether a leadership that this session revoked has not ended yet. */
+  boolean isRevoking() {
+    return revoked.isPresent() && !session.isClosing();
+  }
+
+  /**
+   * Whether the request has to wait for the result of a watch.
+   *
+   * @param alone no other request waits behind it. One that does, such as a release, is not delayed
+   */
+  boolean defers(Asked asked, boolean alone, RecordState state, ObservedDeadlines watches) {
+    if (awaitsRollCall(asked)) {
+      return asked.isRemoval() ? state.turns().isEmpty() && state.lease().isEmpty() : alone;
+    }
+    if (!alone || state.heldBy(session.id()).isPresent()) {
+      return false;
+    }
+    RenewalStamp stamp = new RenewalStamp(step, state, watches);
+    if (asked.isRemoval()) {
+      return mayBeDead(state, watches) || stamp.isLockDelayOverdue();
+    }
+    return asked.isOnlyIfVacant() && !state.isOpen() && stamp.isStalled();
+  }
+
+  private boolean mayBeDead(RecordState state, ObservedDeadlines watches) {
+    long ageMillis = watches.beatAgeMillis(step.nanos());
+    return state
+        .lease()
+        .filter(it -> !watches.sawRenewal() || ageMillis > it.ttlMillis() / RENEWALS_A_LEASE)
+        .isPresent();
+  }
+
+  /** Whether a request that the waiters obstruct may cause a roll call. */
+  boolean mayCallRoll(Asked asked) {
+    boolean joins =
+        asked.operation().filter(Operation.Campaign.class::isInstance).isPresent()
+            && !asked.isOnlyIfVacant();
+    return (joins || asked.isRemoval())
+        && asked.sequence() != calledSequence
+        && !session.isClosing();
+  }
+
+  /** A roll call is about to be written; the waiters then have that long to rejoin. */
+  void callsRoll(long nanos) {
+    rollCallNanos = nanos;
+  }
+
+  /** The roll call for that request took effect. */
+  void calledRoll(Asked asked) {
+    calledSequence = asked.sequence();
+    rollCallEndNanos = step.nanos() + rollCallNanos;
+  }
+
+  /** Whether the waiters that were dropped for that request still have time to rejoin. */
+  boolean awaitsRollCall(Asked asked) {
+    return asked.operation().isPresent()
+        && asked.sequence() == calledSequence
+        && rollCallEndNanos - step.nanos() > 0;
+  }
+
+  /** When the roll call for that request ends, if one runs. */
+  OptionalLong wakeAt(Asked asked) {
+    return awaitsRollCall(asked) ? OptionalLong.of(rollCallEndNanos) : OptionalLong.empty();
+  }
+}

@@ -1,0 +1,88 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.election.ElectionName;
+import java.util.Comparator;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+
+/**
+ * Tracks the calls that the store keeps rejecting, and reports the cause in the log and to the
+ * client's health. A call that the adapter classifies as denied counts immediately; a write also
+ * counts after {@value #FAILED_WRITES} failures in a row, because reads succeed between them and so
+ * nothing else would report it.
+ *
+ * <p>A denial ends when the same call succeeds, or has not been repeated for a while. It does not
+ * affect the leaderships of other elections.
+ */
+final class StoreDenials {
+  static final String LOGIN = "login";
+  static final String LIST = "list";
+
+  private static final int FAILED_WRITES = 6;
+  private static final long KEPT_NANOS = 10_000_000_000L;
+
+  private record Denial(String cause, int failures, boolean reported, long endNanos) {}
+
+  private final RecordStep step;
+  private final TreeMap<String, Denial> byCall = new TreeMap<>();
+  private Optional<String> told = Optional.empty();
+
+  StoreDenials(RecordStep step) {
+    this.step = step;
+  }
+
+  static String readOf(ElectionName election) {
+    return "read " + election;
+  }
+
+  static String writeOf(ElectionName election) {
+    return "write " + election;
+  }
+
+  void succeeded(String call) {
+    byCall.remove(call);
+  }
+
+  void failed(String call, boolean writes, StoreEvent.Failed event) {
+    if (!event.denied() && !writes) {
+      return;
+    }
+    Denial before = byCall.get(call);
+    int failures = before == null ? 1 : Math.min(before.failures() + 1, FAILED_WRITES);
+    boolean wasReported = before != null && before.reported();
+    boolean reported = wasReported || event.denied() || failures == FAILED_WRITES;
+    String cause = event.failure().message();
+    // A denied login is logged as an outage, when the client is refused.
+    if (reported && cause().isEmpty() && !call.equals(LOGIN)) {
+      step.warn(cause);
+    }
+    byCall.put(call, new Denial(cause, failures, reported, step.nanos() + KEPT_NANOS));
+  }
+
+  boolean isDenied(String call) {
+    Denial denial = byCall.get(call);
+    return denial != null && denial.reported();
+  }
+
+  private Optional<String> cause() {
+    return byCall.values().stream().filter(Denial::reported).map(Denial::cause).findFirst();
+  }
+
+  /** Forgets old denials, and tells the client if the cause has changed. */
+  void settle() {
+    byCall.values().removeIf(it -> it.endNanos() - step.nanos() <= 0);
+    if (!cause().equals(told)) {
+      told = cause();
+      step.act(new StoreAction.ReportDenial(told));
+    }
+  }
+
+  OptionalLong wakeAt() {
+    return byCall.values().stream()
+        .map(Denial::endNanos)
+        .min(Comparator.comparingLong(end -> end - step.nanos()))
+        .map(OptionalLong::of)
+        .orElse(OptionalLong.empty());
+  }
+}
