@@ -21,7 +21,6 @@
     <module.name>dev.incumbent.coordinators.run</module.name>
     <!-- Its tests start real servers and processes, and mostly wait for leases: on one JDK, all side by side. -->
     <newest.jvm.skip>true</newest.jvm.skip>
-    <tests.at.once>8</tests.at.once>
   </properties>
 
   <dependencies>
@@ -52,7 +51,7 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
 
@@ -60,26 +59,6 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-coordinator-consul</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-etcd</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-jdbc</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

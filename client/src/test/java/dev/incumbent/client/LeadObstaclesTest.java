@@ -3,6 +3,7 @@ package dev.incumbent.client;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.Optional;

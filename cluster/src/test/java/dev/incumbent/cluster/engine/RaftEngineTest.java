@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cluster.engine.EngineCluster.Node;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -12,12 +13,14 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
+@Tag("cluster")
 @Timeout(180)
 class RaftEngineTest {
 
@@ -48,8 +51,7 @@ class RaftEngineTest {
           .allSatisfy(
               outcome -> assertThat(outcome.join()).isInstanceOf(SubmitOutcome.Applied.class));
       for (Node node : cluster.nodes()) {
-        EngineCluster.await(
-            node.id() + " has applied all", () -> node.machine().texts().equals(lines));
+        Await.until(node.id() + " has applied all", () -> node.machine().texts().equals(lines));
       }
       assertThat(cluster.nodes())
           .allSatisfy(
@@ -62,7 +64,7 @@ class RaftEngineTest {
     try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       SubmitOutcome.Applied applied = (SubmitOutcome.Applied) leader.submit("a");
-      EngineCluster.await(
+      Await.until(
           "readiness was told",
           () -> leader.listener().calls("ready").equals(List.of("ready " + applied.term())));
       assertThat(leader.listener().calls("lost")).isEmpty();
@@ -75,14 +77,14 @@ class RaftEngineTest {
     try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
       Node leader = cluster.leader();
       Node follower = cluster.other(leader);
-      EngineCluster.await(
+      Await.until(
           "the follower knows the leader",
           () -> follower.engine().status().leaderId().equals(Optional.of(leader.id())));
       assertThat(follower.submit("a"))
           .isInstanceOfSatisfying(
               SubmitOutcome.Refused.class,
               refused -> assertThat(refused.leaderHint()).contains(leader.id()));
-      EngineCluster.await(
+      Await.until(
           "the listener was told",
           () -> !follower.listener().calls("leader " + leader.id()).isEmpty());
     }
@@ -101,8 +103,8 @@ class RaftEngineTest {
                   .toCompletableFuture()
                   .join())
           .isTrue();
-      EngineCluster.await("the successor is ready", successor::isReady);
-      EngineCluster.await(
+      Await.until("the successor is ready", successor::isReady);
+      Await.until(
           "the loss was told", () -> leader.listener().calls("lost").equals(List.of("lost")));
       assertThat(successor.submit("b")).isInstanceOf(SubmitOutcome.Applied.class);
     }
@@ -142,7 +144,7 @@ class RaftEngineTest {
       cluster.write("a");
       cluster.write("b");
       for (Node node : cluster.nodes()) {
-        EngineCluster.await(
+        Await.until(
             node.id() + " has applied both",
             () -> node.machine().texts().equals(List.of("a", "b")));
       }

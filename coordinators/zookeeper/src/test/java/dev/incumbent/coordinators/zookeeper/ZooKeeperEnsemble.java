@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -30,13 +31,7 @@ final class ZooKeeperEnsemble implements StoreServer, AutoCloseable {
       Path data = ZooKeeperServer.newFolder();
       Files.createDirectories(data);
       specs.add(
-          new InstanceSpec(
-              data.toFile(),
-              StoreServer.freePort(),
-              StoreServer.freePort(),
-              StoreServer.freePort(),
-              false,
-              id));
+          new InstanceSpec(data.toFile(), Ports.free(), Ports.free(), Ports.free(), false, id));
     }
     ZooKeeperEnsemble ensemble = new ZooKeeperEnsemble(new TestingCluster(specs));
     ensemble.cluster.start();

@@ -1,17 +1,14 @@
-package dev.incumbent.coordinators.jdbc;
+package dev.incumbent.testing;
 
-import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.hosts.Ports;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.net.InetAddress;
 import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Stream;
-import org.junit.jupiter.api.Assumptions;
 
 /** A real PgBouncer in transaction mode, with one connection to the server that all share. */
 public final class PgBouncer implements AutoCloseable {
@@ -27,30 +24,14 @@ public final class PgBouncer implements AutoCloseable {
   }
 
   /**
-   * Skips the test where there is none on this machine, but never in the build's CI.
+   * Starts one.
    *
    * @param server the port of the PostgreSQL behind it
    */
   public static PgBouncer before(int server) throws Exception {
-    Optional<Path> program =
-        Stream.of("/usr/sbin/pgbouncer", "/usr/bin/pgbouncer", "/usr/local/bin/pgbouncer")
-            .map(Path::of)
-            .filter(Files::isExecutable)
-            .findFirst();
-    if (program.isEmpty()) {
-      String missing = "no PgBouncer here: apt-get install pgbouncer";
-      if ("true".equals(System.getenv("CI"))) {
-        throw new IllegalStateException(missing);
-      }
-      System.err.println("SKIPPED: every test behind a pooler, because there is " + missing);
-      Assumptions.abort(missing);
-    }
-    return start(program.orElseThrow(), server);
-  }
-
-  private static PgBouncer start(Path program, int server) throws Exception {
+    Path program = ServerProgram.PGBOUNCER.path();
     Files.createDirectories(FOLDER);
-    int port = StoreServer.freePort();
+    int port = Ports.free();
     Path settings = FOLDER.resolve(UUID.randomUUID() + ".ini");
     // It refuses to serve as root.
     String user = System.getProperty("user.name").equals("root") ? "user = nobody\n" : "";
