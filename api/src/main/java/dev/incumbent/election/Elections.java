@@ -67,9 +67,9 @@ public interface Elections {
    * its former leaders writes any more. The name is free; no token of it is ever granted again
    * (S-1). Keys that its leaders wrote stay. Observers are not told of it one by one.
    *
-   * <p>Over a store, the call first finds out whether the holder and the waiters are alive. That
-   * can take their TTLs, so use a client whose timeout allows for it. A small record remains as the
-   * election's token floor.
+   * <p>Over a store, the call first finds out whether waiters, and a holder that has missed a
+   * renewal, are alive. That can take their TTLs, so use a client whose timeout allows for it. A
+   * small record remains as the election's token floor.
    *
    * @return when it is removed; with {@code REJECTED} while anybody stands in it or leads it, or
    *     its lock delay runs, and {@code NOT_FOUND} if there is no such election

@@ -15,8 +15,8 @@ import java.util.OptionalLong;
  * <pre>
  * request                     watches
  * campaign only if vacant     an overdue holder, until it renews or its lease ends; an overdue lock delay
+ * removal                     the same, already if the holder has missed one renewal
  * revocation                  the revoked leadership, until it has ended
- * removal                     any holder, until it renews or its lease ends; an overdue lock delay
  * campaign in a full queue    a roll call, for one turn
  * removal with a queue        a roll call, for the longest TTL of the waiters
  * </pre>
@@ -71,17 +71,14 @@ final class DeadProcessWatch {
     }
     RenewalStamp stamp = new RenewalStamp(step, state, watches);
     if (asked.isRemoval()) {
-      return mayBeDead(state, watches) || stamp.isLockDelayOverdue();
+      return missedRenewal(state, stamp) || stamp.isLockDelayOverdue();
     }
     return asked.isOnlyIfVacant() && !state.isOpen() && stamp.isStalled();
   }
 
-  private boolean mayBeDead(RecordState state, ObservedDeadlines watches) {
-    long ageMillis = watches.beatAgeMillis(step.nanos());
-    return state
-        .lease()
-        .filter(it -> !watches.sawRenewal() || ageMillis > it.ttlMillis() / RENEWALS_A_LEASE)
-        .isPresent();
+  private static boolean missedRenewal(RecordState state, RenewalStamp stamp) {
+    long ageMillis = stamp.ageMillis().orElse(Long.MAX_VALUE);
+    return state.lease().filter(it -> ageMillis > it.ttlMillis() / RENEWALS_A_LEASE).isPresent();
   }
 
   /** Whether a request that the waiters obstruct may cause a roll call. */

@@ -47,6 +47,7 @@ final class StoreClient {
   private final TreeSet<Long> refused = new TreeSet<>();
   private boolean asksAgain;
   private long deadlineNanos;
+  private long wallAheadMillis;
 
   StoreClient(StoreWorld world, String name, double rate) {
     this.world = world;
@@ -64,7 +65,16 @@ final class StoreClient {
 
   ClockReading clock() {
     return new ClockReading(
-        origin + (long) (world.nowNanos() * rate), 1_000_000 + world.nowMillis());
+        origin + (long) (world.nowNanos() * rate), 1_000_000 + world.nowMillis() + wallAheadMillis);
+  }
+
+  /** From now on its wall clock is that far ahead of the others', or behind. */
+  void wallClockIsAhead(long millis) {
+    wallAheadMillis = millis;
+  }
+
+  StoreWire wire() {
+    return wire;
   }
 
   /** From now on it does nothing: it crashed, or is paused. */

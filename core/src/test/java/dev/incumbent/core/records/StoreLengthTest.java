@@ -8,8 +8,10 @@ import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoreCapabilities;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
@@ -43,15 +45,22 @@ final class StoreLengthTest {
     return client;
   }
 
-  /** Enters one after another until one is refused. */
+  /** Enters one after another until one is refused; the holder, then the queue. */
   private List<StoreClient> fill(int metadataBytes) {
     List<StoreClient> standing = new ArrayList<>();
     while (true) {
       StoreClient next = enter(standing.size(), metadataBytes);
+      if (next.answer(1).isEmpty()) {
+        // It calls the roll, and every waiter rejoins.
+        world.run(300);
+      }
       if (!next.answer(1).equals(Optional.of(new OperationResult.Done()))) {
         assertThat(next.answer(1).orElseThrow().toString())
             .contains("REJECTED", "up to " + LEAST + " bytes", "fewer candidates");
         next.close();
+        List<SessionId> turns = world.record().turns();
+        assertThat(turns).as("the waiters after the roll call").hasSize(standing.size() - 1);
+        standing.sort(Comparator.comparingInt(it -> turns.indexOf(it.session())));
         return standing;
       }
       standing.add(next);

@@ -8,6 +8,7 @@ import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.OperatorAct;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.store.StoredRecord;
 import java.util.Optional;
@@ -26,6 +27,52 @@ final class StoreWentBackTest {
     two.open();
     two.campaign("b");
     world.run(100);
+  }
+
+  private void operate(StoreClient operator, OperatorAct act) {
+    operator.request(new Operation.Operate(StoreWorld.ELECTION, act));
+    world.run(50);
+  }
+
+  @Test
+  void healingKeepsACompletedRunAndAPause() {
+    lead();
+    Optional<StoredRecord> old = world.stored();
+    one.request(new Operation.RecordRun(StoreWorld.ELECTION, one.token(), 5_000));
+    operate(two, new OperatorAct.Pause());
+    world.put(old);
+    world.run(100);
+    assertThat(world.view().lastRun()).contains(new ElectionView.Run(one.token(), 5_000));
+    assertThat(world.view().conditions().paused()).isTrue();
+    assertThat(world.view().conditions().notes()).hasSize(1);
+  }
+
+  @Test
+  void healingKeepsAResumption() {
+    lead();
+    operate(two, new OperatorAct.Pause());
+    Optional<StoredRecord> paused = world.stored();
+    operate(two, new OperatorAct.Resume());
+    world.put(paused);
+    world.run(100);
+    assertThat(world.view().conditions().paused()).isFalse();
+  }
+
+  @Test
+  void healingKeepsAPauseThatAnOperatorMadeAfterTheRollback() {
+    lead();
+    Optional<StoredRecord> old = world.stored();
+    world.run(StoreWorld.TTL_MILLIS);
+    one.stop();
+    two.stop();
+    world.put(old);
+    StoreClient operator = world.client("operator");
+    operator.open();
+    operate(operator, new OperatorAct.Pause());
+    one.resume();
+    world.run(100);
+    assertThat(one.logged).anyMatch(line -> line.contains("gone back"));
+    assertThat(world.view().conditions().paused()).isTrue();
   }
 
   @Test

@@ -6,6 +6,7 @@ import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +38,9 @@ final class StoreWire implements StoreAction.Cases {
   private final ArrayDeque<Fate> fates = new ArrayDeque<>();
   private long callMillis = 1;
   private long writes;
+  private long reads;
+  private long lists;
+  private Function<StoreAction, Optional<StoreEvent>> rejection = action -> Optional.empty();
   private Optional<Optional<StoredRecord>> old = Optional.empty();
 
   StoreWire(StoreWorld world, StoreClient client) {
@@ -52,6 +56,29 @@ final class StoreWire implements StoreAction.Cases {
     callMillis = millis;
   }
 
+  long reads() {
+    return reads;
+  }
+
+  long lists() {
+    return lists;
+  }
+
+  long calls() {
+    return reads + writes + lists;
+  }
+
+  /** From now on a call is not made if that has an answer for it. */
+  void rejects(Function<StoreAction, Optional<StoreEvent>> answers) {
+    rejection = answers;
+  }
+
+  private boolean isRejected(StoreAction call) {
+    Optional<StoreEvent> rejected = rejection.apply(call);
+    rejected.ifPresent(it -> answer(world.nowNanos(), it));
+    return rejected.isPresent();
+  }
+
   /** From now on each read shows that; or what is there, if it is empty. */
   void shows(Optional<Optional<StoredRecord>> record) {
     old = record;
@@ -64,11 +91,18 @@ final class StoreWire implements StoreAction.Cases {
 
   @Override
   public void identify(StoreAction.Identify action) {
+    if (isRejected(action)) {
+      return;
+    }
     answer(world.nowNanos(), new StoreEvent.Identified(action.call(), "cluster"));
   }
 
   @Override
   public void read(StoreAction.Read action) {
+    reads++;
+    if (isRejected(action)) {
+      return;
+    }
     long call = action.call();
     Failure unheard = Failure.of(FailureCode.UNAVAILABLE, "no answer");
     call(
@@ -87,6 +121,9 @@ final class StoreWire implements StoreAction.Cases {
   @Override
   public void compareAndSet(StoreAction.CompareAndSet action) {
     writes++;
+    if (isRejected(action)) {
+      return;
+    }
     long call = action.call();
     Failure unheard = Failure.of(FailureCode.OUTCOME_UNKNOWN, "no answer");
     Supplier<StoreEvent> write = () -> new StoreEvent.WasSet(call, world.set(action));
@@ -95,6 +132,10 @@ final class StoreWire implements StoreAction.Cases {
 
   @Override
   public void list(StoreAction.ListNames action) {
+    lists++;
+    if (isRejected(action)) {
+      return;
+    }
     boolean away = world.isAway();
     long call = action.call();
     StoreEvent answer =

@@ -31,6 +31,7 @@ final class StoreWorld {
   private final Random random;
   private long nowNanos;
   private boolean away;
+  private boolean notifies;
   private Optional<String> server = Optional.empty();
   private StoreCapabilities capabilities =
       new StoreCapabilities(false, Duration.ofMillis(POLL_MILLIS), Duration.ofMillis(500));
@@ -68,6 +69,18 @@ final class StoreWorld {
             capabilities.smallestLease(),
             capabilities.largestBodyBytes(),
             true);
+  }
+
+  /** Clients that come from now on are told that changes are notified, with that fallback poll. */
+  void saysThatItPushes(long pollMillis) {
+    capabilities =
+        new StoreCapabilities(true, Duration.ofMillis(pollMillis), capabilities.smallestLease());
+    notifies(true);
+  }
+
+  /** Whether notifications arrive. */
+  void notifies(boolean value) {
+    notifies = value;
   }
 
   /** From now on a longer body is a failure of the test. */
@@ -178,6 +191,10 @@ final class StoreWorld {
     }
     before.put(action.election(), now);
     records.put(action.election(), action.next());
+    if (notifies) {
+      StoreEvent changed = new StoreEvent.Changed(action.election());
+      clients.forEach(client -> at(nowNanos + MILLI, () -> client.on(changed)));
+    }
     return true;
   }
 }

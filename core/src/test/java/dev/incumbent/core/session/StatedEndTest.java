@@ -75,6 +75,19 @@ class StatedEndTest {
   }
 
   @Test
+  void refusalOfTheTimeToLiveIsRecognisedByItsValueAndNotItsText() {
+    ClientRig rig = ClientRig.led();
+    rig.campaign(1, Revocation.AFTER_LEASE);
+    Failure full = Failure.rejected("ttl slots", "100001", "0 to 100000");
+    rig.receive(ClientRig.A, new ServerMessage.OpenRefused(rig.session(), full));
+    assertThat(rig.acted(ClientAction.Finished.class)).isEmpty();
+
+    Failure reworded = Failure.rejected("lease duration", "5000", "500 to 1000");
+    rig.receive(ClientRig.A, new ServerMessage.OpenRefused(rig.session(), reworded));
+    assertThat(rig.acted(ClientAction.Finished.class)).hasSize(1);
+  }
+
+  @Test
   void saysWhoIsSilentOnceNobodyHasAnsweredForLong() {
     ClientRig rig = new ClientRig();
     rig.advance(29_000);

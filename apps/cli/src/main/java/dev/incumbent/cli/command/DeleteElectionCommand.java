@@ -6,11 +6,13 @@ import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
@@ -48,6 +50,17 @@ public final class DeleteElectionCommand implements Runnable {
     }
   }
 
+  /** A holder that died a moment ago looks alive until its next renewal is missing. */
+  private static void awaitNextRenewal(Elections.Listed listed) {
+    long ttlMillis = listed.view().holder().map(ElectionView.Holder::ttlMillis).orElse(0L);
+    long leftMillis = ttlMillis / 4 - listed.renewalAgeMillis().orElse(ttlMillis);
+    try {
+      TimeUnit.MILLISECONDS.sleep(leftMillis + 1);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
   /** Connects with a timeout that allows for the watch, once the coordinator is known to answer. */
   private Coordinator connect(ElectionName name) {
     if (options.givenTimeout().isPresent()) {
@@ -56,6 +69,7 @@ public final class DeleteElectionCommand implements Runnable {
     Optional<Elections.Listed> listed;
     try (Coordinator coordinator = options.connect()) {
       listed = Waiting.on(coordinator.elections().find(name, Freshness.LINEARIZABLE)).value();
+      listed.ifPresent(DeleteElectionCommand::awaitNextRenewal);
     }
     if (listed.filter(Elections.Listed::stalled).isPresent()) {
       options.output().aside("'" + name + "' seems blocked by a dead process: watching it");

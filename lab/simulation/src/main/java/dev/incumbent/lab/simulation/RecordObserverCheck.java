@@ -53,25 +53,31 @@ final class RecordObserverCheck implements ObserverCheck {
   /** From now on the record has these events, and what is written to it. */
   void goesOn(RecordState state) {
     Line line = new Line();
-    kept(state).forEach(event -> line.events.put(event.position(), event));
+    long forgottenUpTo = forgottenUpTo(state);
+    state
+        .eventsAfter(forgottenUpTo)
+        .orElse(List.of())
+        .forEach(event -> line.events.put(event.position(), event));
     lines(state.name()).add(line);
     for (TreeMap<ElectionName, List<Place>> of : places.values()) {
       List<Place> known = of.getOrDefault(state.name(), new ArrayList<>());
       for (Place place : List.copyOf(known)) {
-        if (place.event().equals(line.events.get(place.event().position()))) {
+        ElectionEvent.Position at = place.event().position();
+        // An observer that was told the newest of the forgotten events has missed nothing.
+        if (place.event().equals(line.events.get(at)) || at.index() == forgottenUpTo) {
           known.add(new Place(line, place.event()));
         }
       }
     }
   }
 
-  /** All events that the record still has. */
-  private static List<ElectionEvent> kept(RecordState state) {
+  /** The index after which the record has all events. */
+  private static long forgottenUpTo(RecordState state) {
     long from = state.index();
     while (from > 0 && state.eventsAfter(from - 1).isPresent()) {
       from--;
     }
-    return state.eventsAfter(from).orElse(List.of());
+    return from;
   }
 
   @Override

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.LeadershipLostException;
@@ -109,6 +110,34 @@ abstract class LeaseChecks extends TokenChecks {
     queueUp(other, next);
     cut(crashing);
     awaitLead(next, 1);
+  }
+
+  /** Each caller is a new client that gives up as soon as it is refused, as cron's callers do. */
+  @Test
+  public final void l1_crashedLeaderIsReplacedByCallersThatDoNotWait() throws Exception {
+    Coordinator crashing = hastyClient("crashing");
+    lead(crashing, contender("crashing"));
+    cut(crashing);
+    Contender caller = contender("caller", leadership -> {});
+    long from = now();
+    while (caller.led().isEmpty()) {
+      assertThat(since(from)).as("the time until a caller leads").isLessThan(under().patience());
+      Coordinator client = patientClient("caller");
+      answer("a call", campaign(client, caller, config -> config.onlyIfVacant()).finished());
+      close(client);
+      giveTheChance(() -> !caller.led().isEmpty());
+    }
+  }
+
+  @Test
+  public final void l1_revokedLeadershipOfACrashedLeaderEndsWithoutACandidate() throws Exception {
+    Coordinator crashing = hastyClient("crashing");
+    Leadership held = lead(crashing, contender("crashing"));
+    Coordinator operator = client("operator");
+    assertThat(view(operator)).isPresent();
+    cut(crashing);
+    ask("a revocation", () -> operator.elections().revoke(election(), held.token()));
+    until("it is vacant", () -> view(operator).flatMap(ElectionView::holder).isEmpty());
   }
 
   private static void assertLost(Leadership held) {

@@ -40,6 +40,8 @@ enum Lie implements Liar {
       "s5_waitsForAWordOfJeopardyBeforeItReleases"),
   NEVER_EXPIRES(
       "l1_crashedLeaderIsReplaced",
+      "l1_crashedLeaderIsReplacedByCallersThatDoNotWait",
+      "l1_revokedLeadershipOfACrashedLeaderEndsWithoutACandidate",
       "s1_tokensGrowThroughACrash",
       "s2_nextLeadershipBeginsWhenTheLastIsNoLongerValid",
       "s4_nobodyLeadsPastAPredecessorsFence",
