@@ -32,6 +32,7 @@ import java.util.TreeSet;
  * @param lockDelay the pause between an end of its leadership that nobody confirmed (its session
  *     fell silent, say) and the next grant to anybody; 0 to 1 h in whole milliseconds, default 0.
  *     Work without a fence that is still under way then gets that long to end
+ * @param fastFailover see {@link Builder#fastFailover}
  */
 public record CampaignConfig(
     ElectionName election,
@@ -47,7 +48,8 @@ public record CampaignConfig(
     Optional<Preference> preference,
     boolean onlyIfVacant,
     boolean campaignAgainAfterLoss,
-    Duration lockDelay) {
+    Duration lockDelay,
+    boolean fastFailover) {
   /** The longest lock delay. */
   public static final Duration MAX_LOCK_DELAY = Duration.ofHours(1);
 
@@ -81,6 +83,47 @@ public record CampaignConfig(
     }
     Ranges.require("lock delay", lockDelay, Duration.ZERO, MAX_LOCK_DELAY);
     requireDistinctNames(fences);
+    if (fastFailover && revocation != Revocation.ON_SUSPICION) {
+      throw new IllegalArgumentException(
+          "Fast failover of '"
+              + election
+              + "' needs a fence and revocation ON_SUSPICION, because it can replace a leader that"
+              + " is still working. Add a fence, or turn fast failover off.");
+    }
+  }
+
+  /** A configuration without fast failover. */
+  public CampaignConfig(
+      ElectionName election,
+      CandidateName candidate,
+      int priority,
+      Revocation revocation,
+      List<Fence> fences,
+      List<FencingStep> fencing,
+      Bytes metadata,
+      Optional<Duration> drainBound,
+      Optional<Duration> maxTenure,
+      Optional<HealthConfig> health,
+      Optional<Preference> preference,
+      boolean onlyIfVacant,
+      boolean campaignAgainAfterLoss,
+      Duration lockDelay) {
+    this(
+        election,
+        candidate,
+        priority,
+        revocation,
+        fences,
+        fencing,
+        metadata,
+        drainBound,
+        maxTenure,
+        health,
+        preference,
+        onlyIfVacant,
+        campaignAgainAfterLoss,
+        lockDelay,
+        false);
   }
 
   /** Starts a configuration. */
@@ -115,6 +158,7 @@ public record CampaignConfig(
     private boolean onlyIfVacant;
     private boolean campaignAgainAfterLoss = true;
     private Duration lockDelay = Duration.ZERO;
+    private boolean fastFailover;
 
     private Builder(ElectionName election, CandidateName candidate) {
       this.election = Objects.requireNonNull(election, "election");
@@ -196,6 +240,20 @@ public record CampaignConfig(
       return this;
     }
 
+    /**
+     * On PostgreSQL, lets a standby take over a fraction of a second after this leader's process
+     * dies, instead of after its lease (L-1). The built-in cluster does that for every fenced
+     * leader. Other stores log a warning and keep to the lease.
+     *
+     * <p>NOT guaranteed: that the replaced leader is dead. Effects that bypass the fence can
+     * overlap (S-2), so {@link #build} throws {@link IllegalArgumentException} without a fence, or
+     * with {@link Revocation#AFTER_LEASE}.
+     */
+    public Builder fastFailover() {
+      fastFailover = true;
+      return this;
+    }
+
     private static <T> List<T> listOf(String what, T[] values) {
       for (T value : Objects.requireNonNull(values, what)) {
         Objects.requireNonNull(value, what);
@@ -220,7 +278,8 @@ public record CampaignConfig(
           preference,
           onlyIfVacant,
           campaignAgainAfterLoss,
-          lockDelay);
+          lockDelay,
+          fastFailover);
     }
   }
 }

@@ -128,6 +128,11 @@ public interface LeaseStore extends AutoCloseable {
    */
   void onChange(Consumer<ElectionName> changed);
 
+  /** The locks that fast failover needs, if the store has them; the same object on each call. */
+  default Optional<LivenessLocks> livenessLocks() {
+    return Optional.empty();
+  }
+
   /**
    * Frees what the store holds: connections and threads, too. Idempotent. Changes no record. Calls
    * may be under way; their threads were interrupted just before.

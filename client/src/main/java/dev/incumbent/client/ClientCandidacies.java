@@ -293,7 +293,8 @@ final class ClientCandidacies {
               incarnation,
               config.metadata(),
               config.onlyIfVacant(),
-              config.lockDelay().toMillis());
+              config.lockDelay().toMillis(),
+              config.fastFailover());
       return new ClientEvent.Campaign(candidacy, operation, settings(config));
     }
 

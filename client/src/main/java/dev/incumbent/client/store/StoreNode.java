@@ -66,6 +66,7 @@ final class StoreNode implements Transport {
   static StoreNode start(Setup setup, Consumer<ClientEvent> client) {
     StoreNode node = new StoreNode(setup, client);
     node.loop.start("incumbent-store-" + setup.label(), new StoreEvent.Woken());
+    LivenessLockCalls.start(setup.store(), node.loop::tell);
     setup.store().onChange(election -> node.loop.tell(new StoreEvent.Changed(election)));
     return node;
   }
@@ -215,6 +216,13 @@ final class StoreNode implements Transport {
               CompletableFuture.completedStage(
                   new StoreEvent.Listed(
                       call, setup.store().list(action.prefix(), action.after(), action.limit()))));
+    }
+
+    @Override
+    public void probeLocks(StoreAction.ProbeLocks action) {
+      calls.read(
+          action.call(),
+          () -> CompletableFuture.completedStage(LivenessLockCalls.probe(setup.store(), action)));
     }
 
     @Override

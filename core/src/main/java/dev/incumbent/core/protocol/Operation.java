@@ -71,6 +71,7 @@ public sealed interface Operation {
    * @param onlyIfVacant granted by this very command, or not entered at all ({@code UNAVAILABLE})
    * @param lockDelayMillis the pause between an unconfirmed end of its leadership and the next
    *     grant; 0 for none
+   * @param fastFailover only for the client's own node over a store: never encoded
    */
   record Campaign(
       ElectionName election,
@@ -81,10 +82,35 @@ public sealed interface Operation {
       String incarnation,
       Bytes metadata,
       boolean onlyIfVacant,
-      long lockDelayMillis)
+      long lockDelayMillis,
+      boolean fastFailover)
       implements Operation {
     public Campaign {
       fences = List.copyOf(fences);
+    }
+
+    /** A campaign without fast failover. */
+    public Campaign(
+        ElectionName election,
+        CandidateName candidate,
+        int priority,
+        Revocation revocation,
+        List<String> fences,
+        String incarnation,
+        Bytes metadata,
+        boolean onlyIfVacant,
+        long lockDelayMillis) {
+      this(
+          election,
+          candidate,
+          priority,
+          revocation,
+          fences,
+          incarnation,
+          metadata,
+          onlyIfVacant,
+          lockDelayMillis,
+          false);
     }
 
     /** The same in the election of that name. */
@@ -98,7 +124,8 @@ public sealed interface Operation {
           incarnation,
           metadata,
           onlyIfVacant,
-          lockDelayMillis);
+          lockDelayMillis,
+          fastFailover);
     }
 
     /** The same with other metadata. */
@@ -112,7 +139,8 @@ public sealed interface Operation {
           incarnation,
           newMetadata,
           onlyIfVacant,
-          lockDelayMillis);
+          lockDelayMillis,
+          fastFailover);
     }
 
     @Override

@@ -4,6 +4,7 @@ import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.core.machine.StateView;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Delay;
+import dev.incumbent.election.EndReason;
 import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -32,6 +33,7 @@ final class ObservedDeadlines {
   private final UnchangedTimer<Long> withdrawal = new UnchangedTimer<>();
   private final UnchangedTimer<Vacancy> vacancy = new UnchangedTimer<>();
   private final TreeMap<Delay, Long> delays = new TreeMap<>();
+  private Optional<CrashDetector.Crash> crash = Optional.empty();
 
   /** Sees a record as it was read, or written, now. */
   void see(RecordState state, long nanos) {
@@ -49,6 +51,22 @@ final class ObservedDeadlines {
     return after(lease.since(), state.lease().map(RecordState.Lease::ttlMillis));
   }
 
+  /**
+   * Notes that the owner of a liveness lock crashed, or retracts that; returns whether it is news.
+   */
+  boolean suspect(Optional<CrashDetector.Crash> now) {
+    boolean changed = !crash.equals(now);
+    crash = now;
+    return changed;
+  }
+
+  /** When the holder was found to have crashed, if it still advertises that lock. */
+  private OptionalLong crashEnd(RecordState state) {
+    return crash.filter(it -> AdvertisedLock.of(state).equals(Optional.of(it.lock()))).stream()
+        .mapToLong(CrashDetector.Crash::atNanos)
+        .findFirst();
+  }
+
   private OptionalLong withdrawalEnd(RecordState state) {
     return after(withdrawal.since(), state.withdrawn().map(StateView.Withdrawn::ttlMillis));
   }
@@ -56,10 +74,9 @@ final class ObservedDeadlines {
   /** When the holder's leadership can be ended without its word; never, if that is one's own. */
   private OptionalLong holdEnd(RecordState state, SessionId own) {
     boolean isOwn = state.lease().filter(it -> it.session().equals(own)).isPresent();
-    LongStream ends =
-        LongStream.concat(
-            isOwn ? LongStream.empty() : leaseEnd(state).stream(), withdrawalEnd(state).stream());
-    return ends.reduce((a, b) -> a - b < 0 ? a : b);
+    OptionalLong silent =
+        isOwn ? OptionalLong.empty() : MonotonicTimes.earlier(leaseEnd(state), crashEnd(state));
+    return MonotonicTimes.earlier(silent, withdrawalEnd(state));
   }
 
   /** Since when somebody could have been granted the election; may lie ahead. */
@@ -87,6 +104,9 @@ final class ObservedDeadlines {
     Optional<RecordState.Lease> held = state.lease().filter(it -> !it.session().equals(own));
     if (held.isPresent() && isOver(leaseEnd(state), nanos)) {
       decided.add(new Command.ExpireSession(held.get().session(), term));
+    } else if (held.isPresent() && isOver(crashEnd(state), nanos)) {
+      decided.add(
+          new Command.EndLeadership(state.name(), held.get().token(), EndReason.CRASHED, term));
     }
     if (isOver(withdrawalEnd(state), nanos)) {
       StateView.Withdrawn it = state.withdrawn().orElseThrow();

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * The client's part in one election: what it asked for, and which write comes next.
@@ -210,7 +211,21 @@ final class Participation {
 
   /** What the record says about this session while it holds the election. */
   private Map<String, String> hints() {
-    return Map.of(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
+    Map<String, String> hints = new TreeMap<>();
+    hints.put(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
+    desk.lock().hint(campaigns()).ifPresent(it -> hints.put(AdvertisedLock.HINT, it));
+    return hints;
+  }
+
+  /** This session's campaigns in the election, entered or asked for. */
+  List<Operation.Campaign> campaigns() {
+    List<Operation.Campaign> campaigns = new ArrayList<>(told.campaigns());
+    for (Asked one : asked) {
+      if (one.operation().orElse(null) instanceof Operation.Campaign campaign) {
+        campaigns.add(campaign);
+      }
+    }
+    return campaigns;
   }
 
   /** Who holds the election decides at once; of those who wait each in its turn. */

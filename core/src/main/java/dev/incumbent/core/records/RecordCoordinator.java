@@ -25,9 +25,9 @@ import java.util.TreeMap;
  * S-9 by {@link UnconfirmedWrites}; L-4 by {@link TakeoverOrder}; I13 by {@link StoreObservers}.
  *
  * <p>NOT guaranteed: anything about a record that was deleted or put back when no process was there
- * that had seen it: a new one grants from token 1 then, and only a fence finds that out. Nobody's
- * closing or silence is seen before its lease is over: {@code ON_SUSPICION} is as {@code
- * AFTER_LEASE} here, but for a revocation. There is no key-value storage.
+ * that had seen it: a new one grants from token 1 then, and only a fence finds that out. {@code
+ * ON_SUSPICION} is as {@code AFTER_LEASE} here, but for a revocation and for fast failover ({@link
+ * CrashDetector}). There is no key-value storage.
  *
  * <p>Threads: one at a time; nothing blocks. Time: the clocks' readings given with each event, the
  * monotonic one never going back; of the wall clock only what people are shown. Given the same
@@ -43,6 +43,7 @@ public final class RecordCoordinator {
   private final LocalSessionLifecycle sessions;
   private final StoreReads reads;
   private final StoreReachability contact;
+  private final CrashDetector crashes;
 
   /**
    * A host of a client that has not connected yet.
@@ -59,6 +60,7 @@ public final class RecordCoordinator {
     observers.follow(tracks);
     renewing = new RenewalRounds(desk, calls, tracks);
     sessions = new LocalSessionLifecycle(desk, tracks, renewing);
+    crashes = new CrashDetector(desk, calls, tracks);
     reads = new StoreReads(desk, calls, tracks, self);
     contact = new StoreReachability(desk, calls, self);
   }
@@ -69,8 +71,11 @@ public final class RecordCoordinator {
     event.match(new Dispatch());
     tracks.wake();
     do {
-      renewing.settle(tracks.settle());
+      List<RecordSync> settled = tracks.settle();
+      renewing.settle(settled);
+      crashes.follow(settled);
     } while (tracks.anyTouched());
+    crashes.settle();
     observers.settle();
     sessions.settle();
     contact.settle();
@@ -80,7 +85,8 @@ public final class RecordCoordinator {
   /** When {@link StoreEvent.Woken} is due, if nothing happens before. */
   public OptionalLong wakeAtNanos() {
     return MonotonicTimes.earlier(
-        MonotonicTimes.earlier(tracks.wakeAt(), contact.wakeAt()),
+        MonotonicTimes.earlier(
+            MonotonicTimes.earlier(tracks.wakeAt(), crashes.wakeAt()), contact.wakeAt()),
         MonotonicTimes.earlier(renewing.wakeAt(), observers.wakeAt()));
   }
 
@@ -123,11 +129,33 @@ public final class RecordCoordinator {
     public void failed(StoreEvent.Failed event) {
       contact.failed(event.failure());
       calls.failed(event);
+      crashes.failed(event.call());
     }
 
     @Override
     public void changed(StoreEvent.Changed event) {
       tracks.changed(event.election());
+    }
+
+    /** Holders write immediately: standbys must stop trusting a lost lock within the grace. */
+    @Override
+    public void lockChanged(StoreEvent.LockChanged event) {
+      desk.lock().changed(event);
+      for (RecordSync track : tracks.all()) {
+        track
+            .part()
+            .filter(part -> AdvertisedLock.isWanted(part.campaigns()))
+            .ifPresent(
+                part -> {
+                  part.renew(desk.stamp());
+                  tracks.touched(track);
+                });
+      }
+    }
+
+    @Override
+    public void locksProbed(StoreEvent.LocksProbed event) {
+      crashes.probed(event);
     }
 
     @Override

@@ -16,6 +16,7 @@ import java.util.Optional;
 final class RecordStep {
   private final RandomSource random;
   private final StoreCapabilities capabilities;
+  private final AdvertisedLock lock = new AdvertisedLock(this);
   private ClockReading now;
   private long stamp;
   private Optional<String> outOfReach = Optional.empty();
@@ -36,6 +37,10 @@ final class RecordStep {
     List<StoreAction> taken = actions;
     actions = new ArrayList<>();
     return taken;
+  }
+
+  AdvertisedLock lock() {
+    return lock;
   }
 
   RandomSource random() {

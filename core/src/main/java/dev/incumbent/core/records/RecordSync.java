@@ -113,6 +113,11 @@ final class RecordSync {
     polls.want();
   }
 
+  /** See {@link ObservedDeadlines#suspect}. */
+  boolean suspect(Optional<CrashDetector.Crash> crash) {
+    return knowledge.watches().suspect(crash);
+  }
+
   /** The time left to the holder's lease as it is counted here. */
   OptionalLong leaseLeftMillis() {
     OptionalLong end =

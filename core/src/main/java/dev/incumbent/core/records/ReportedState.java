@@ -44,6 +44,10 @@ final class ReportedState {
     return !standing.isEmpty();
   }
 
+  List<Operation.Campaign> campaigns() {
+    return List.copyOf(standing.values());
+  }
+
   /** The candidacies that wait, as far as the client knows. */
   List<CandidateName> queued() {
     List<CandidateName> queued = new ArrayList<>(standing.keySet());

@@ -4,6 +4,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.StoredRecord;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,8 @@ public sealed interface StoreAction {
     void compareAndSet(CompareAndSet action);
 
     void list(ListNames action);
+
+    void probeLocks(ProbeLocks action);
 
     void log(Log action);
   }
@@ -76,6 +79,18 @@ public sealed interface StoreAction {
     @Override
     public void match(Cases cases) {
       cases.list(this);
+    }
+  }
+
+  /** Ask which of these liveness locks are held. */
+  record ProbeLocks(long call, List<Long> keys) implements StoreAction {
+    public ProbeLocks {
+      keys = List.copyOf(keys);
+    }
+
+    @Override
+    public void match(Cases cases) {
+      cases.probeLocks(this);
     }
   }
 

@@ -63,6 +63,11 @@ final class StoreCallTable {
     return failures;
   }
 
+  /** A number for a call whose answer the caller takes itself. */
+  long nextCall() {
+    return ++last;
+  }
+
   void identify(Naming sink) {
     namings.put(++last, new Open<>(desk.stamp(), sink));
     desk.act(new StoreAction.Identify(last));

@@ -3,10 +3,12 @@ package dev.incumbent.core.records;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
+import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoredRecord;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 
 /** What the {@link RecordCoordinator} is told. */
 public sealed interface StoreEvent {
@@ -27,6 +29,10 @@ public sealed interface StoreEvent {
     void failed(Failed event);
 
     void changed(Changed event);
+
+    void lockChanged(LockChanged event);
+
+    void locksProbed(LocksProbed event);
 
     void woken(Woken event);
   }
@@ -118,6 +124,27 @@ public sealed interface StoreEvent {
     @Override
     public void match(Cases cases) {
       cases.changed(this);
+    }
+  }
+
+  /**
+   * This client's liveness lock was acquired or lost.
+   *
+   * @param key empty while it is not held
+   * @param unavailable why it never will be
+   */
+  record LockChanged(OptionalLong key, Optional<String> unavailable) implements StoreEvent {
+    @Override
+    public void match(Cases cases) {
+      cases.lockChanged(this);
+    }
+  }
+
+  /** A probe of liveness locks returned; without a result if the store could not run it. */
+  record LocksProbed(long call, Optional<LivenessLocks.Probe> result) implements StoreEvent {
+    @Override
+    public void match(Cases cases) {
+      cases.locksProbed(this);
     }
   }
 

@@ -108,6 +108,10 @@ final class StoreClient {
     return wire.writes();
   }
 
+  long probes() {
+    return wire.probes();
+  }
+
   void logs(String line) {
     logged.add(line);
   }

@@ -2,10 +2,13 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +40,7 @@ final class StoreWire implements StoreAction.Cases {
   private final ArrayDeque<Fate> fates = new ArrayDeque<>();
   private long callMillis = 1;
   private long writes;
+  private long probes;
   private Optional<Optional<StoredRecord>> old = Optional.empty();
 
   StoreWire(StoreWorld world, StoreClient client) {
@@ -108,6 +112,23 @@ final class StoreWire implements StoreAction.Cases {
                     .limit(action.limit())
                     .toList());
     answer(world.nowNanos() + callMillis * StoreWorld.MILLI, answer);
+  }
+
+  long probes() {
+    return probes;
+  }
+
+  @Override
+  public void probeLocks(StoreAction.ProbeLocks action) {
+    probes++;
+    Supplier<StoreEvent> probe =
+        () -> {
+          Set<Long> held = new TreeSet<>(action.keys());
+          held.retainAll(world.locks());
+          return new StoreEvent.LocksProbed(
+              action.call(), Optional.of(new LivenessLocks.Probe(world.server().orElse(""), held)));
+        };
+    call(new StoreEvent.Failed(action.call(), refused()), probe, probe);
   }
 
   @Override

@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Clients around one storage in virtual time: each call takes 1 ms unless it is told otherwise, and
@@ -28,6 +30,7 @@ final class StoreWorld {
   private final TreeMap<ElectionName, Optional<StoredRecord>> before = new TreeMap<>();
   private final List<StoreClient> clients = new ArrayList<>();
   private final TreeMap<Long, List<Runnable>> agenda = new TreeMap<>();
+  private final Set<Long> locks = new TreeSet<>();
   private final Random random;
   private long nowNanos;
   private boolean away;
@@ -78,6 +81,11 @@ final class StoreWorld {
   /** Nobody reaches the storage. */
   void away(boolean value) {
     away = value;
+  }
+
+  /** The liveness locks that are held. */
+  Set<Long> locks() {
+    return locks;
   }
 
   boolean isAway() {

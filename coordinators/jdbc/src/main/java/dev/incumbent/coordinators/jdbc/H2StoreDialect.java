@@ -40,6 +40,10 @@ final class H2StoreDialect implements StoreDialect {
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));
 
   private static final Set<Integer> NO_TABLE = Set.of(42102, 42103, 42104);
+
+  /** A rejected login, a missing privilege, a read-only database. */
+  private static final Set<Integer> DENIED = Set.of(28000, 90096, 90097);
+
   private static final int DUPLICATE_KEY = 23505;
   private static final int TABLE_EXISTS = 42101;
   private static final int ALREADY_OPEN = 90020;
@@ -143,6 +147,11 @@ final class H2StoreDialect implements StoreDialect {
   @Override
   public boolean isSurelyNotDone(SQLException failure) {
     return SqlCodes.isRefused(failure);
+  }
+
+  @Override
+  public boolean isDenied(SQLException failure) {
+    return DENIED.contains(failure.getErrorCode());
   }
 
   @Override

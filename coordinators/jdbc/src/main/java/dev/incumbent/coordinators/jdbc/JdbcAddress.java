@@ -272,7 +272,13 @@ record JdbcAddress(
       throw refusals.get(0);
     }
     String all = refusals.stream().map(this::firstLine).collect(Collectors.joining("; "));
-    throw new SQLException("none of its servers can be used: " + all, "08001", refusals.get(0));
+    // A server that is up and denies the user is the cause, not one that is down.
+    Optional<SQLException> denial = refusals.stream().filter(dialect::isDenied).findFirst();
+    throw new SQLException(
+        "none of its servers can be used: " + all,
+        "08001",
+        denial.map(SQLException::getErrorCode).orElse(0),
+        denial.orElse(refusals.get(0)));
   }
 
   /** Whatever the application's defaults are, a statement here is a transaction of its own. */

@@ -8,8 +8,10 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.LeaseStore;
+import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
@@ -65,6 +67,12 @@ final class JdbcLeaseStore implements LeaseStore {
   private final ConnectionPool sessions;
   private final LockoutNotice lockedOut;
   private final Runnable leave;
+  private final AdvisoryLocks locks =
+      new AdvisoryLocks(
+          keys ->
+              reading(
+                  session -> AdvisoryLocks.probe(session.connection(), keys),
+                  "the liveness locks"));
   private final AtomicReference<Optional<PostgresListener>> listener =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<String> cluster = Optional.empty();
@@ -82,7 +90,11 @@ final class JdbcLeaseStore implements LeaseStore {
     boolean borrowed = address.pool().isPresent();
     this.sessions =
         new ConnectionPool(
-            this::open, borrowed ? MOST_OF_POOL : Integer.MAX_VALUE, borrowed, timeouts, System::nanoTime);
+            this::open,
+            borrowed ? MOST_OF_POOL : Integer.MAX_VALUE,
+            borrowed,
+            timeouts,
+            System::nanoTime);
     this.lockedOut = new LockoutNotice(address.label(), () -> dialect.lockHolder(address.url()));
     this.leave = dialect.enter(address);
   }
@@ -183,6 +195,9 @@ final class JdbcLeaseStore implements LeaseStore {
 
   private IncumbentException failure(String what, SQLException e) {
     requireTables(e);
+    if (dialect.isDenied(e)) {
+      return denied(e);
+    }
     if (dialect.isSurelyNotDone(e)) {
       String message = what + " was not changed: " + address.explain(e);
       return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
@@ -258,9 +273,14 @@ final class JdbcLeaseStore implements LeaseStore {
   @Override
   public void onChange(Consumer<ElectionName> changed) {
     if (capabilities.pushes()) {
-      PostgresListener started = PostgresListener.start(address, timeouts, changed);
+      PostgresListener started = PostgresListener.start(address, timeouts, locks, changed);
       listener.getAndSet(Optional.of(started)).ifPresent(PostgresListener::close);
     }
+  }
+
+  @Override
+  public Optional<LivenessLocks> livenessLocks() {
+    return dialect instanceof PostgresStoreDialect ? Optional.of(locks) : Optional.empty();
   }
 
   @Override
@@ -336,7 +356,15 @@ final class JdbcLeaseStore implements LeaseStore {
                 + " stop"));
   }
 
+  private StoreDeniedException denied(SQLException e) {
+    return new StoreDeniedException(
+        address.explain(e) + ". Check the URL, the password and the database user's privileges", e);
+  }
+
   private UnavailableException unreadable(String what, SQLException e) {
+    if (dialect.isDenied(e)) {
+      return denied(e);
+    }
     return new UnavailableException(
         Failure.of(FailureCode.UNAVAILABLE, "cannot reach " + what + ": " + address.explain(e)), e);
   }

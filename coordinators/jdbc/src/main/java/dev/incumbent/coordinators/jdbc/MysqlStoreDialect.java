@@ -98,6 +98,13 @@ final class MysqlStoreDialect implements StoreDialect {
   private static final Set<Integer> NOT_DONE =
       Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969);
 
+  /**
+   * A rejected login or host, no such database, a missing privilege, read-only transactions, an
+   * expired password, a locked account. Not a read-only server: that passes with a failover.
+   */
+  private static final Set<Integer> DENIED =
+      Set.of(1044, 1045, UNKNOWN_DATABASE, 1130, 1142, 1143, 1698, 1792, 1820, 1862, 3118, 4151);
+
   /** How long after its lock timeout the server's answer is still awaited. */
   private static final int ANSWER_MILLIS = 150;
 
@@ -286,6 +293,11 @@ final class MysqlStoreDialect implements StoreDialect {
   @Override
   public boolean isReadOnly(SQLException failure) {
     return READ_ONLY.contains(failure.getErrorCode());
+  }
+
+  @Override
+  public boolean isDenied(SQLException failure) {
+    return DENIED.contains(failure.getErrorCode());
   }
 
   @Override

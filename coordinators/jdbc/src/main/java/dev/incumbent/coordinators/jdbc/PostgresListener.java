@@ -21,18 +21,23 @@ import org.postgresql.PGNotification;
  * meanwhile is found by polling. Behind a pooler it does not listen: the server connection that
  * listens would be another program's at the next moment.
  *
+ * <p>The same connection holds the client's liveness lock ({@link AdvisoryLocks}). Standbys wait
+ * only briefly for a lost lock, so the first attempts to reconnect are immediate.
+ *
  * <p>Threads: one of its own calls the consumer. It blocks on the network only; {@link #close} ends
  * that.
  */
 final class PostgresListener {
   private static final Logger LOG = System.getLogger(PostgresListener.class.getName());
   private static final long RETRY_MILLIS = 500;
+  private static final int FIRST_RETRY_MILLIS = 5;
 
   /** After so long a silence the server is asked whether it is still there. */
   private static final int SILENCE_MILLIS = 5_000;
 
   private final JdbcAddress address;
   private final StoreTimeouts timeouts;
+  private final AdvisoryLocks locks;
   private final Consumer<ElectionName> changed;
   private final CountDownLatch closed = new CountDownLatch(1);
   private final AtomicReference<Optional<Connection>> listening =
@@ -40,15 +45,22 @@ final class PostgresListener {
   private boolean heard;
 
   private PostgresListener(
-      JdbcAddress address, StoreTimeouts timeouts, Consumer<ElectionName> changed) {
+      JdbcAddress address,
+      StoreTimeouts timeouts,
+      AdvisoryLocks locks,
+      Consumer<ElectionName> changed) {
+    this.locks = locks;
     this.address = address;
     this.timeouts = timeouts;
     this.changed = changed;
   }
 
   static PostgresListener start(
-      JdbcAddress address, StoreTimeouts timeouts, Consumer<ElectionName> changed) {
-    PostgresListener listener = new PostgresListener(address, timeouts, changed);
+      JdbcAddress address,
+      StoreTimeouts timeouts,
+      AdvisoryLocks locks,
+      Consumer<ElectionName> changed) {
+    PostgresListener listener = new PostgresListener(address, timeouts, locks, changed);
     String name = "incumbent-listener-" + address.label();
     Daemon.thread(name, Daemon.lasting(listener::run)).start();
     return listener;
@@ -62,14 +74,20 @@ final class PostgresListener {
   }
 
   private void run() {
+    long waitMillis = RETRY_MILLIS;
     try {
       do {
+        long startNanos = System.nanoTime();
         try {
           listen();
         } catch (SQLException e) {
+          boolean lasted =
+              heard && System.nanoTime() - startNanos > TimeUnit.MILLISECONDS.toNanos(RETRY_MILLIS);
+          long limit = address.dialect().isDenied(e) ? SILENCE_MILLIS : RETRY_MILLIS;
+          waitMillis = lasted ? 0 : Math.min(limit, Math.max(FIRST_RETRY_MILLIS, 2 * waitMillis));
           say(e);
         }
-      } while (!closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS));
+      } while (!closed.await(waitMillis, TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -92,17 +110,24 @@ final class PostgresListener {
       PGConnection postgres = connection.unwrap(PGConnection.class);
       if (PostgresConnections.isPooled(connection)) {
         LOG.log(Level.INFO, "{0} is behind a pooler: changes are found by polling", address);
+        locks.unavailable("the connection leads through a pooler");
         closed.countDown();
         return;
       }
+      boolean locked = locks.acquire(connection);
       statement.execute("LISTEN " + PostgresStoreDialect.CHANNEL);
       heard = true;
+      for (int wait = FIRST_RETRY_MILLIS; !locked; wait = Math.min(2 * wait, SILENCE_MILLIS)) {
+        tell(postgres.getNotifications(wait));
+        locked = locks.acquire(connection);
+      }
       while (closed.getCount() > 0) {
         if (!tell(postgres.getNotifications(SILENCE_MILLIS))) {
           statement.execute("SELECT 1");
         }
       }
     } finally {
+      locks.connectionLost();
       listening.set(Optional.empty());
       ConnectionPool.end(connection);
     }

@@ -79,6 +79,13 @@ final class PostgresStoreDialect implements StoreDialect {
   private static final String CHANGED_MEANWHILE = "40001";
   private static final String READ_ONLY = "25006";
 
+  /**
+   * No password or no TLS where one is required, a read-only user, a rejected login (two states),
+   * no such database, a missing privilege.
+   */
+  private static final Set<String> DENIED =
+      Set.of("08004", READ_ONLY, "28000", "28P01", "3D000", "42501");
+
   private static final AtomicBoolean WARNED_OF_FSYNC = new AtomicBoolean();
 
   private final PostgresSchema schema;
@@ -137,10 +144,11 @@ final class PostgresStoreDialect implements StoreDialect {
     PostgresConnections.leaveNothingBehind(connection);
     connection.setNetworkTimeout(Runnable::run, timeouts.networkMillis());
     try (Statement statement = connection.createStatement();
-        ResultSet rows = statement.executeQuery("SELECT current_setting('fsync'), pg_is_in_recovery()")) {
+        ResultSet rows =
+            statement.executeQuery("SELECT current_setting('fsync'), pg_is_in_recovery()")) {
       rows.next();
       if (rows.getBoolean(2)) {
-        throw new SQLException("the server is a standby, and elections need the primary", "08004");
+        throw new SQLException("the server is a standby, and elections need the primary", "08000");
       }
       if (rows.getString(1).equals("off") && WARNED_OF_FSYNC.compareAndSet(false, true)) {
         LOG.log(
@@ -188,7 +196,11 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String update(StoreTimeouts timeouts) {
-    return schema.qualify(StoreStatements.UPDATE) + " AND " + waitingForLocks(timeouts) + THERE + DURABLY_AND_TOLD;
+    return schema.qualify(StoreStatements.UPDATE)
+        + " AND "
+        + waitingForLocks(timeouts)
+        + THERE
+        + DURABLY_AND_TOLD;
   }
 
   /** True; from then on, and up to its end, the statement waits no longer for another's row. */
@@ -236,6 +248,11 @@ final class PostgresStoreDialect implements StoreDialect {
   }
 
   @Override
+  public boolean isDenied(SQLException failure) {
+    return DENIED.contains(SqlCodes.state(failure));
+  }
+
+  @Override
   public boolean isNoTable(SQLException failure) {
     return SqlCodes.state(failure).equals(NO_TABLE);
   }
@@ -247,8 +264,6 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String hint(SQLException failure) {
-    return isReadOnly(failure)
-        ? "elections need the primary, and transactions that may write"
-        : "";
+    return isReadOnly(failure) ? "elections need the primary, and transactions that may write" : "";
   }
 }

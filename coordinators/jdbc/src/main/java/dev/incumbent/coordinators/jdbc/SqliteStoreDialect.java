@@ -49,6 +49,7 @@ final class SqliteStoreDialect implements StoreDialect {
   private static final int ERROR = 1;
   private static final int BUSY = 5;
   private static final int LOCKED = 6;
+  private static final int READ_ONLY = 8;
   private static final int CANNOT_OPEN = 14;
   private static final int SCHEMA_CHANGED = 17;
   private static final int CONSTRAINT = 19;
@@ -195,6 +196,11 @@ final class SqliteStoreDialect implements StoreDialect {
   @Override
   public boolean isSurelyNotDone(SQLException failure) {
     return NOT_DONE.contains(failure.getErrorCode());
+  }
+
+  @Override
+  public boolean isDenied(SQLException failure) {
+    return failure.getErrorCode() == READ_ONLY;
   }
 
   @Override

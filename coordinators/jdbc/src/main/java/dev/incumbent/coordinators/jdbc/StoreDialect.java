@@ -76,8 +76,8 @@ interface StoreDialect {
   /**
    * Takes the election; tells the server that answers, as {@link Sighting} has it, then version,
    * token, holder, body and cluster id. Without a version the election has no record; without a row
-   * there is no cluster id. A server that is
-   * NULL is not the one that the connection was made with, or may not be written any more.
+   * there is no cluster id. A server that is NULL is not the one that the connection was made with,
+   * or may not be written any more.
    */
   default String read() {
     return StoreStatements.READ;
@@ -121,6 +121,9 @@ interface StoreDialect {
 
   /** Whether a change that failed with this error surely took no effect. */
   boolean isSurelyNotDone(SQLException failure);
+
+  /** Whether the login or a privilege was refused: nothing was done, and a retry will not help. */
+  boolean isDenied(SQLException failure);
 
   /** Whether the error shows that the connection leads to a server that takes no writes. */
   default boolean isReadOnly(SQLException failure) {

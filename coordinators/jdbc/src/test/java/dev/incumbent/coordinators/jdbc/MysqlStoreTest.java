@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.testing.MysqlServer;
 import java.time.Duration;
 import java.util.Optional;
 import org.junit.jupiter.api.AfterAll;
@@ -14,7 +15,7 @@ import org.junit.jupiter.api.Test;
  * MySQL's driver on MariaDB: only what depends on the combination. {@link MysqlContract} runs for
  * each server with its own driver.
  */
-@Tag("mysql")
+@Tag("mariadb")
 final class MysqlStoreTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static MysqlServer server;

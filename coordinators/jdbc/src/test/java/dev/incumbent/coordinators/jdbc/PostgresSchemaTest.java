@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.PostgresServer;
 import java.net.URI;
 import java.sql.SQLException;
 import java.util.List;
@@ -66,7 +67,8 @@ final class PostgresSchemaTest {
     try (JdbcLeaseStore first = Stores.open(url + "&incumbentSchema=Elect-$1")) {
       assertThat(first.compareAndSet(Leading.ORDERS, 0, Stores.record(1, "first"))).isTrue();
     }
-    Stores.execute(url, "CREATE SCHEMA shop", "ALTER DATABASE " + database + " SET search_path = shop");
+    Stores.execute(
+        url, "CREATE SCHEMA shop", "ALTER DATABASE " + database + " SET search_path = shop");
     try (JdbcLeaseStore second = Stores.open(url + "&incumbentSchema=Elect-$1")) {
       assertThat(second.compareAndSet(Leading.ORDERS, 1, Stores.record(2, "second"))).isTrue();
       assertThat(second.read(Leading.ORDERS)).contains(Stores.record(2, "second"));
@@ -110,7 +112,8 @@ final class PostgresSchemaTest {
   void warnsOfTablesInASecondSchemaUnlessOneWasNamed() throws Exception {
     String url = emptyDatabase();
     String first = clusterId(url);
-    Stores.execute(url, "CREATE SCHEMA shop", "ALTER DATABASE " + database + " SET search_path = shop");
+    Stores.execute(
+        url, "CREATE SCHEMA shop", "ALTER DATABASE " + database + " SET search_path = shop");
     assertThat(warnings()).isEmpty();
 
     assertThat(clusterId(url)).isNotEqualTo(first);

@@ -252,6 +252,12 @@ final class PrivateNode implements SimWire {
       calls.begin(new SimRecordCalls.Call(action.call(), false, done, done));
     }
 
+    /** The simulated store has no liveness locks. */
+    @Override
+    public void probeLocks(StoreAction.ProbeLocks action) {
+      tell(new StoreEvent.LocksProbed(action.call(), Optional.empty()));
+    }
+
     @Override
     public void log(StoreAction.Log action) {
       world.trace.line(machine, 5, action::message);

@@ -1,0 +1,59 @@
+package dev.incumbent.client.store;
+
+import dev.incumbent.core.records.StoreAction;
+import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.store.LeaseStore;
+import dev.incumbent.store.LivenessLocks;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.function.Consumer;
+
+/** Translates between a store's {@link LivenessLocks} and the events of the client's node. */
+final class LivenessLockCalls implements LivenessLocks.Owner {
+  private static final Logger LOG = System.getLogger("dev.incumbent.client.store");
+
+  private final Consumer<StoreEvent> node;
+
+  private LivenessLockCalls(Consumer<StoreEvent> node) {
+    this.node = node;
+  }
+
+  static void start(LeaseStore store, Consumer<StoreEvent> node) {
+    LivenessLockCalls owner = new LivenessLockCalls(node);
+    store
+        .livenessLocks()
+        .ifPresentOrElse(
+            locks -> locks.onOwnLock(owner),
+            () -> owner.unavailable("among the stores, only PostgreSQL supports it"));
+  }
+
+  /** Blocks. A failed probe is no outage: elections go on by their leases. */
+  static StoreEvent probe(LeaseStore store, StoreAction.ProbeLocks action) {
+    try {
+      return new StoreEvent.LocksProbed(
+          action.call(), store.livenessLocks().map(it -> it.probe(Set.copyOf(action.keys()))));
+    } catch (IncumbentException e) {
+      LOG.log(Level.DEBUG, () -> "liveness locks were not probed: " + e.getMessage());
+      return new StoreEvent.LocksProbed(action.call(), Optional.empty());
+    }
+  }
+
+  @Override
+  public void acquired(long key) {
+    node.accept(new StoreEvent.LockChanged(OptionalLong.of(key), Optional.empty()));
+  }
+
+  @Override
+  public void lost() {
+    node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty()));
+  }
+
+  @Override
+  public void unavailable(String reason) {
+    node.accept(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of(reason)));
+  }
+}

@@ -1,0 +1,70 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.election.Revocation;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The holder's side of fast failover: this client's liveness lock, which it names in a record only
+ * while it has the lock and its candidates there asked for fast failover.
+ */
+final class AdvertisedLock {
+  static final String HINT = "lock";
+
+  private final RecordStep step;
+  private OptionalLong key = OptionalLong.empty();
+  private Optional<String> unreported = Optional.empty();
+
+  AdvertisedLock(RecordStep step) {
+    this.step = step;
+  }
+
+  /** The lock that the holder of this record advertises, if it may be ended on suspicion. */
+  static Optional<Long> of(RecordState state) {
+    Optional<String> hint = state.holderHint(HINT);
+    if (hint.isEmpty() || !isFenced(state)) {
+      return Optional.empty();
+    }
+    try {
+      return Optional.of(Long.parseUnsignedLong(hint.get(), 16));
+    } catch (NumberFormatException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static boolean isFenced(RecordState state) {
+    return state
+        .view()
+        .flatMap(view -> view.holder())
+        .filter(holder -> holder.revocation() == Revocation.ON_SUSPICION)
+        .isPresent();
+  }
+
+  /** A hint is the session's, so all its candidates in the election must agree to it. */
+  static boolean isWanted(List<Operation.Campaign> campaigns) {
+    return !campaigns.isEmpty() && campaigns.stream().allMatch(Operation.Campaign::fastFailover);
+  }
+
+  void changed(StoreEvent.LockChanged event) {
+    key = event.key();
+    unreported = event.unavailable();
+  }
+
+  /** The hint for a write on behalf of these campaigns. Warns once if there will never be one. */
+  Optional<String> hint(List<Operation.Campaign> campaigns) {
+    if (!isWanted(campaigns)) {
+      return Optional.empty();
+    }
+    unreported.ifPresent(
+        reason ->
+            step.warn(
+                "Fast failover is not available: "
+                    + reason
+                    + ". If this process crashes, it is replaced when its lease ends."));
+    unreported = Optional.empty();
+    return key.stream().mapToObj(Long::toHexString).findFirst();
+  }
+}

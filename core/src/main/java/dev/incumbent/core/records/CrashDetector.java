@@ -1,0 +1,174 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.store.LivenessLocks;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * The standby's side of fast failover (L-1): probes the liveness locks of the holders that this
+ * client waits behind, all in one request.
+ *
+ * <p>A holder counts as crashed once its lock was seen held, and then free in every probe for the
+ * grace period, on one server and with no failed call in between. So a restart or failover of the
+ * store, or a reset that hits every client, proves nothing, and the lease decides.
+ *
+ * <p>NOT guaranteed: that the holder is dead. S-3 decides, as for every {@code ON_SUSPICION} end.
+ */
+final class CrashDetector {
+  static final long PROBE_NANOS = 50_000_000;
+
+  /** The time in which a live holder reconnects, or withdraws its lock from the record. */
+  static final long GRACE_NANOS = 150_000_000;
+
+  private static final long RETRY_NANOS = 1_000_000_000;
+
+  /** A holder's lock, and when its release was confirmed. */
+  record Crash(long lock, long atNanos) {}
+
+  /** What was seen of one lock, and the elections that depend on it. */
+  private static final class Evidence {
+    private final Set<ElectionName> elections = new TreeSet<>();
+    private boolean seenHeld;
+    private OptionalLong freeSinceNanos = OptionalLong.empty();
+    private Optional<Crash> crash = Optional.empty();
+  }
+
+  private record OpenProbe(long call, long sentNanos, Set<Long> locks) {}
+
+  private final RecordStep step;
+  private final StoreCallTable calls;
+  private final RecordSyncs syncs;
+  private final Map<ElectionName, Long> lockOf = new TreeMap<>();
+  private final Map<Long, Evidence> evidence = new TreeMap<>();
+  private Optional<OpenProbe> open = Optional.empty();
+  private String server = "";
+  private long nextProbeNanos;
+
+  CrashDetector(RecordStep step, StoreCallTable calls, RecordSyncs syncs) {
+    this.step = step;
+    this.calls = calls;
+    this.syncs = syncs;
+    nextProbeNanos = step.nanos();
+  }
+
+  /** Watches the locks that these records advertise now, and no others of theirs. */
+  void follow(List<RecordSync> changed) {
+    for (RecordSync sync : changed) {
+      Optional<Long> lock = sync.state().filter(it -> waitsIn(sync)).flatMap(AdvertisedLock::of);
+      ElectionName name = sync.name();
+      if (!lock.equals(Optional.ofNullable(lockOf.get(name)))) {
+        unwatch(name);
+        lock.ifPresent(it -> watch(name, it));
+      }
+      report(sync, lock.map(evidence::get).flatMap(it -> it.crash));
+    }
+  }
+
+  private static boolean waitsIn(RecordSync sync) {
+    return sync.part()
+        .map(Participation::told)
+        .filter(told -> told.stands() && told.held().isEmpty())
+        .isPresent();
+  }
+
+  private void watch(ElectionName name, long lock) {
+    lockOf.put(name, lock);
+    evidence.computeIfAbsent(lock, it -> new Evidence()).elections.add(name);
+  }
+
+  private void unwatch(ElectionName name) {
+    Long lock = lockOf.remove(name);
+    Evidence seen = lock == null ? null : evidence.get(lock);
+    if (seen != null && seen.elections.remove(name) && seen.elections.isEmpty()) {
+      evidence.remove(lock);
+    }
+  }
+
+  private void report(RecordSync sync, Optional<Crash> crash) {
+    if (sync.suspect(crash)) {
+      syncs.touched(sync);
+    }
+  }
+
+  /** Starts the probe that is due, if one is. */
+  void settle() {
+    if (wakeAt().isPresent() && nextProbeNanos - step.nanos() <= 0) {
+      OpenProbe probe =
+          new OpenProbe(calls.nextCall(), step.nanos(), Set.copyOf(evidence.keySet()));
+      open = Optional.of(probe);
+      step.act(new StoreAction.ProbeLocks(probe.call(), List.copyOf(evidence.keySet())));
+    }
+  }
+
+  OptionalLong wakeAt() {
+    return open.isPresent() || evidence.isEmpty()
+        ? OptionalLong.empty()
+        : OptionalLong.of(nextProbeNanos);
+  }
+
+  void probed(StoreEvent.LocksProbed event) {
+    Optional<OpenProbe> asked = open.filter(it -> it.call() == event.call());
+    if (asked.isEmpty()) {
+      return;
+    }
+    if (event.result().isEmpty()) {
+      failed(event.call());
+      return;
+    }
+    LivenessLocks.Probe result = event.result().get();
+    open = Optional.empty();
+    nextProbeNanos = step.nanos() + PROBE_NANOS;
+    if (!result.server().equals(server)) {
+      server = result.server();
+      forget();
+    }
+    evidence.forEach(
+        (lock, seen) -> {
+          if (result.held().contains(lock)) {
+            reset(seen, true);
+          } else if (seen.seenHeld && asked.get().locks().contains(lock)) {
+            sawFree(lock, seen, asked.get().sentNanos());
+          }
+        });
+  }
+
+  private void sawFree(long lock, Evidence seen, long sentNanos) {
+    if (seen.freeSinceNanos.isEmpty()) {
+      seen.freeSinceNanos = OptionalLong.of(step.nanos());
+    } else if (seen.crash.isEmpty() && sentNanos - seen.freeSinceNanos.getAsLong() >= GRACE_NANOS) {
+      conclude(seen, Optional.of(new Crash(lock, step.nanos())));
+    }
+  }
+
+  /** Any call failed: whatever cut this client off may have cut the holder off, too. */
+  void failed(long call) {
+    if (open.filter(it -> it.call() == call).isPresent()) {
+      open = Optional.empty();
+    }
+    nextProbeNanos = step.nanos() + RETRY_NANOS;
+    forget();
+  }
+
+  private void forget() {
+    evidence.values().forEach(seen -> reset(seen, false));
+  }
+
+  private void reset(Evidence seen, boolean held) {
+    seen.seenHeld = held;
+    seen.freeSinceNanos = OptionalLong.empty();
+    if (seen.crash.isPresent()) {
+      conclude(seen, Optional.empty());
+    }
+  }
+
+  private void conclude(Evidence seen, Optional<Crash> crash) {
+    seen.crash = crash;
+    seen.elections.forEach(name -> syncs.find(name).ifPresent(sync -> report(sync, crash)));
+  }
+}

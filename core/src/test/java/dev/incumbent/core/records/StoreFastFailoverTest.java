@@ -1,0 +1,279 @@
+package dev.incumbent.core.records;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.fencing.FencingToken;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Random;
+import java.util.stream.LongStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** L-1 with liveness locks, in virtual time. */
+final class StoreFastFailoverTest {
+  private static final long LOCK = -7;
+  private static final long GRACE_MILLIS = CrashDetector.GRACE_NANOS / StoreWorld.MILLI;
+  private static final long FAST_MILLIS = 230;
+
+  private final StoreWorld world = new StoreWorld();
+
+  private static Operation.Campaign campaign(ElectionName election, String name, boolean fast) {
+    return new Operation.Campaign(
+        election,
+        new CandidateName(name),
+        0,
+        Revocation.ON_SUSPICION,
+        List.of("db"),
+        "",
+        Bytes.EMPTY,
+        false,
+        0,
+        fast);
+  }
+
+  private StoreClient candidate(String name, long lock, boolean fast) {
+    StoreClient client = world.client(name);
+    client.open();
+    acquire(client, lock);
+    client.request(campaign(StoreWorld.ELECTION, name, fast));
+    world.run(100);
+    return client;
+  }
+
+  private StoreClient leader() {
+    return candidate("leader", LOCK, true);
+  }
+
+  private StoreClient standby() {
+    return candidate("standby", 2, false);
+  }
+
+  private void acquire(StoreClient client, long lock) {
+    world.locks().add(lock);
+    client.on(new StoreEvent.LockChanged(OptionalLong.of(lock), Optional.empty()));
+  }
+
+  private void lose(StoreClient client, long lock) {
+    world.locks().remove(lock);
+    client.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.empty()));
+  }
+
+  private void kill(StoreClient client) {
+    client.stop();
+    world.locks().remove(LOCK);
+  }
+
+  private long millisUntilLeads(StoreClient client) {
+    long start = world.nowMillis();
+    while (client.holds().isEmpty() && world.nowMillis() - start < 4 * StoreWorld.TTL_MILLIS) {
+      world.run(1);
+    }
+    assertThat(client.holds()).isPresent();
+    return world.nowMillis() - start;
+  }
+
+  private void assertReplacedByLease(StoreClient standby) {
+    assertThat(millisUntilLeads(standby)).isGreaterThan(StoreWorld.TTL_MILLIS / 2);
+    assertThat(world.record().endOf(new FencingToken(1))).contains(EndReason.EXPIRED);
+  }
+
+  @Test
+  void l1_aKilledLeaderIsReplacedAfterTheGraceAndItsFenceIsClaimed() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+    StoreClient next = candidate("next", 3, true);
+
+    kill(leader);
+
+    assertThat(millisUntilLeads(standby)).isBetween(GRACE_MILLIS, FAST_MILLIS);
+    assertThat(world.record().endOf(leader.token())).contains(EndReason.CRASHED);
+    assertThat(standby.holds().orElseThrow().fencesToClaim()).containsExactly("db");
+    assertThat(standby.holds().orElseThrow().predecessors()).hasSize(1);
+    world.run(StoreWorld.TTL_MILLIS);
+    assertThat(next.holds()).isEmpty();
+  }
+
+  @Test
+  void oneProbeCoversAllElectionsAndNoneIsSentWithoutALock() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+    for (StoreClient client : List.of(leader, standby)) {
+      for (int i = 0; i < 5; i++) {
+        client.request(campaign(new ElectionName("job" + i), "it", client == leader));
+      }
+      world.run(100);
+    }
+    long before = standby.probes();
+    world.run(1_000);
+    assertThat(standby.probes() - before).isBetween(15L, 20L);
+    assertThat(leader.probes()).isZero();
+
+    kill(leader);
+    world.run(FAST_MILLIS);
+
+    assertThat(standby.events()).filteredOn(SessionEvent.Granted.class::isInstance).hasSize(6);
+    long after = standby.probes();
+    world.run(1_000);
+    assertThat(standby.probes()).isEqualTo(after);
+  }
+
+  @Test
+  void aLeaderThatRegainsItsLockWithinTheGraceKeepsLeading() {
+    StoreClient leader = leader();
+    standby();
+    for (int i = 0; i < 10; i++) {
+      world.locks().remove(LOCK);
+      world.run(GRACE_MILLIS - 1);
+      world.locks().add(LOCK);
+      world.run(60 + i);
+    }
+    assertThat(leader.isValid()).isTrue();
+  }
+
+  @Test
+  void aLeaderThatCannotRegainItsLockWithdrawsItAndAdvertisesItAgainLater() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+    world.run(StoreWorld.TTL_MILLIS / 5 - world.nowMillis() % (StoreWorld.TTL_MILLIS / 5) + 10);
+
+    lose(leader, LOCK);
+    world.run(2 * StoreWorld.TTL_MILLIS);
+    assertThat(leader.isValid()).isTrue();
+
+    acquire(leader, LOCK);
+    world.run(100);
+    kill(leader);
+    assertThat(millisUntilLeads(standby)).isLessThan(FAST_MILLIS);
+  }
+
+  @Test
+  void aRestartOfTheStoreIsNoCrashEvenIfNoCallFailed() {
+    world.servedBy("first");
+    StoreClient leader = leader();
+    standby();
+
+    world.servedBy("second");
+    world.locks().clear();
+    world.run(3 * StoreWorld.TTL_MILLIS);
+
+    assertThat(world.record().endOf(leader.token())).isEmpty();
+  }
+
+  @Test
+  void aResetThatAlsoHitTheStandbyIsNoCrash() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+
+    standby.fate(StoreWire.Fate.UNAVAILABLE);
+    world.locks().clear();
+    world.run(2 * StoreWorld.TTL_MILLIS);
+
+    assertThat(leader.isValid()).isTrue();
+  }
+
+  @Test
+  void aLockThatWasNeverSeenHeldProvesNothing() {
+    kill(leader());
+    assertReplacedByLease(standby());
+  }
+
+  @Test
+  void aLeaderThatDidNotOptInKeepsItsLease() {
+    StoreClient leader = candidate("leader", LOCK, false);
+    StoreClient standby = candidate("standby", 2, true);
+    kill(leader);
+    assertReplacedByLease(standby);
+    assertThat(standby.probes()).isZero();
+  }
+
+  @Test
+  void anotherCandidateOfTheSessionCannotOptInForTheLeader() {
+    StoreClient leader = candidate("leader", LOCK, false);
+    StoreClient standby = standby();
+    leader.request(campaign(StoreWorld.ELECTION, "second", true));
+    world.run(100);
+    kill(leader);
+    assertReplacedByLease(standby);
+  }
+
+  @Test
+  void aPausedLeaderKeepsItsLease() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+    leader.stop();
+    assertReplacedByLease(standby);
+  }
+
+  @Test
+  void aFalselySuspectedLeaderLearnsOfItsEnd() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+
+    world.locks().remove(LOCK);
+    millisUntilLeads(standby);
+    world.run(StoreWorld.TTL_MILLIS / 5 + 10);
+
+    assertThat(leader.events())
+        .contains(
+            new SessionEvent.Ended(StoreWorld.ELECTION, new FencingToken(1), EndReason.CRASHED));
+  }
+
+  @Test
+  void warnsOnceIfTheStoreHasNoLocks() {
+    StoreClient client = world.client("leader");
+    client.on(new StoreEvent.LockChanged(OptionalLong.empty(), Optional.of("no locks here")));
+    client.open();
+    client.request(campaign(new ElectionName("other"), "leader", false));
+    world.run(1_000);
+    assertThat(client.logged).isEmpty();
+
+    client.request(campaign(StoreWorld.ELECTION, "leader", true));
+    world.run(1_000);
+
+    assertThat(client.logged).singleElement().asString().contains("not available: no locks here");
+  }
+
+  static LongStream seeds() {
+    return LongStream.range(0, 40);
+  }
+
+  /** Resets that are noticed, short silent ones and lost calls, in any order: never a crash. */
+  @ParameterizedTest
+  @MethodSource("seeds")
+  void onlyTheKillEndsALeadershipAsCrashed(long seed) {
+    Random random = new Random(seed * 7919);
+    StoreClient leader = leader();
+    List<StoreClient> standbys = new ArrayList<>(List.of(standby(), candidate("next", 3, true)));
+    for (int i = 0; i < 12; i++) {
+      switch (random.nextInt(4)) {
+        case 0 -> lose(leader, LOCK);
+        case 1 -> acquire(leader, LOCK);
+        case 2 -> standbys.get(random.nextInt(2)).fate(StoreWire.Fate.DROPPED);
+        default -> {
+          lose(leader, LOCK);
+          world.run(random.nextInt(400));
+          acquire(leader, LOCK);
+        }
+      }
+      world.run(random.nextInt(300));
+      assertThat(world.record().lastToken()).isEqualTo(1);
+    }
+    acquire(leader, LOCK);
+    world.run(2_200);
+
+    kill(leader);
+
+    assertThat(millisUntilLeads(standbys.get(0))).isLessThan(FAST_MILLIS);
+  }
+}
