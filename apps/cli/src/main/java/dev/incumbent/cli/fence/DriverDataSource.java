@@ -5,10 +5,14 @@ import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
+import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.sql.Statement;
 import java.util.Properties;
 import java.util.logging.Logger;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -17,6 +21,13 @@ import org.jspecify.annotations.Nullable;
  * does.
  */
 public class DriverDataSource implements DataSource {
+  private static final Pattern MYSQL_SERVERS =
+      Pattern.compile("(jdbc:m(?:ysql|ariadb):)(?:sequential:)?(//(?:[^/@]*@)?)([^/]+,[^/]+)(/.*)");
+
+  private static final String READ_ONLY_SETTINGS =
+      "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only')"
+          + " AND Value <> 'OFF'";
+
   private final String url;
   private final String user;
   private final String password;
@@ -28,17 +39,22 @@ public class DriverDataSource implements DataSource {
    * @throws IllegalArgumentException if no driver takes the URL
    */
   public DriverDataSource(String url, String user, String password) {
-    if (DriverManager.drivers().noneMatch(driver -> takes(driver, url))) {
+    // As for a coordinator, MariaDB's driver serves MySQL unless MySQL's own is there.
+    this.url = hasDriver(url) ? url : url.replaceFirst("^jdbc:mysql:", "jdbc:mariadb:");
+    if (!hasDriver(this.url)) {
       throw new IllegalArgumentException(
           "database URL '"
               + url.split("[?;]", 2)[0]
               + "' has no driver: allowed jdbc:postgresql:, jdbc:h2:, jdbc:sqlite:, and with "
               + MariadbDriver.JAR
-              + " beside incumbent.jar jdbc:mariadb:");
+              + " beside incumbent.jar jdbc:mariadb: and jdbc:mysql:");
     }
-    this.url = url;
     this.user = user;
     this.password = password;
+  }
+
+  private static boolean hasDriver(String url) {
+    return DriverManager.drivers().anyMatch(driver -> takes(driver, url));
   }
 
   private static boolean takes(Driver driver, String url) {
@@ -59,9 +75,46 @@ public class DriverDataSource implements DataSource {
     Properties properties = new Properties();
     if (!as.isEmpty()) {
       properties.setProperty("user", as);
+    }
+    if (!as.isEmpty() || !with.isEmpty()) {
       properties.setProperty("password", with);
     }
-    return DriverManager.getConnection(url, properties);
+    if (url.startsWith("jdbc:postgresql:")) {
+      properties.setProperty("targetServerType", "primary");
+    }
+    Matcher several = MYSQL_SERVERS.matcher(url);
+    return several.matches()
+        ? firstWritable(several, properties)
+        : DriverManager.getConnection(url, properties);
+  }
+
+  /** The drivers would take the first server that answers, which may be a replica. */
+  private static Connection firstWritable(Matcher url, Properties properties) throws SQLException {
+    SQLException none = new SQLException("none of the URL's servers accepts writes", "08001");
+    for (String host : url.group(3).split(",", -1)) {
+      try {
+        Connection connection =
+            DriverManager.getConnection(
+                url.group(1) + url.group(2) + host + url.group(4), properties);
+        if (isWritable(connection)) {
+          return connection;
+        }
+        connection.close();
+      } catch (SQLException e) {
+        none = e;
+      }
+    }
+    throw none;
+  }
+
+  private static boolean isWritable(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(READ_ONLY_SETTINGS)) {
+      return !rows.next();
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
   }
 
   @Override

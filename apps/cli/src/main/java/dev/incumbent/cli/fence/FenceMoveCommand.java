@@ -34,7 +34,7 @@ public final class FenceMoveCommand implements Runnable {
       names = "--url",
       required = true,
       paramLabel = "JDBC-URL",
-      description = "The database: jdbc:postgresql:…, jdbc:h2:… or jdbc:sqlite:…")
+      description = "The database, as a JDBC URL of a form that --coordinator accepts.")
   private String url = "";
 
   @Option(names = "--user", paramLabel = "NAME", description = "Who to connect as.")

@@ -41,6 +41,11 @@ final class LeaderCommand implements LeaderTask {
   /** How often the deadline is passed on. It only ever moves by renewals, a TTL/5 apart. */
   private static final long POLL_MILLIS = 20;
 
+  /**
+   * After so many runs in a row that lost the lease, {@code --once} and {@code --every} give up.
+   */
+  private static final int MAX_LOST_RUNS = 3;
+
   private final RunConfig config;
   private final String coordinatorUri;
   private final CompletedRuns runs;
@@ -54,6 +59,7 @@ final class LeaderCommand implements LeaderTask {
   private volatile Optional<ForwardedSignal> forwarded = Optional.empty();
   private volatile Optional<Instant> unrecorded = Optional.empty();
   private volatile boolean announced;
+  private volatile int lostRuns;
 
   /** Whether it may still be called off: nobody does that to a command that may have begun. */
   private enum Turn {
@@ -241,10 +247,29 @@ final class LeaderCommand implements LeaderTask {
               + config.election()
               + "' ended: "
               + Output.word(reason));
+      giveUpIfAlwaysLost(last, reason);
     }
     announced = false;
     turn.compareAndSet(Turn.TAKEN, Turn.AWAITED);
     last.filter(Outcome::bySignal).ifPresent(it -> over.complete(it.exitCode()));
+  }
+
+  /** A job that costs its own lease, as a dump that locks the election table does, never ends. */
+  private void giveUpIfAlwaysLost(Optional<Outcome> last, EndReason reason) {
+    boolean leaseLost =
+        last.filter(Outcome::lost).isPresent()
+            && unrecorded.isEmpty()
+            && (reason == EndReason.LOST || reason == EndReason.EXPIRED);
+    lostRuns = leaseLost ? lostRuns + 1 : 0;
+    if (config.repetition().isLimited() && lostRuns >= MAX_LOST_RUNS) {
+      output.warn(
+          "giving up: the lease could not be renewed during "
+              + lostRuns
+              + " runs in a row. Check whether the command blocks the coordinator; run a dump of"
+              + " its database with --single-transaction");
+      turn.set(Turn.CALLED_OFF);
+      over.complete(CommandEnd.LEADERSHIP_LOST);
+    }
   }
 
   /**
