@@ -81,6 +81,11 @@ public final class GlobalOptions {
     return surroundings.environment().getOrDefault(COORDINATOR_VARIABLE, DEFAULT_COORDINATOR);
   }
 
+  /** The URI of {@code --coordinator}, if that option was given. */
+  public Optional<String> givenCoordinatorUri() {
+    return Optional.ofNullable(coordinator);
+  }
+
   /** Connects with the timeout given, or 5 s. */
   public Coordinator connect() {
     return connect(Optional.of(givenTimeout().orElse(DEFAULT_TIMEOUT)), LeaseTimings.defaults());

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.testing.MysqlServer;
@@ -163,6 +164,30 @@ abstract class MysqlContract extends StoreContract {
       Optional<String> server = store.sight(ORDERS).server();
       assertThat(server).isPresent();
       assertThat(store.list("", "", 10)).containsExactly(ORDERS);
+    }
+  }
+
+  @Test
+  final void reportsAWrongPasswordAndAReadOnlyUserAsFinal() throws Exception {
+    String url = emptyDatabase();
+    String database = url.replaceFirst(".*/(\\w+)\\?.*", "$1");
+    String reader = "reader" + database.substring(0, 9);
+    Stores.execute(
+        url,
+        "CREATE USER " + reader + " IDENTIFIED BY 'reader'",
+        "GRANT SELECT ON " + database + ".* TO " + reader);
+    String wrong = url.replace("user=elector", "user=" + reader);
+    try (JdbcLeaseStore owner = Stores.open(url);
+        JdbcLeaseStore stranger = Stores.open(wrong.replace("//", "//127.0.0.1:1,"));
+        JdbcLeaseStore store = Stores.open(wrong.replace("not-to-be-shown", "reader"))) {
+      assertThat(owner.read(ORDERS)).isEmpty();
+      assertThatThrownBy(stranger::clusterId)
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("Access denied")
+          .hasMessageNotContaining("not-to-be-shown");
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("INSERT command denied");
     }
   }
 

@@ -8,6 +8,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -81,6 +82,30 @@ final class PostgresStoreTest extends StoreContract {
       assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
       assertThat(store.compareAndSet(ORDERS, 1, Stores.record(2, "second"))).isTrue();
       assertThat(store.list("", "", 10)).containsExactly(ORDERS);
+    }
+  }
+
+  @Test
+  void reportsARejectedLoginAndAReadOnlyUserAsFinal() throws Exception {
+    String url = emptyDatabase();
+    String reader = "reader" + UUID.randomUUID().toString().replace('-', '_');
+    String restricted = url.replaceFirst("user=\\w+", "user=" + reader);
+    try (JdbcLeaseStore owner = Stores.open(url);
+        JdbcLeaseStore store = Stores.open(restricted);
+        JdbcLeaseStore readOnly =
+            Stores.open(url + "&options=-c%20default_transaction_read_only=on")) {
+      assertThat(owner.read(ORDERS)).isEmpty();
+      assertThatThrownBy(store::clusterId).isInstanceOf(StoreDeniedException.class);
+
+      Stores.execute(
+          url,
+          "CREATE ROLE " + reader + " LOGIN",
+          "GRANT SELECT ON ALL TABLES IN SCHEMA public TO " + reader);
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("permission denied for table incumbent_election");
+      assertThatThrownBy(() -> readOnly.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
+          .isInstanceOf(StoreDeniedException.class);
     }
   }
 

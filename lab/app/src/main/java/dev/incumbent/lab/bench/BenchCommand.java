@@ -18,6 +18,7 @@ import picocli.CommandLine.Parameters;
     description = {
       "Starts three servers and three candidates, each a process, measures them, and judges what they did.",
       "Peers are measured by the same driver, in turn with ours, on servers of their own.",
+      "crash --coordinator jdbc:postgresql:… measures fast failover in that database, in temporary schemas.",
       "Exits with 1 if a guarantee was broken while it measured. Leave the machine alone meanwhile."
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -54,11 +55,21 @@ public final class BenchCommand implements Callable<Integer> {
     this.options = options;
   }
 
+  /** Only the option selects a database: the environment may name one that is in production. */
+  private Benchmark benchmark() {
+    Benchmark named = Benchmark.of(name);
+    return options
+        .givenCoordinatorUri()
+        .filter(uri -> named.equals(Benchmark.CRASH) && !uri.startsWith("incumbent:"))
+        .map(DatabaseCrashBenchmark::at)
+        .orElse(named);
+  }
+
   @Override
   public Integer call() throws InterruptedException {
-    Benchmark benchmark = Benchmark.of(name);
+    Benchmark benchmark = benchmark();
     int times = benchmark.requireRuns(runs == null ? benchmark.runs().usual() : runs);
-    List<ComparedSystem> sides = new ArrayList<>(List.of(benchmark.workload().ours()));
+    List<ComparedSystem> sides = new ArrayList<>(benchmark.workload().sides());
     sides.addAll(
         PeerSystems.require(
             benchmark, against, options.surroundings().environment(), PeerSystems.jar()));

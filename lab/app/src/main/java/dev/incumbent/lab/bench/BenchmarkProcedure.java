@@ -9,6 +9,11 @@ interface BenchmarkProcedure {
     return new OurSystem();
   }
 
+  /** The sides that are always measured, ours first. */
+  default List<ComparedSystem> sides() {
+    return List.of(ours());
+  }
+
   /** The options of servers that are JVMs, a peer's, too. */
   default List<String> serverVm() {
     return OurSystem.SERVER_VM;

@@ -56,6 +56,23 @@ class BenchCommandTest {
   }
 
   @Test
+  void refusesACrashInAStoreWithoutFastFailover() {
+    CommandLineRun run = CommandLineRun.of("bench", "crash", "--coordinator", "mem:bench");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains("needs PostgreSQL");
+  }
+
+  @Test
+  void reportsADatabaseThatIsUnreachableWithoutItsPassword() {
+    String url = "jdbc:postgresql://127.0.0.1:1/db?password=not-to-be-shown";
+    CommandLineRun run = CommandLineRun.of("bench", "crash", "--coordinator", url);
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(run.err()).contains("refused").doesNotContain("not-to-be-shown");
+  }
+
+  @Test
   void namesEveryBenchmarkInItsHelp() {
     CommandLineRun run = CommandLineRun.of("bench", "--help");
 
