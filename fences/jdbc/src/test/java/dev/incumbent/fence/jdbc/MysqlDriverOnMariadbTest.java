@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Test;
 import org.springframework.transaction.support.TransactionTemplate;
 
 /** Only what is specific to this pairing. Each driver is tested in full on its own server. */
-@Tag("mysql")
+@Tag("mariadb")
 final class MysqlDriverOnMariadbTest {
   private final Database database = MysqlDatabase.mysql();
 
