@@ -27,6 +27,8 @@ public sealed interface StoreAction {
     void probeLocks(ProbeLocks action);
 
     void log(Log action);
+
+    void reportDenial(ReportDenial action);
   }
 
   /** Takes the action apart: calls the one method of {@code cases} that is its kind's. */
@@ -91,6 +93,18 @@ public sealed interface StoreAction {
     @Override
     public void match(Cases cases) {
       cases.probeLocks(this);
+    }
+  }
+
+  /**
+   * Tell the client that the store rejects its login or its calls, for its health.
+   *
+   * @param cause empty once it no longer does
+   */
+  record ReportDenial(Optional<String> cause) implements StoreAction {
+    @Override
+    public void match(Cases cases) {
+      cases.reportDenial(this);
     }
   }
 

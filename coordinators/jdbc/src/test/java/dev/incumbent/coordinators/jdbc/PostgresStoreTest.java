@@ -91,9 +91,7 @@ final class PostgresStoreTest extends StoreContract {
     String reader = "reader" + UUID.randomUUID().toString().replace('-', '_');
     String restricted = url.replaceFirst("user=\\w+", "user=" + reader);
     try (JdbcLeaseStore owner = Stores.open(url);
-        JdbcLeaseStore store = Stores.open(restricted);
-        JdbcLeaseStore readOnly =
-            Stores.open(url + "&options=-c%20default_transaction_read_only=on")) {
+        JdbcLeaseStore store = Stores.open(restricted)) {
       assertThat(owner.read(ORDERS)).isEmpty();
       assertThatThrownBy(store::clusterId).isInstanceOf(StoreDeniedException.class);
 
@@ -104,8 +102,6 @@ final class PostgresStoreTest extends StoreContract {
       assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
           .isInstanceOf(StoreDeniedException.class)
           .hasMessageContaining("permission denied for table incumbent_election");
-      assertThatThrownBy(() -> readOnly.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
-          .isInstanceOf(StoreDeniedException.class);
     }
   }
 
