@@ -103,6 +103,11 @@ final class StoreCallTable {
     return failures;
   }
 
+  /** A number for a call whose answer the caller takes itself. */
+  long nextCall() {
+    return ++last;
+  }
+
   void identify(Naming sink) {
     namings.put(++last, new Open<>(desk.stamp(), StoreDenials.LOGIN, sink));
     start(new StoreAction.Identify(last));

@@ -8,6 +8,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -85,6 +86,26 @@ final class PostgresStoreTest extends StoreContract {
   }
 
   @Test
+  void reportsARejectedLoginAndAReadOnlyUserAsFinal() throws Exception {
+    String url = emptyDatabase();
+    String reader = "reader" + UUID.randomUUID().toString().replace('-', '_');
+    String restricted = url.replaceFirst("user=\\w+", "user=" + reader);
+    try (JdbcLeaseStore owner = Stores.open(url);
+        JdbcLeaseStore store = Stores.open(restricted)) {
+      assertThat(owner.read(ORDERS)).isEmpty();
+      assertThatThrownBy(store::clusterId).isInstanceOf(StoreDeniedException.class);
+
+      Stores.execute(
+          url,
+          "CREATE ROLE " + reader + " LOGIN",
+          "GRANT SELECT ON ALL TABLES IN SCHEMA public TO " + reader);
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("permission denied for table incumbent_election");
+    }
+  }
+
+  @Test
   void commitsDurablyWhateverTheRolesDefault() throws Exception {
     String url = emptyDatabase();
     try (JdbcLeaseStore store = Stores.open(url)) {
@@ -147,6 +168,8 @@ final class PostgresStoreTest extends StoreContract {
       if (!inserts) {
         statement.setString(at++, "x");
         statement.setLong(at++, 1);
+        statement.setString(
+            at++, StoreSchema.clusterOf(connection, PostgresStoreDialect.INSTANCE));
       }
       statement.setString(at, "");
       assertThat(PostgresStoreDialect.INSTANCE.change(statement)).isTrue();

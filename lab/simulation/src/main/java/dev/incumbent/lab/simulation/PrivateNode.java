@@ -253,6 +253,12 @@ final class PrivateNode implements SimWire {
       calls.begin(new SimRecordCalls.Call(action.call(), false, done, done));
     }
 
+    /** The simulated store has no liveness locks. */
+    @Override
+    public void probeLocks(StoreAction.ProbeLocks action) {
+      tell(new StoreEvent.LocksProbed(action.call(), Optional.empty()));
+    }
+
     @Override
     public void reportDenial(StoreAction.ReportDenial action) {
       client.tell(new ClientEvent.Denied(action.cause()));
