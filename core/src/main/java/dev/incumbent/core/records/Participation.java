@@ -30,6 +30,12 @@ final class Participation {
   /** A version lasts for four thousand million writes. */
   private static final long MAX_VERSION_STEP = 1L << 30;
 
+  /**
+   * How much of a record's reserve a rejoining waiter may use: the counters in a full record grow
+   * by a few bytes, which must not cost a live waiter its place at a roll call.
+   */
+  private static final int REJOIN_BYTES = 512;
+
   private final RecordStep desk;
   private final LocalSession session;
   private final ReportedState told;
@@ -150,7 +156,7 @@ final class Participation {
       RecordWrite write = known.state().apply(entry);
       boolean isDueAnyway = !entry.decided().isEmpty() || now.mustHeal();
       Optional<Failure> tooLong =
-          first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after()));
+          first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after(), 0));
       Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
       Optional<PendingWrite> rollCall =
           first.filter(it -> failed.isPresent()).flatMap(it -> rollCall(known, entry, it));
@@ -187,7 +193,7 @@ final class Participation {
     }
     RecordEntry cleared = entry.alsoDeciding(drops);
     RecordWrite trial = state.apply(cleared);
-    if (failure(trial).isPresent() || excess(known, trial.after()).isPresent()) {
+    if (failure(trial).isPresent() || excess(known, trial.after(), 0).isPresent()) {
       return Optional.empty();
     }
     dead.callsRoll(
@@ -297,7 +303,8 @@ final class Participation {
   private RecordEntry withRoom(KnownRecord known, RecordEntry entry) {
     boolean fits =
         entry.rejoins().isEmpty()
-            || excess(known, known.state().apply(entry.withoutAsked()).after()).isEmpty();
+            || excess(known, known.state().apply(entry.withoutAsked()).after(), REJOIN_BYTES)
+                .isEmpty();
     return fits ? entry : entry.withoutRejoins();
   }
 
@@ -314,10 +321,10 @@ final class Participation {
    * Why a record may not grow to that, if it may not: renewals and releases must always fit. One
    * that another client, told of a larger bound, has made too long already may shrink.
    */
-  private Optional<Failure> excess(KnownRecord known, RecordState after) {
+  private Optional<Failure> excess(KnownRecord known, RecordState after, int slackBytes) {
     int largest = desk.capabilities().largestBodyBytes();
     int needed = after.neededBytes();
-    return needed <= largest || needed <= known.state().neededBytes()
+    return needed <= largest + slackBytes || needed <= known.state().neededBytes()
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(

@@ -183,6 +183,15 @@ class StoreMutationsTest {
                 "List.<SessionId>of().forEach(session ->"),
             "l4_passesOverWhoeverIsSilentAheadAndLetsItEnterAgain"),
         arguments(
+            "S-2: ends a lease by its timestamp",
+            StoreDeadProcessesTest.class,
+            mutation(
+                StoreDeadProcessesTest.class,
+                "Participation",
+                "long past = desk.nanos() - patience(turn);",
+                "long past = desk.nanos() + (isDeferred(known, watches) ? 1L << 40 : 0);"),
+            "s2_timestampOfALiveHolderWithASlowClockEndsNothing"),
+        arguments(
             "lease rule 5: tells no withdrawal",
             tests,
             mutation(tests, "ReportedState", "now.withdrawn().ifPresent(session::tell);", ""),
@@ -215,7 +224,11 @@ class StoreMutationsTest {
         arguments(
             "S-5: lets so many stand that a release does not fit",
             tests,
-            mutation(tests, "Participation", "return needed <= largest", "return largest > 0"),
+            mutation(
+                tests,
+                "Participation",
+                "return needed <= largest + slackBytes",
+                "return largest > 0"),
             convicting),
         arguments(
             "S-7: forgets nothing for a renewal",

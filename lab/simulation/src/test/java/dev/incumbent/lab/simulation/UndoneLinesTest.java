@@ -89,6 +89,39 @@ class UndoneLinesTest {
   }
 
   @Test
+  void records_eachDeadWaiterCostsATurn() throws Exception {
+    convicts(
+        1,
+        300,
+        "L-1",
+        new UndoneLines(
+            "dev/incumbent/core/records/TakeoverOrder", folder, " / others.size();", ";"));
+  }
+
+  @Test
+  void records_aCallerNeverWatchesAnOverdueHolder() throws Exception {
+    convicts(
+        1,
+        300,
+        "L-1",
+        new UndoneLines(
+            "dev/incumbent/core/records/DeadProcessWatch", folder, "stamp.isStalled();", "false;"));
+  }
+
+  @Test
+  void records_anOperatorDoesNotWatchWhatItRevoked() throws Exception {
+    convicts(
+        1,
+        300,
+        "L-1",
+        new UndoneLines(
+            "dev/incumbent/core/records/DeadProcessWatch",
+            folder,
+            "revoked.isPresent() && ",
+            "false && "));
+  }
+
+  @Test
   void s4_leadsWithAFenceThatItHasNotClaimed() throws Exception {
     convicts(
         1,

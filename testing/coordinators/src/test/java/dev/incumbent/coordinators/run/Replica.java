@@ -15,13 +15,17 @@ record Replica(String name, Process process, Path log, TcpProxy wire) implements
       "while :; do echo $INCUMBENT_TOKEN $INCUMBENT_CANDIDATE >>jobs; sleep 0.05; done";
 
   static Replica start(JobLog jobs, String name, StoreServer server) throws IOException {
+    return start(RunnableJar.JAR, jobs, name, server);
+  }
+
+  static Replica start(Path jar, JobLog jobs, String name, StoreServer server) throws IOException {
     TcpProxy wire = new TcpProxy(server.port());
     String run = "run nightly --ttl 6s --grace 500ms --as " + name + " --coordinator";
     List<String> command = new ArrayList<>(List.of(run.split(" ", -1)));
     command.addAll(List.of(server.url(wire.port()), "--", "sh", "-c", JOB));
     Path log = jobs.folder().resolve(name + ".log");
     Process process =
-        new ProcessBuilder(RunnableJar.line(List.of(), command))
+        new ProcessBuilder(RunnableJar.line(jar, List.of(), command))
             .directory(jobs.folder().toFile())
             .redirectErrorStream(true)
             .redirectOutput(log.toFile())

@@ -12,7 +12,7 @@ import java.util.concurrent.TimeUnit;
 
 /** The command line as it is shipped: one jar, with a driver beside it. */
 public final class RunnableJar {
-  private static final Path JAR = Path.of("../../apps/cli/target/incumbent.jar").toAbsolutePath();
+  static final Path JAR = Path.of("../../apps/cli/target/incumbent.jar").toAbsolutePath();
   private static final long PATIENCE_SECONDS = 120;
 
   private RunnableJar() {}
@@ -22,12 +22,17 @@ public final class RunnableJar {
 
   /** The words that start it, and these behind them. */
   static List<String> line(List<String> vmOptions, List<String> arguments) {
-    assertThat(JAR).as("packed by ./verify and `mvn package`").isRegularFile();
+    return line(JAR, vmOptions, arguments);
+  }
+
+  /** The same for the jar of any version. */
+  static List<String> line(Path jar, List<String> vmOptions, List<String> arguments) {
+    assertThat(jar).as("packed by ./verify and `mvn package`").isRegularFile();
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx128m"));
     line.addAll(vmOptions);
-    line.addAll(List.of("-jar", JAR.normalize().toString()));
+    line.addAll(List.of("-jar", jar.normalize().toString()));
     line.addAll(arguments);
     return line;
   }
@@ -40,9 +45,14 @@ public final class RunnableJar {
   /** Runs a command to its end. */
   public static Answer run(Path folder, List<String> vmOptions, String... arguments)
       throws IOException, InterruptedException {
+    return run(JAR, folder, vmOptions, List.of(arguments));
+  }
+
+  static Answer run(Path jar, Path folder, List<String> vmOptions, List<String> arguments)
+      throws IOException, InterruptedException {
     Path said = Files.createTempFile(folder, "said", "");
     Process process =
-        new ProcessBuilder(line(vmOptions, List.of(arguments)))
+        new ProcessBuilder(line(jar, vmOptions, arguments))
             .redirectErrorStream(true)
             .redirectOutput(said.toFile())
             .start();

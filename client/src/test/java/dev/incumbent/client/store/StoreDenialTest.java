@@ -1,0 +1,140 @@
+package dev.incumbent.client.store;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.OperatorAct;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.error.StoreThrottledException;
+import dev.incumbent.kit.store.InMemoryLeaseStore;
+import dev.incumbent.kit.store.MemoryRecords;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.store.LeaseStore;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** What an adapter's denial or request to wait becomes for the application. */
+@Tag("client")
+@Timeout(60)
+final class StoreDenialTest {
+  private static final ElectionName ELECTION = new ElectionName("orders");
+  private static final String CAUSE = "permission denied for table. Grant UPDATE on it.";
+
+  private final LeaseStore honest = new InMemoryLeaseStore(new MemoryRecords(), true);
+  private final BlockingQueue<CoordinatorHealth> healths = new LinkedBlockingQueue<>();
+
+  /** Is given the name of each method of the store before that is called, and may throw. */
+  private volatile Consumer<String> beforeCall = method -> {};
+
+  private Coordinator connect() {
+    Object store =
+        Proxy.newProxyInstance(
+            LeaseStore.class.getClassLoader(),
+            new Class<?>[] {LeaseStore.class},
+            (proxy, method, arguments) -> {
+              beforeCall.accept(method.getName());
+              return method.invoke(honest, arguments);
+            });
+    ClientConfig config = ClientConfig.of("test").withTtl(Duration.ofSeconds(20));
+    Coordinator client = StoreCoordinators.connect((LeaseStore) store, config, "memory", false);
+    client.observeHealth(healths::add);
+    return client;
+  }
+
+  private void deny(String prefix) {
+    beforeCall =
+        method -> {
+          if (method.startsWith(prefix)) {
+            throw new StoreDeniedException(CAUSE);
+          }
+        };
+  }
+
+  private void awaitHealth(CoordinatorHealth.State state, String why) throws InterruptedException {
+    CoordinatorHealth health = healths.take();
+    while (health.state() != state || !health.why().equals(why)) {
+      health = healths.take();
+    }
+  }
+
+  private static CompletableFuture<Leadership> lead(Coordinator client) {
+    CompletableFuture<Leadership> led = new CompletableFuture<>();
+    client.campaign(
+        CampaignConfig.of(ELECTION, new CandidateName("a")).build(),
+        leadership -> {
+          led.complete(leadership);
+          leadership.stopSignal().await();
+        });
+    return led;
+  }
+
+  @Test
+  void deniedWriteDegradesTheHealthUntilItIsAllowed() throws Exception {
+    deny("compareAndSet");
+    try (Coordinator client = connect()) {
+      CompletableFuture<Leadership> led = lead(client);
+      awaitHealth(CoordinatorHealth.State.DEGRADED, CAUSE);
+      beforeCall = method -> {};
+      awaitHealth(CoordinatorHealth.State.AVAILABLE, "");
+      led.get();
+    }
+  }
+
+  @Test
+  void deniedWriteFailsAnOperatorsCallWithTheCause() throws Exception {
+    try (Coordinator holder = connect();
+        Coordinator operator = connect()) {
+      lead(holder).get();
+      deny("compareAndSet");
+      assertThatThrownBy(
+              () -> operator.elections().operate(ELECTION, new OperatorAct.Pause()).get())
+          .cause()
+          .hasMessage(CAUSE);
+      beforeCall = method -> {};
+    }
+  }
+
+  @Test
+  void deniedLoginIsTheWholeReasonOfTheHealth() throws Exception {
+    deny("clusterId");
+    try (Coordinator client = connect()) {
+      awaitHealth(CoordinatorHealth.State.UNREACHABLE, CAUSE);
+      beforeCall = method -> {};
+      lead(client).get();
+    }
+  }
+
+  @Test
+  void waitsForAsLongAsTheStoreAsks() throws Exception {
+    List<Long> loginsNanos = new CopyOnWriteArrayList<>();
+    beforeCall =
+        method -> {
+          if (method.equals("clusterId")
+              && loginsNanos.add(System.nanoTime())
+              && loginsNanos.size() == 1) {
+            throw new StoreThrottledException("too many requests", Duration.ofSeconds(1));
+          }
+        };
+    try (Coordinator client = connect()) {
+      lead(client).get();
+      assertThat(loginsNanos.get(1) - loginsNanos.get(0))
+          .isGreaterThanOrEqualTo(TimeUnit.SECONDS.toNanos(1));
+    }
+  }
+}
