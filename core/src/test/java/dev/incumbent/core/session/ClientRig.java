@@ -50,8 +50,12 @@ final class ClientRig {
   }
 
   ClientRig(LeaseTimings timings, OptionalLong timeoutNanos, long seed) {
-    ClientSettings settings =
-        new ClientSettings(timings, "rig", List.of(A, B), timeoutNanos, OptionalLong.of(500));
+    this(
+        new ClientSettings(timings, "rig", List.of(A, B), timeoutNanos, OptionalLong.of(500)),
+        seed);
+  }
+
+  ClientRig(ClientSettings settings, long seed) {
     protocol = new ClientProtocol(settings, new SplittableRandom(seed)::nextLong, now());
     tell(new ClientEvent.Started());
   }

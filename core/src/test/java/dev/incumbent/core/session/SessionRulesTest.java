@@ -90,6 +90,20 @@ class SessionRulesTest {
     assertThat(renewalsWithin(rig, 5_000)).isEqualTo(50);
   }
 
+  @Test
+  void renewsAtTheNormalRateWhereTheCoordinatorSuspectsNoClient() {
+    OptionalLong none = OptionalLong.empty();
+    ClientRig rig =
+        new ClientRig(
+            new ClientSettings(LeaseTimings.defaults(), "rig", List.of(A), none, none, false), 7);
+    rig.welcome(A);
+    rig.leads(A, 1);
+    rig.campaign(1, Revocation.ON_SUSPICION);
+    rig.open(A);
+
+    assertThat(renewalsWithin(rig, 5_000)).isEqualTo(5);
+  }
+
   private static int renewalsWithin(ClientRig rig, long millis) {
     int before = rig.sent(ClientMessage.Renew.class).size();
     for (long i = 0; i < millis; i += 50) {

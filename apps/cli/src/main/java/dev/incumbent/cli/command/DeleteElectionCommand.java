@@ -51,11 +51,12 @@ public final class DeleteElectionCommand implements Runnable {
   }
 
   /** A holder that died a moment ago looks alive until its next renewal is missing. */
-  private static void awaitNextRenewal(Elections.Listed listed) {
+  private void awaitNextRenewal(Elections.Listed listed) {
     long ttlMillis = listed.view().holder().map(ElectionView.Holder::ttlMillis).orElse(0L);
     long leftMillis = ttlMillis / 4 - listed.renewalAgeMillis().orElse(ttlMillis);
+    long mostMillis = options.givenTimeout().orElse(LONGEST_WATCH).toMillis();
     try {
-      TimeUnit.MILLISECONDS.sleep(leftMillis + 1);
+      TimeUnit.MILLISECONDS.sleep(Math.min(leftMillis + 1, mostMillis));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -63,14 +64,11 @@ public final class DeleteElectionCommand implements Runnable {
 
   /** Connects with a timeout that allows for the watch, once the coordinator is known to answer. */
   private Coordinator connect(ElectionName name) {
-    if (options.givenTimeout().isPresent()) {
-      return options.connect();
-    }
     Optional<Elections.Listed> listed;
     try (Coordinator coordinator = options.connect()) {
       listed = Waiting.on(coordinator.elections().find(name, Freshness.LINEARIZABLE)).value();
-      listed.ifPresent(DeleteElectionCommand::awaitNextRenewal);
     }
+    listed.ifPresent(this::awaitNextRenewal);
     if (listed.filter(Elections.Listed::stalled).isPresent()) {
       options.output().aside("'" + name + "' seems blocked by a dead process: watching it");
     }
@@ -80,6 +78,7 @@ public final class DeleteElectionCommand implements Runnable {
             .map(Conditions.LockDelay::millis)
             .orElse(0L);
     return options.connect(
-        Optional.of(LONGEST_WATCH.plusMillis(delayMillis)), LeaseTimings.defaults());
+        Optional.of(options.givenTimeout().orElse(LONGEST_WATCH.plusMillis(delayMillis))),
+        LeaseTimings.defaults());
   }
 }

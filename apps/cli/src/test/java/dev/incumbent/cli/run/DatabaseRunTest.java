@@ -187,12 +187,48 @@ final class DatabaseRunTest {
     CommandLineRun handed = handOverToB();
     assertThat(handed.exitCode()).as(handed.err() + logs()).isZero();
     awaitLines("b");
-    assertThat(command("wait", "job", "--holder", "b").exitCode()).isZero();
+    CommandLineRun waited = command("wait", "job", "--holder", "b");
+    assertThat(waited.exitCode()).isZero();
+    assertThat(waited.out().strip()).matches("b [0-9]+");
+    assertThat(waited.err()).contains("last renewal");
     assertThat(command("status").out()).contains("quorum, ready leader jdbc:sqlite:");
     String token = Files.readAllLines(folder.resolve("b")).get(0);
     CommandLineRun revoked = command("revoke", "job", "--token", token, "--timeout", "60s");
     assertThat(revoked.exitCode()).as(revoked.err() + logs()).isZero();
     assertThat(command("show", "job").out()).contains("handed-over").contains("revoked");
+  }
+
+  private void crashTheOnlyCandidate() throws Exception {
+    start("a");
+    awaitLines("a");
+    started.get(0).destroyForcibly().waitFor();
+  }
+
+  @Test
+  void l1_showsADeadHolderAsOverdueAndReplacesItDespiteAShortWait() throws Exception {
+    crashTheOnlyCandidate();
+    Await.until(() -> command("list").out().contains("overdue: held by a with token 1"));
+    assertThat(command("show", "job").out()).contains(" s ago (probably dead)");
+    assertThat(command("list", "--json").out())
+        .contains("\"overdue\":true")
+        .containsPattern("\"renewalAgeMillis\":[0-9]{4,}");
+    assertThat(command("wait", "job", "--timeout", "2s").exitCode())
+        .isEqualTo(ExitCode.UNREACHABLE);
+
+    String run = "run job --wait 5s --coordinator " + uri + " -- true";
+    try (RunProcess caller = RunProcess.start(folder.resolve("b.log"), run.split(" "))) {
+      assertThat(caller.exitCode()).as(caller.text()).isZero();
+      assertThat(caller.text()).contains("waiting beyond the limit", "with token 2");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"revoke job --token 1", "pause job --revoke", "delete-election job"})
+  void l1_operatorNeedsNoCandidateToEndADeadHoldersLease(String words) throws Exception {
+    crashTheOnlyCandidate();
+    CommandLineRun run = CommandLineRun.of((words + " --coordinator " + uri).split(" "));
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(command("list").out()).doesNotContain("token 1");
   }
 
   /** A successor has 300 ms here (L-4). One that a busy machine keeps longer is passed over. */

@@ -34,7 +34,7 @@ final class MixedVersionsTest {
   void stop() throws Exception {
     replicas.forEach(Replica::close);
     if (server != null) {
-      server.close();
+      server.stop();
     }
   }
 
