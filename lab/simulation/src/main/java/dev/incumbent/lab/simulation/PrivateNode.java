@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.records.RecordCoordinator;
 import dev.incumbent.core.records.StoreAction;
 import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoreCapabilities;
