@@ -29,6 +29,7 @@ import java.util.function.Consumer;
 final class ChangeWatch {
   private static final int MOST_LISTED = 1_000;
   private static final Duration RETRY = Duration.ofMillis(500);
+  private static final Duration RETRY_REFUSED = Duration.ofSeconds(5);
 
   private final EtcdConnection connection;
   private final EtcdLayout layout;
@@ -67,7 +68,7 @@ final class ChangeWatch {
         .thenAccept(this::listen)
         .exceptionally(
             failure -> {
-              again(Optional.empty());
+              again(Optional.empty(), EtcdErrors.isRefusedByAll(failure) ? RETRY_REFUSED : RETRY);
               return null;
             });
   }
@@ -89,14 +90,14 @@ final class ChangeWatch {
     hearing.by(connection.client().getWatchClient().watch(layout.cluster(), next, hearing));
   }
 
-  private void again(Optional<Watcher> ended) {
+  private void again(Optional<Watcher> ended, Duration delay) {
     connection.later(
         () -> {
           // Its client would begin it anew by itself.
           ended.ifPresent(Watcher::close);
           begin();
         },
-        RETRY);
+        delay);
   }
 
   /** Ends with the connection. */
@@ -132,7 +133,7 @@ final class ChangeWatch {
     @Override
     public void onCompleted() {
       if (ended.compareAndSet(false, true)) {
-        again(watcher);
+        again(watcher, RETRY);
       }
     }
   }

@@ -2,17 +2,11 @@ package dev.incumbent.coordinators.etcd;
 
 import com.google.common.util.concurrent.MoreExecutors;
 import dev.incumbent.client.Daemon;
-import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.ClientBuilder;
 import io.etcd.jetcd.Txn;
 import io.etcd.jetcd.kv.TxnResponse;
-import java.net.URLEncoder;
-import java.nio.charset.StandardCharsets;
 import java.time.Duration;
-import java.util.ArrayList;
-import java.util.Collections;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
@@ -26,9 +20,9 @@ import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 
 /**
- * The way to the cluster: a client that talks to one member at a time. When that is lost, silent,
- * or cut off from the others, the next call takes a new client, which begins with another member
- * and waits for no back-off.
+ * The way to the cluster: a client that talks to one member at a time. When that is lost, silent, a
+ * learner, or cut off from the others, the next call takes a new client, which begins with another
+ * member and waits for no back-off.
  *
  * <p>Nothing is sent twice, except after etcd has refused a token that it does not know any more.
  *
@@ -55,17 +49,23 @@ final class EtcdConnection implements AutoCloseable {
   private static final int TOKEN_RETRIES = 2;
   private static final int TOKEN_RETRY_MILLIS = 10;
 
-  /** A client, since when it is used, and when it was answered last. */
-  private record Link(Client client, long madeNanos, AtomicLong answeredNanos) {
-    Link(Client client) {
-      this(client, System.nanoTime(), new AtomicLong(System.nanoTime()));
+  /** A client, its login, since when it is used, and when it was answered last. */
+  private record Link(
+      Client client, Optional<EtcdLogin> login, long madeNanos, AtomicLong answeredNanos) {
+    Link(Client client, Optional<EtcdLogin> login) {
+      this(client, login, System.nanoTime(), new AtomicLong(System.nanoTime()));
     }
 
     boolean isOver(Throwable failure) {
       long now = System.nanoTime();
-      return EtcdErrors.isLate(failure)
-          ? now - answeredNanos.get() >= SILENCE_NANOS
-          : now - madeNanos >= LEAST_NANOS;
+      if (!EtcdErrors.isLate(failure)) {
+        return now - madeNanos >= LEAST_NANOS;
+      }
+      if (login.filter(EtcdLogin::isPending).isPresent()) {
+        // The login's own deadline decides; silence counts from its end.
+        answeredNanos.set(now);
+      }
+      return now - answeredNanos.get() >= SILENCE_NANOS;
     }
   }
 
@@ -104,7 +104,7 @@ final class EtcdConnection implements AutoCloseable {
     }
     return answer.whenComplete(
         (response, failure) -> {
-          if (failure == null || EtcdErrors.isRefused(failure)) {
+          if (failure == null || EtcdErrors.isRefusedByAll(failure)) {
             used.answeredNanos().set(System.nanoTime());
           } else if (used.isOver(failure)) {
             leave(used);
@@ -122,7 +122,8 @@ final class EtcdConnection implements AutoCloseable {
       throw new IllegalStateException("the store is closed");
     }
     if (link.isEmpty()) {
-      link = Optional.of(new Link(connect()));
+      Optional<EtcdLogin> login = address.login().map(EtcdLogin::new);
+      link = Optional.of(new Link(connect(login), login));
     }
     return link.get();
   }
@@ -135,19 +136,20 @@ final class EtcdConnection implements AutoCloseable {
     }
   }
 
-  private Client connect() {
+  private Client connect(Optional<EtcdLogin> login) {
     ClientBuilder builder =
         Client.builder()
-            .target("ip:///" + targets())
+            .target(MemberResolver.target(address.endpoints(), begin++))
             .loadBalancerPolicy("pick_first")
             .waitForReady(false)
             // A call is begun by its caller: nothing of that blocks.
             .executorService(MoreExecutors.newDirectExecutorService())
             .connectTimeout(call)
             .retryMaxAttempts(TOKEN_RETRIES)
-            .retryDelay(TOKEN_RETRY_MILLIS)
-            .interceptor(new CallLimits(call));
-    address.login().ifPresent(it -> builder.user(bytes(it.user())).password(bytes(it.password())));
+            .retryDelay(TOKEN_RETRY_MILLIS);
+    // gRPC runs the last one first: a login bypasses the call's limits.
+    login.ifPresent(builder::interceptor);
+    builder.interceptor(new CallLimits(call));
     if (address.tls().isPresent()) {
       try {
         builder.sslContext(address.tls().get().context());
@@ -156,17 +158,6 @@ final class EtcdConnection implements AutoCloseable {
       }
     }
     return builder.build();
-  }
-
-  /** Another one first than the time before. */
-  private String targets() {
-    List<String> endpoints = new ArrayList<>(address.endpoints());
-    Collections.rotate(endpoints, begin++);
-    return URLEncoder.encode(String.join(",", endpoints), StandardCharsets.UTF_8);
-  }
-
-  private static ByteSequence bytes(String text) {
-    return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
   /** Ends all calls. Idempotent. */

@@ -4,8 +4,12 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
+import io.etcd.jetcd.support.Errors;
 import io.grpc.Status;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
@@ -18,6 +22,15 @@ final class EtcdErrors {
   private static final String OWN = "etcdserver: ";
 
   private static final String FULL = "database space exceeded";
+
+  /** etcd tells its errors of one code apart only by their text; so does its own client. */
+  private static final String LEARNER = "rpc not supported for learner";
+
+  /** How gRPC says that {@link MemberResolver} found nothing. */
+  private static final String NO_ADDRESS = "no usable address";
+
+  private static final String OVERLOADED = "too many requests";
+  private static final Duration OVERLOAD_PAUSE = Duration.ofMillis(500);
 
   /** With these etcd refuses before it does anything. */
   private static final Set<Status.Code> REFUSALS =
@@ -43,10 +56,27 @@ final class EtcdErrors {
             .isPresent();
   }
 
+  /**
+   * Whether another member would refuse it too. From etcd 3.6 on, a learner's code is a refusal.
+   */
+  static boolean isRefusedByAll(Throwable failure) {
+    return isRefused(failure) && !says(failure, LEARNER);
+  }
+
+  /** Whether it stays refused until an operator acts: a login, a permission, the quota. */
+  static boolean isDenied(Throwable failure) {
+    return isRefusedByAll(failure)
+        && !says(failure, OVERLOADED)
+        && !Errors.isAlwaysSafeToRetry(Status.fromThrowable(failure));
+  }
+
+  private static boolean says(Throwable failure, String text) {
+    return String.valueOf(Status.fromThrowable(failure).getDescription()).contains(text);
+  }
+
   /** Whether it has no space left. That may also be said of a write that was done. */
   static boolean isFull(Throwable failure) {
-    return isRefused(failure)
-        && String.valueOf(Status.fromThrowable(failure).getDescription()).contains(FULL);
+    return isRefused(failure) && says(failure, FULL);
   }
 
   static boolean isLate(Throwable failure) {
@@ -64,17 +94,25 @@ final class EtcdErrors {
   }
 
   UnavailableException unreadable(String what, Throwable failure) {
-    return new UnavailableException(
-        Failure.of(FailureCode.UNAVAILABLE, "cannot reach " + what + ": " + explain(failure)),
-        failure);
+    return notApplied(isRefused(failure) ? "cannot read " + what : "cannot reach " + what, failure);
   }
 
   IncumbentException unwritten(String what, Throwable failure) {
-    if (isRefused(failure) || isNeverSent(failure)) {
-      String message = what + " was not changed: " + explain(failure);
-      return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), failure);
+    return isRefused(failure) || isNeverSent(failure)
+        ? notApplied(what + " was not changed", failure)
+        : unknown(what, failure);
+  }
+
+  private UnavailableException notApplied(String effect, Throwable failure) {
+    if (isDenied(failure)) {
+      String cause = String.valueOf(Status.fromThrowable(failure).getDescription());
+      return new StoreDeniedException(
+          cause + " (" + address + ": " + effect + ")" + remedy(cause), failure);
     }
-    return unknown(what, failure);
+    String message = effect + ": " + explain(failure);
+    return isRefused(failure) && says(failure, OVERLOADED)
+        ? new StoreThrottledException(message, OVERLOAD_PAUSE)
+        : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), failure);
   }
 
   OutcomeUnknownException unknown(String what, Throwable failure) {
@@ -91,16 +129,20 @@ final class EtcdErrors {
     for (Throwable one = failure; one != null; one = one.getCause()) {
       reason = one.getMessage() == null ? reason : one.getMessage();
     }
-    String first = reason.lines().findFirst().orElse("");
-    return address + ": " + first + hint(first);
+    String first =
+        reason.contains(NO_ADDRESS) ? "unknown host" : reason.lines().findFirst().orElse("");
+    return address + ": " + first + remedy(first);
   }
 
-  private String hint(String reason) {
+  private String remedy(String reason) {
     if (reason.contains("permission denied")) {
-      return ": the user needs a role with readwrite on the prefix " + address.prefix() + "/";
+      return ". Give the user a role with readwrite on the prefix " + address.prefix() + "/";
+    }
+    if (reason.contains("authentication failed") || reason.contains("user name is empty")) {
+      return ". Check the URI's user, and its password there or in $" + EtcdProvider.PASSWORD;
     }
     return reason.contains(FULL)
-        ? ": compact and defragment it, disarm its alarm, and let it compact by itself"
+        ? ". To free space, compact and defragment it, disarm its alarm, and enable auto-compaction"
         : "";
   }
 }

@@ -8,10 +8,11 @@ import io.etcd.jetcd.Response.Header;
  *
  * <p>Every answer here is linearizable, so in one history neither its revision nor its term is
  * below that of an answer which was there before the call began. A cluster restored under another
- * token has another id, too.
+ * token has another id, too. One restored with a bumped revision gives itself away by the last
+ * write to an election, which is older than one that this process knows.
  *
- * <p>NOT guaranteed: to see a restored cluster of the same id whose revision and term are no
- * smaller than all that this process saw; to it nothing was lost.
+ * <p>NOT guaranteed: to see a restored cluster of the same id whose revision, term and last write
+ * are no older than all that this process saw; to it nothing was lost.
  *
  * <p>Threads: safe for use by any thread.
  */
@@ -28,10 +29,11 @@ final class EtcdHistory {
       return number + "/" + Long.toHexString(cluster);
     }
 
-    private boolean precedes(Header header) {
+    private boolean precedes(Header header, long lastWrite) {
       return (cluster == 0 || cluster == header.getClusterId())
           && term <= header.getRaftTerm()
-          && revision <= header.getRevision();
+          && revision <= header.getRevision()
+          && (lastWrite == 0 || written <= lastWrite);
     }
   }
 
@@ -53,7 +55,7 @@ final class EtcdHistory {
       // Whichever of the two it was: the next answer shows it.
       return begun;
     }
-    boolean same = begun.precedes(header);
+    boolean same = begun.precedes(header, written);
     newest =
         new Mark(
             same ? newest.number() : newest.number() + 1,

@@ -4,6 +4,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
@@ -102,11 +103,20 @@ final class EtcdLeaseStore implements LeaseStore {
     return await(identify(), "the cluster's id", answers::unreadable);
   }
 
-  /** Reads the id, or makes it; puts it back if somebody deleted it. */
+  /** Reads the id, or creates it. etcd denies a read-only user even a write that would not run. */
   private CompletableFuture<String> identify() {
-    return cluster.isPresent() ? CompletableFuture.completedFuture(cluster.get()) : makeId();
+    if (cluster.isPresent()) {
+      return CompletableFuture.completedFuture(cluster.get());
+    }
+    return commit(txn -> txn.Then(Op.get(layout.cluster(), GetOption.DEFAULT)))
+        .thenCompose(
+            answer -> {
+              requireSame(answer.read(0));
+              return cluster.map(CompletableFuture::completedFuture).orElseGet(this::makeId);
+            });
   }
 
+  /** Creates the id unless there is one; puts it back if it was deleted. */
   private CompletableFuture<String> makeId() {
     String own = cluster.orElseGet(() -> UUID.randomUUID().toString());
     ByteSequence key = layout.cluster();
@@ -137,10 +147,11 @@ final class EtcdLeaseStore implements LeaseStore {
     String known = cluster.orElse(found);
     cluster = Optional.of(known);
     if (!known.equals(found)) {
-      throw new UnavailableException(
+      throw new LeadershipLostException(
           Failure.of(
-              FailureCode.UNAVAILABLE,
-              "the elections were made anew: they are of cluster " + found + ", not of " + known));
+              FailureCode.LEADERSHIP_LOST,
+              "key %s has cluster id %s, not %s: the elections were deleted and created again. Restart this process"
+                  .formatted(layout.cluster(), found, known)));
     }
   }
 

@@ -7,6 +7,9 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
@@ -92,11 +95,22 @@ final class EtcdLossTest {
       assertThat(store.compareAndSet(ORDERS, 0, EtcdStores.record(1, "x"))).isTrue();
       server.ctl("put", prefix(place) + "/cluster", "another ");
       assertThatThrownBy(() -> store.read(ORDERS))
-          .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("made anew");
+          .isInstanceOf(LeadershipLostException.class)
+          .hasMessageContaining("has cluster id another");
       assertThatThrownBy(() -> store.compareAndSet(ORDERS, 1, EtcdStores.record(2, "x")))
-          .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("made anew");
+          .isInstanceOf(LeadershipLostException.class)
+          .hasMessageContaining("has cluster id another");
+    }
+  }
+
+  @Test
+  void aChangedClusterIdEndsTheLeadershipBeforeItsDeadline() throws Exception {
+    String place = EtcdStores.newPlace(server);
+    try (Coordinator one = connect(place)) {
+      Leadership first = Leading.within(Leading.lead(one, "a"));
+      server.ctl("put", prefix(place) + "/cluster", "another ");
+      assertThat(first.stopSignal().await(Duration.ofSeconds(60))).isTrue();
+      assertThat(first.stopSignal().cause()).contains(StopSignal.Cause.LOST);
     }
   }
 
@@ -126,7 +140,7 @@ final class EtcdLossTest {
                   store.compareAndSet(new ElectionName("e" + i), 0, large);
                 }
               })
-          .isInstanceOf(UnavailableException.class)
+          .isInstanceOf(StoreDeniedException.class)
           .hasMessageContaining("was not changed")
           .hasMessageContaining("compact and defragment it");
       assertThat(store.read(new ElectionName("e0"))).isPresent();

@@ -105,6 +105,27 @@ final class EtcdRestoreTest {
     }
   }
 
+  /** As {@code etcdutl snapshot restore --bump-revision} does, which etcd 3.4.23 lacks. */
+  @Test
+  void aRestoreWithABumpedRevisionIsNoticedAndWritesContinue() throws Exception {
+    try (EtcdLeaseStore store = EtcdStores.open(server.url())) {
+      set(store, ORDERS, 0, 1);
+      Path snapshot = server.save();
+      set(store, OTHER, 0, 11);
+      Sighting before = store.sight(ORDERS);
+      long revision = revision();
+      server.restore(snapshot);
+      while (revision() <= revision) {
+        server.ctl("put", "/unrelated", "x");
+      }
+      EtcdStores.awaitAnswer(() -> store.read(ORDERS));
+      Sighting after = store.sight(ORDERS);
+      assertThat(after.server()).isNotEqualTo(before.server());
+      assertThat(set(store, ORDERS, 1, 2, before.server())).isFalse();
+      assertThat(set(store, ORDERS, 1, 2, after.server())).isTrue();
+    }
+  }
+
   private static void set(EtcdLeaseStore store, ElectionName election, long from, long to) {
     assertThat(set(store, election, from, to, Optional.empty())).isTrue();
   }

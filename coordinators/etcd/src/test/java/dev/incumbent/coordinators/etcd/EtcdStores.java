@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.etcd;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
@@ -8,6 +9,8 @@ import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
 
 /** Stores of records in a test's etcd. */
 final class EtcdStores {
@@ -42,6 +45,22 @@ final class EtcdStores {
         EtcdAddress.of(URI.create(uri), Optional.empty()),
         PATIENT,
         new StoreCapabilities(true, Duration.ofHours(1), Duration.ofSeconds(1)));
+  }
+
+  /** Repeats the calls, for up to a minute, while etcd is out of reach. */
+  static void awaitAnswer(Runnable calls) throws InterruptedException {
+    long deadlineNanos = System.nanoTime() + TimeUnit.MINUTES.toNanos(1);
+    while (true) {
+      try {
+        calls.run();
+        return;
+      } catch (IncumbentException | CompletionException e) {
+        if (System.nanoTime() - deadlineNanos > 0) {
+          throw e;
+        }
+        TimeUnit.MILLISECONDS.sleep(50);
+      }
+    }
   }
 
   static StoredRecord record(long version, String body) {
