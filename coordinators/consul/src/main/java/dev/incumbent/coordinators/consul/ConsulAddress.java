@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.consul;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -17,10 +18,16 @@ import javax.net.ssl.SSLContext;
  * @param prefix the folder of all keys, without a slash at its end
  * @param label what is shown: without settings
  * @param token sent with each request; never shown
+ * @param tokenFile holds the token to send instead, whenever it can be read
  * @param trust who vouches for the agent; empty for what Java trusts
  */
 record ConsulAddress(
-    String agent, String prefix, String label, Optional<String> token, Optional<SSLContext> trust) {
+    String agent,
+    String prefix,
+    String label,
+    Optional<String> token,
+    Optional<Path> tokenFile,
+    Optional<SSLContext> trust) {
   static final String FORM =
       "allowed consul://HOST[:PORT][/PREFIX][?token=TOKEN][&tls=true][&ca=FILE]";
 
@@ -36,16 +43,13 @@ record ConsulAddress(
 
   private static final Pattern PREFIX = Pattern.compile(FOLDER + "(/" + FOLDER + ")*");
 
-  /** What a header can carry. */
-  private static final Pattern TOKEN = Pattern.compile("[!-~]+");
-
   /**
    * Looks at it; contacts nobody.
    *
-   * @param token one that is used if the URI has none
+   * @param environment names the token, or its file, if the URI has none
    * @throws IllegalArgumentException naming what is wrong, and what is allowed
    */
-  static ConsulAddress of(URI uri, Optional<String> token) {
+  static ConsulAddress of(URI uri, Map<String, String> environment) {
     String place = place(uri);
     if (uri.getRawUserInfo() != null) {
       throw refused(place, "a token is not written before the host, but as a setting");
@@ -70,8 +74,15 @@ record ConsulAddress(
         (secure ? "https://" : "http://") + at,
         prefix,
         "consul://" + at + "/" + prefix,
-        token(settings, token, place),
+        token(settings, variable(environment, ConsulProvider.TOKEN), place),
+        variable(environment, ConsulProvider.TOKEN_FILE)
+            .filter(it -> !settings.containsKey("token"))
+            .map(Path::of),
         trust);
+  }
+
+  private static Optional<String> variable(Map<String, String> environment, String name) {
+    return Optional.ofNullable(environment.get(name)).filter(it -> !it.isEmpty());
   }
 
   /** Up to the settings, without {@code TOKEN@}. */
@@ -132,9 +143,8 @@ record ConsulAddress(
 
   private static Optional<String> token(
       Map<String, String> settings, Optional<String> other, String place) {
-    Optional<String> token =
-        Optional.ofNullable(settings.get("token")).or(() -> other.filter(it -> !it.isEmpty()));
-    if (token.filter(it -> !TOKEN.matcher(it).matches()).isPresent()) {
+    Optional<String> token = Optional.ofNullable(settings.get("token")).or(() -> other);
+    if (token.filter(it -> !AclToken.isValid(it)).isPresent()) {
       throw refused(place, "its token is empty, or has a character that no token has");
     }
     return token;

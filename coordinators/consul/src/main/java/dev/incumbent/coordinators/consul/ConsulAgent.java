@@ -1,7 +1,10 @@
 package dev.incumbent.coordinators.consul;
 
+import dev.incumbent.client.store.RetryAfter;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
 import java.io.IOException;
 import java.io.InterruptedIOException;
@@ -13,6 +16,9 @@ import java.net.http.HttpRequest.BodyPublishers;
 import java.net.http.HttpResponse;
 import java.net.http.HttpResponse.BodyHandlers;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
@@ -31,30 +37,44 @@ final class ConsulAgent {
   /** Asks the leader, which makes sure that it still is the leader. */
   static final String CONSISTENT = "consistent";
 
-  private static final int FORBIDDEN = 403;
+  private static final Set<Integer> DENIALS = Set.of(401, 403);
+  private static final int TOO_MANY_REQUESTS = 429;
+  private static final String TOKEN_HEADER = "X-Consul-Token";
   private static final int MAX_MESSAGE = 300;
 
   /**
    * What was answered.
    *
-   * @param index Consul's index of what was asked for; 0 if it tells none
+   * @param index Consul's index of what was read; 0 if the answer has none. Consul sends one with
+   *     every result, also for a missing key, so an answer without it is a proxy's own
+   * @param retryAfter how long to wait before the next request, if the answer asks for that
    */
-  record Reply(int status, String body, long index) {
-    boolean isFound() {
+  record Reply(int status, String body, long index, Optional<Duration> retryAfter) {
+    boolean isOk() {
       return status == 200;
     }
 
+    boolean isFound() {
+      return isOk() && index > 0;
+    }
+
     boolean isMissing() {
-      return status == 404;
+      return status == 404 && index > 0;
+    }
+
+    boolean isDenied() {
+      return DENIALS.contains(status);
     }
   }
 
   private final ConsulAddress address;
+  private final AclToken token;
   private final HttpClient http;
   private final KeptConnections connections;
 
   ConsulAgent(ConsulAddress address) {
     this.address = address;
+    token = new AclToken(address.token(), address.tokenFile());
     HttpClient.Builder builder = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1);
     address.trust().ifPresent(builder::sslContext);
     http = builder.build();
@@ -78,7 +98,7 @@ final class ConsulAgent {
       throw unreachable(key, e);
     }
     if (!reply.isFound() && !reply.isMissing()) {
-      throw unavailable("key '" + key + "' cannot be read: " + explain(reply));
+      throw refused("key '" + key + "' cannot be read", reply);
     }
     return reply;
   }
@@ -105,7 +125,7 @@ final class ConsulAgent {
   private HttpRequest.Builder request(String key, String settings) {
     URI uri = URI.create(address.agent() + "/v1/kv/" + key + "?" + settings);
     HttpRequest.Builder request = HttpRequest.newBuilder(uri);
-    address.token().ifPresent(token -> request.header("X-Consul-Token", token));
+    token.current().ifPresent(it -> request.header(TOKEN_HEADER, it));
     return request;
   }
 
@@ -114,9 +134,7 @@ final class ConsulAgent {
     CompletableFuture<HttpResponse<String>> answer =
         http.sendAsync(request.build(), BodyHandlers.ofString());
     try {
-      HttpResponse<String> response = answer.get(within.toNanos(), TimeUnit.NANOSECONDS);
-      long index = response.headers().firstValueAsLong("X-Consul-Index").orElse(0);
-      return new Reply(response.statusCode(), response.body(), index);
+      return reply(answer.get(within.toNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
       throw new IOException("no answer within " + within.toMillis() + " ms", e);
     } catch (InterruptedException e) {
@@ -132,6 +150,21 @@ final class ConsulAgent {
     }
   }
 
+  private static Reply reply(HttpResponse<String> response) {
+    int status = response.statusCode();
+    String body = response.body();
+    Optional<String> sent = response.request().headers().firstValue(TOKEN_HEADER);
+    return new Reply(
+        status,
+        status == 200 ? body : sent.map(it -> body.replace(it, "***")).orElse(body),
+        response.headers().firstValueAsLong("X-Consul-Index").orElse(0),
+        response
+            .headers()
+            .firstValue("Retry-After")
+            .or(() -> Optional.of("").filter(none -> status == TOO_MANY_REQUESTS))
+            .map(it -> RetryAfter.parse(it, Instant.now())));
+  }
+
   private static String explain(ExecutionException failed) {
     Throwable cause = failed.getCause() == null ? failed : failed.getCause();
     String message = cause.getMessage();
@@ -144,18 +177,37 @@ final class ConsulAgent {
         () -> request(address.prefix() + "/", "keys&stale&wait=2s&index=" + Long.MAX_VALUE));
   }
 
-  /** What people may read of a refusal. */
+  /** What people may read of an answer that is no result. */
   String explain(Reply reply) {
+    if (reply.isOk() || reply.status() == 404) {
+      return "the answer "
+          + reply.status()
+          + " is not Consul's, or a proxy has removed its X-Consul-Index header";
+    }
     String said = reply.body().lines().findFirst().orElse("");
-    String shown = address.token().map(token -> said.replace(token, "***")).orElse(said);
-    String cut = shown.length() > MAX_MESSAGE ? shown.substring(0, MAX_MESSAGE) + "…" : shown;
-    String hint =
-        reply.status() == FORBIDDEN
-            ? ": the ACL token needs key_prefix \""
+    String cut = said.length() > MAX_MESSAGE ? said.substring(0, MAX_MESSAGE) + "…" : said;
+    return "Consul answers " + reply.status() + (cut.isEmpty() ? "" : " " + cut);
+  }
+
+  /** A request was not executed, with that effect. */
+  UnavailableException refused(String effect, Reply reply) {
+    String message = explain(reply) + " (" + label() + ": " + effect + ")";
+    if (reply.isDenied()) {
+      return new StoreDeniedException(message + ". " + remedy());
+    }
+    return reply.retryAfter().isPresent()
+        ? new StoreThrottledException(message, reply.retryAfter().get())
+        : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message));
+  }
+
+  private String remedy() {
+    return token
+        .unusableFile()
+        .map(it -> "$" + ConsulProvider.TOKEN_FILE + " (" + it + ") must be a readable token file")
+        .orElse(
+            "Use an ACL token with key_prefix \""
                 + address.prefix()
-                + "/\" { policy = \"write\" }"
-            : "";
-    return "Consul answers " + reply.status() + (cut.isEmpty() ? "" : " " + cut) + hint;
+                + "/\" { policy = \"write\" }");
   }
 
   /** Surely nothing took effect. */

@@ -1,74 +1,118 @@
 package dev.incumbent.coordinators.consul;
 
 import dev.incumbent.coordinators.consul.ConsulAgent.Reply;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Whose tokens these are: a random id under a key of its own, made by the first client, and in each
- * record. Who has read it once uses no records of another.
+ * Whose tokens these are: a random id under a key of its own, created by the first client, and
+ * repeated in each record. A client that has read it uses no records of another id. If only the key
+ * is deleted, it is restored from the records.
  *
  * <p>Threads: safe for use by any thread; a call may block.
  */
 final class ConsulClusterId {
+  /** How long a check of the key holds. */
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(5);
+
+  /** How many keys are read in search of one that holds a record. */
+  private static final int MAX_SAMPLES = 16;
+
   private final ConsulAgent agent;
   private final String key;
+  private final ElectionKeys elections;
   private volatile Optional<String> known = Optional.empty();
+  private volatile long checkAtNanos = System.nanoTime();
 
-  ConsulClusterId(ConsulAgent agent, String key) {
+  ConsulClusterId(ConsulAgent agent, String key, ElectionKeys elections) {
     this.agent = agent;
     this.key = key;
+    this.elections = elections;
   }
 
-  /** The id as it was read first; made if there is none. */
+  /** The id as it was read first; created if there is none. */
   String get(CallDeadline limit) {
-    Optional<String> before = known;
-    return before.isPresent() ? before.get() : remember(readOrMake(limit));
+    if (known.isEmpty()) {
+      requireInPlace(limit);
+    }
+    return known.orElseThrow();
   }
 
-  /**
-   * Reads it again, to see that the place is still the same.
-   *
-   * @throws LeadershipLostException if it is not
-   */
-  void requireInPlace(CallDeadline limit) {
-    if (known.isEmpty()) {
-      String unused = get(limit);
-    } else {
-      requireSame(read(limit).orElseThrow(() -> lost("is gone")));
+  /** {@link #requireInPlace}, unless that has just succeeded. */
+  void checkIfDue(CallDeadline limit) {
+    if (known.isEmpty() || System.nanoTime() - checkAtNanos >= 0) {
+      requireInPlace(limit);
     }
   }
 
   /**
-   * Compares it with that of a record.
+   * Reads the key, and restores or creates it if it is missing.
+   *
+   * @throws LeadershipLostException if the id has changed, or is gone together with all records
+   */
+  void requireInPlace(CallDeadline limit) {
+    checkAtNanos = System.nanoTime();
+    remember(read(limit).orElseGet(() -> restore(limit)));
+    checkAtNanos = System.nanoTime() + CHECK_EVERY.toNanos();
+  }
+
+  /**
+   * Compares the id with that of a record.
    *
    * @throws LeadershipLostException if they differ
    */
-  void requireSame(String found) {
+  void requireRecordOf(String found, String recordKey, CallDeadline limit) {
+    if (!found.equals(get(limit))) {
+      requireInPlace(limit);
+      throw lost(
+          "record '%s' has id %s, but key '%s' has %s. Put the record's id back (consul kv put %s %s) and restart this process, or delete the record"
+              .formatted(recordKey, found, key, get(limit), key, found));
+    }
+  }
+
+  private synchronized void remember(String found) {
     if (known.filter(it -> !it.equals(found)).isPresent()) {
-      throw lost("or a record has id " + found);
+      throw replaced("has id " + found);
     }
-  }
-
-  private synchronized String remember(String found) {
-    requireSame(found);
     known = Optional.of(found);
-    return found;
   }
 
-  private String readOrMake(CallDeadline limit) {
-    Optional<String> found = read(limit);
-    if (found.isPresent()) {
-      return found.get();
+  private String restore(CallDeadline limit) {
+    Optional<String> ofRecords = ofRecords(limit);
+    if (ofRecords.isEmpty() && known.isPresent()) {
+      throw replaced("is gone");
     }
-    String made = UUID.randomUUID().toString();
-    return make(made, limit)
-        ? made
+    String id = ofRecords.orElseGet(() -> UUID.randomUUID().toString());
+    return create(id, limit)
+        ? id
         : read(limit).orElseThrow(() -> agent.unavailable("key '" + key + "' was just deleted"));
+  }
+
+  private Optional<String> ofRecords(CallDeadline limit) {
+    return elections.list(agent, "", limit).stream()
+        .limit(MAX_SAMPLES)
+        .map(it -> ofRecord(it, limit))
+        .filter(Optional::isPresent)
+        .findFirst()
+        .orElse(Optional.empty());
+  }
+
+  private Optional<String> ofRecord(ElectionName election, CallDeadline limit) {
+    Reply reply = agent.read(elections.of(election), ConsulAgent.CONSISTENT, limit);
+    try {
+      return reply.isFound()
+          ? Optional.of(KeptRecord.of(reply.body()).cluster())
+          : Optional.empty();
+    } catch (IllegalArgumentException e) {
+      // Reported when that election is read.
+      return Optional.empty();
+    }
   }
 
   private Optional<String> read(CallDeadline limit) {
@@ -83,12 +127,12 @@ final class ConsulClusterId {
     return Optional.of(id);
   }
 
-  /** Returns false if somebody else did. */
-  private boolean make(String id, CallDeadline limit) {
+  /** Returns false if another client was first. */
+  private boolean create(String id, CallDeadline limit) {
     try {
       Reply reply = agent.put(key, "cas=0", id, limit);
-      if (!reply.isFound()) {
-        throw agent.unavailable("key '" + key + "' cannot be made: " + agent.explain(reply));
+      if (!reply.isOk()) {
+        throw agent.refused("key '" + key + "' cannot be created", reply);
       }
       return reply.body().strip().equals("true");
     } catch (IOException e) {
@@ -97,21 +141,14 @@ final class ConsulClusterId {
   }
 
   /** Others elect by other records, or soon will. */
-  private LeadershipLostException lost(String what) {
-    String id = known.orElse("");
+  private LeadershipLostException replaced(String what) {
+    return lost(
+        "key '%s' %s, so these are not the elections that this process knows. Put its id back (consul kv put %s %s), or restart every process"
+            .formatted(key, what, key, known.orElse("")));
+  }
+
+  private LeadershipLostException lost(String message) {
     return new LeadershipLostException(
-        Failure.of(
-            FailureCode.LEADERSHIP_LOST,
-            agent.label()
-                + ": key '"
-                + key
-                + "' "
-                + what
-                + ", so these are not the elections that this process knows: put its id back (consul"
-                + " kv put "
-                + key
-                + " "
-                + id
-                + "), or start every process anew"));
+        Failure.of(FailureCode.LEADERSHIP_LOST, agent.label() + ": " + message));
   }
 }

@@ -72,8 +72,8 @@ final class ConsulLeaseStore implements LeaseStore {
   ConsulLeaseStore(ConsulAddress address, Duration callTimeout) {
     this.call = callTimeout.multipliedBy(9).dividedBy(10);
     this.agent = new ConsulAgent(address);
-    this.cluster = new ConsulClusterId(agent, address.prefix() + "/coordinator");
     this.keys = new ElectionKeys(address.prefix() + "/elections/");
+    this.cluster = new ConsulClusterId(agent, address.prefix() + "/coordinator", keys);
   }
 
   @Override
@@ -104,7 +104,7 @@ final class ConsulLeaseStore implements LeaseStore {
   }
 
   private Optional<KeptRecord> find(ElectionName election, CallDeadline limit) {
-    String unused = cluster.get(limit);
+    cluster.checkIfDue(limit);
     String key = keys.of(election);
     Reply reply = agent.read(key, ConsulAgent.CONSISTENT, limit);
     if (reply.isMissing()) {
@@ -113,7 +113,7 @@ final class ConsulLeaseStore implements LeaseStore {
     }
     try {
       KeptRecord found = KeptRecord.of(reply.body());
-      cluster.requireSame(found.cluster());
+      cluster.requireRecordOf(found.cluster(), key, limit);
       return Optional.of(found);
     } catch (IllegalArgumentException e) {
       throw agent.unavailable(
@@ -128,6 +128,7 @@ final class ConsulLeaseStore implements LeaseStore {
   @Override
   public boolean compareAndSet(ElectionName election, long ifVersion, StoredRecord next) {
     CallDeadline limit = CallDeadline.in(call);
+    cluster.checkIfDue(limit);
     OptionalLong index = revisions.take(election, ifVersion, System.nanoTime());
     if (index.isEmpty()) {
       index = indexOf(election, ifVersion, limit);
@@ -170,10 +171,9 @@ final class ConsulLeaseStore implements LeaseStore {
       throw new OutcomeUnknownException(unknown(election, String.valueOf(e.getMessage())), e);
     }
     if (REFUSALS.contains(reply.status())) {
-      throw agent.unavailable(
-          "election '" + election + "' was not changed: " + agent.explain(reply));
+      throw agent.refused("election '" + election + "' was not changed", reply);
     }
-    return switch (reply.isFound() ? reply.body().strip() : "") {
+    return switch (reply.isOk() ? reply.body().strip() : "") {
       case "true" -> true;
       case "false" -> false;
       default -> throw new OutcomeUnknownException(unknown(election, agent.explain(reply)));
@@ -190,17 +190,11 @@ final class ConsulLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
-    Reply reply =
-        agent.read(keys.beginning(prefix), ConsulAgent.CONSISTENT + "&keys", CallDeadline.in(call));
-    try {
-      return keys.elections(reply).stream()
-          .filter(it -> it.value().startsWith(prefix) && it.value().compareTo(after) > 0)
-          .sorted()
-          .limit(limit)
-          .toList();
-    } catch (IllegalArgumentException e) {
-      throw agent.unavailable("the elections cannot be listed: " + e.getMessage());
-    }
+    return keys.list(agent, prefix, CallDeadline.in(call)).stream()
+        .filter(it -> it.value().startsWith(prefix) && it.value().compareTo(after) > 0)
+        .sorted()
+        .limit(limit)
+        .toList();
   }
 
   @Override

@@ -32,6 +32,7 @@ final class ConsulListener {
 
   private static final Duration PATIENCE = WAIT.multipliedBy(17).dividedBy(16).plusSeconds(5);
   private static final long RETRY_MILLIS = 500;
+  private static final long LONGEST_RETRY_MILLIS = 8_000;
 
   private final ConsulAgent agent;
   private final ElectionKeys keys;
@@ -40,6 +41,9 @@ final class ConsulListener {
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Pace pace = new Pace(System.nanoTime());
   private final Thread thread;
+
+  /** The wait after the next failure. Only used by the thread. */
+  private long retryMillis = RETRY_MILLIS;
 
   private ConsulListener(
       ConsulAgent agent, ElectionKeys keys, IntSupplier followed, Consumer<ElectionName> changed) {
@@ -76,10 +80,16 @@ final class ConsulListener {
           // That Consul is out of reach is told by the calls that need it.
           LOG.log(Level.DEBUG, "listens again soon, and polls until then", e);
         }
-      } while (!closed.await(RETRY_MILLIS, TimeUnit.MILLISECONDS));
+      } while (!closed.await(takeRetryMillis(), TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private long takeRetryMillis() {
+    long millis = retryMillis;
+    retryMillis = Math.min(2 * millis, LONGEST_RETRY_MILLIS);
+    return millis;
   }
 
   /** Until it fails, or is closed. */
@@ -91,8 +101,10 @@ final class ConsulListener {
       String settings = "keys&stale&wait=" + WAIT.toSeconds() + "s&index=" + index;
       Reply reply = agent.get(keys.folder(), settings, PATIENCE);
       if (!reply.isFound() && !reply.isMissing()) {
+        retryMillis = Math.max(retryMillis, reply.retryAfter().map(Duration::toMillis).orElse(0L));
         throw new IOException(agent.explain(reply));
       }
+      retryMillis = RETRY_MILLIS;
       List<ElectionName> now = keys.elections(reply);
       if (reply.index() != index) {
         TreeSet<ElectionName> told = new TreeSet<>(before);

@@ -5,19 +5,20 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
-import java.util.Optional;
 
 /**
  * Connects to elections in the key-value storage of Consul: {@code consul://HOST[:PORT][/PREFIX]}.
  *
- * <p>An ACL token is in the URI ({@code ?token=…}) or in the environment variable {@value #TOKEN};
- * it is never shown.
+ * <p>An ACL token is in the URI ({@code ?token=…}), in the file that {@value #TOKEN_FILE} names, or
+ * in {@value #TOKEN}; it is never shown.
  *
  * <p>Threads: safe for use by any thread.
  */
 public final class ConsulProvider implements CoordinatorProvider {
   /** Where Consul's own tools look for a token, too. */
   static final String TOKEN = "CONSUL_HTTP_TOKEN";
+
+  static final String TOKEN_FILE = "CONSUL_HTTP_TOKEN_FILE";
 
   @Override
   public String scheme() {
@@ -26,7 +27,7 @@ public final class ConsulProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    ConsulAddress address = ConsulAddress.of(uri, Optional.ofNullable(System.getenv(TOKEN)));
+    ConsulAddress address = ConsulAddress.of(uri, System.getenv());
     ConsulLeaseStore store = new ConsulLeaseStore(address, StoreCoordinators.callTimeout(config));
     try {
       return StoreCoordinators.connect(store, config, address.label());

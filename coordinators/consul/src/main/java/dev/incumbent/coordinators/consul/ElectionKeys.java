@@ -51,6 +51,16 @@ final class ElectionKeys {
     return folder;
   }
 
+  /** Asks Consul's leader for the elections whose names begin so, in no order. */
+  List<ElectionName> list(ConsulAgent agent, String prefix, CallDeadline limit) {
+    Reply reply = agent.read(beginning(prefix), ConsulAgent.CONSISTENT + "&keys", limit);
+    try {
+      return elections(reply);
+    } catch (IllegalArgumentException e) {
+      throw agent.unavailable("the elections cannot be listed: " + e.getMessage());
+    }
+  }
+
   /**
    * The elections whose keys were answered, in no order.
    *

@@ -3,10 +3,13 @@ package dev.incumbent.coordinators.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.StoreServer;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Map;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -45,7 +48,7 @@ final class ConsulAccessTest {
       try (ConsulLeaseStore store = Stores.open(uri + reader, Stores.PATIENT)) {
         assertThat(store.read(Stores.ORDERS)).contains(Stores.record(2, "second"));
         assertThatThrownBy(() -> store.compareAndSet(Stores.ORDERS, 2, Stores.record(3, "never")))
-            .isInstanceOf(UnavailableException.class)
+            .isInstanceOf(StoreDeniedException.class)
             .hasMessageContaining("was not changed")
             .hasMessageContaining("key_prefix \"incumbent/\" { policy = \"write\" }")
             .hasMessageNotContaining(reader);
@@ -54,10 +57,38 @@ final class ConsulAccessTest {
       String wrong = "00000000-1111-2222-3333-444444444444";
       try (ConsulLeaseStore store = Stores.open(uri + wrong, Stores.PATIENT)) {
         assertThatThrownBy(() -> store.read(Stores.ORDERS))
-            .isInstanceOf(UnavailableException.class)
+            .isInstanceOf(StoreDeniedException.class)
             .hasMessageContaining("Consul answers 403")
             .hasMessageNotContaining(wrong);
       }
+    } finally {
+      server.stop();
+    }
+  }
+
+  @Test
+  void rereadsTheTokenFileAndKeepsTheLastTokenWhileItIsBeingRewritten() throws Exception {
+    ConsulServer server = ConsulServer.begin(ACLS);
+    Path file = folder.resolve("token");
+    ConsulAddress address =
+        ConsulAddress.of(
+            URI.create("consul://127.0.0.1:" + server.port()),
+            Map.of(ConsulProvider.TOKEN_FILE, file.toString()));
+    try (ConsulLeaseStore store = new ConsulLeaseStore(address, Stores.PATIENT)) {
+      assertThatThrownBy(store::clusterId)
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageStartingWith("Consul answers 403")
+          .hasMessageContaining(file + ") must be a readable token file");
+      Files.writeString(file, token(server, "first", LEAST) + "\n");
+      assertThat(store.compareAndSet(Stores.ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      Files.writeString(file, "");
+      assertThat(store.read(Stores.ORDERS)).isPresent();
+
+      server.run("acl", "policy", "delete", "-name", "first");
+      assertThatThrownBy(() -> store.compareAndSet(Stores.ORDERS, 1, Stores.record(2, "never")))
+          .isInstanceOf(StoreDeniedException.class);
+      Files.writeString(file, token(server, "second", LEAST));
+      assertThat(store.compareAndSet(Stores.ORDERS, 1, Stores.record(2, "second"))).isTrue();
     } finally {
       server.stop();
     }

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Optional;
+import java.util.Map;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -16,7 +16,9 @@ final class ConsulAddressTest {
   @TempDir Path folder;
 
   private static ConsulAddress of(String uri) {
-    return ConsulAddress.of(URI.create(uri), Optional.of("from-environment"));
+    return ConsulAddress.of(
+        URI.create(uri),
+        Map.of(ConsulProvider.TOKEN, "from-environment", ConsulProvider.TOKEN_FILE, "token-file"));
   }
 
   @ParameterizedTest
@@ -73,7 +75,10 @@ final class ConsulAddressTest {
   void takesTheTokenOfTheUriBeforeThatOfTheEnvironmentAndShowsNeither() {
     assertThat(of("consul://h/a?token=geheim%2B1").token()).contains("geheim+1");
     assertThat(of("consul://h/a").token()).contains("from-environment");
-    assertThat(ConsulAddress.of(URI.create("consul://h"), Optional.of("")).token()).isEmpty();
+    assertThat(ConsulAddress.of(URI.create("consul://h"), Map.of(ConsulProvider.TOKEN, "")).token())
+        .isEmpty();
+    assertThat(of("consul://h/a").tokenFile()).contains(Path.of("token-file"));
+    assertThat(of("consul://h/a?token=geheim").tokenFile()).isEmpty();
     assertThat(of("consul://h/a?token=geheim")).hasToString("consul://h:8500/a");
   }
 }

@@ -4,7 +4,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.LeadershipLostException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -180,6 +182,38 @@ final class ConsulRestoreTest {
       server.run("kv", "put", "place/coordinator", id);
       assertThat(store.read(Stores.ORDERS)).isEmpty();
       assertThat(store.compareAndSet(Stores.ORDERS, 0, Stores.record(3, "next"))).isTrue();
+    }
+  }
+
+  @Test
+  void recoversADeletedIdFromTheRecords() throws Exception {
+    try (ConsulLeaseStore store = open();
+        ConsulLeaseStore later = open()) {
+      assertThat(store.compareAndSet(Stores.ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      server.run("kv", "put", "place/elections/a-stranger", "no record");
+      server.run("kv", "delete", "place/coordinator");
+      assertThat(later.clusterId()).isEqualTo(store.clusterId());
+      assertThat(later.compareAndSet(Stores.ORDERS, 1, Stores.record(2, "second"))).isTrue();
+
+      server.run("kv", "delete", "place/coordinator");
+      assertThat(store.read(new ElectionName("new"))).isEmpty();
+      assertThat(server.run("kv", "get", "place/coordinator").strip()).isEqualTo(later.clusterId());
+    }
+  }
+
+  @Test
+  void aChangedIdIsNoticedThoughTheRecordStays() throws Exception {
+    try (Coordinator one = Leading.connect(server.url(), Duration.ofSeconds(20));
+        ConsulLeaseStore later = Stores.open(server.url(), Stores.PATIENT)) {
+      Leadership first = Leading.within(Leading.lead(one, "a"));
+      String key = ConsulServer.PREFIX + "/coordinator";
+      String id = server.run("kv", "get", key).strip();
+      server.run("kv", "put", key, "another");
+      assertThat(first.stopSignal().await(Duration.ofSeconds(60))).isTrue();
+      assertThat(first.stopSignal().cause()).contains(StopSignal.Cause.LOST);
+      assertThatThrownBy(() -> later.read(Stores.ORDERS))
+          .isInstanceOf(LeadershipLostException.class)
+          .hasMessageContaining("consul kv put " + key + " " + id);
     }
   }
 

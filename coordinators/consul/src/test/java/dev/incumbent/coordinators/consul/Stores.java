@@ -5,7 +5,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoredRecord;
 import java.net.URI;
 import java.time.Duration;
-import java.util.Optional;
+import java.util.Map;
 
 /** Stores over a server of a test's, and records for them. */
 final class Stores {
@@ -21,7 +21,7 @@ final class Stores {
   }
 
   static ConsulLeaseStore open(String uri, Duration callTimeout) {
-    return new ConsulLeaseStore(ConsulAddress.of(URI.create(uri), Optional.empty()), callTimeout);
+    return new ConsulLeaseStore(ConsulAddress.of(URI.create(uri), Map.of()), callTimeout);
   }
 
   static StoredRecord record(long version, String body) {
