@@ -46,7 +46,7 @@ final class ElectionList {
         .thenApply(
             nodes -> {
               List<ElectionName> names =
-                  nodes.orElse(List.of()).stream()
+                  nodes.map(SessionRequests.Children::names).orElse(List.of()).stream()
                       .flatMap(node -> ElectionNodes.decode(node).stream())
                       .sorted()
                       .toList();

@@ -3,7 +3,6 @@ package dev.incumbent.coordinators.zookeeper;
 import dev.incumbent.election.ElectionName;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
-import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -56,7 +55,7 @@ final class RecordWatch implements Watcher {
     CompletableFuture<Void> unused =
         requests
             .children(root)
-            .thenAccept(elections -> elections.orElse(List.of()).forEach(this::changed));
+            .thenAccept(elections -> elections.ifPresent(it -> it.names().forEach(this::changed)));
   }
 
   @Override

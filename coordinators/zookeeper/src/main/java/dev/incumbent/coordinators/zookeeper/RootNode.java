@@ -3,6 +3,7 @@ package dev.incumbent.coordinators.zookeeper;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
@@ -32,6 +33,7 @@ final class RootNode {
   private final ZooKeeperAddress address;
   private final String drawn = UUID.randomUUID().toString();
   private volatile Optional<String> known = Optional.empty();
+  private volatile int version;
 
   RootNode(ZooKeeperAddress address) {
     this.address = address;
@@ -107,14 +109,20 @@ final class RootNode {
             synced,
             (node, done) -> {
               node.filter(it -> it.data().length() > 0).ifPresent(this::accept);
+              node.ifPresent(it -> version = it.stat().getVersion());
               return node.map(SessionRequests.Znode::stat);
             });
   }
 
+  /** Fails a transaction with {@code BADVERSION} if the node's data changed since the last look. */
+  Op unchanged() {
+    return Op.check(address.root(), version);
+  }
+
   private synchronized String accept(SessionRequests.Znode node) {
     String id = node.data().toUtf8();
-    if (!ID.matcher(id).matches()) {
-      throw unavailable(
+    if (known.isEmpty() && !ID.matcher(id).matches()) {
+      throw new StoreDeniedException(
           "node " + address.root() + " holds something else than elections: choose another path");
     }
     if (known.filter(it -> !it.equals(id)).isPresent()) {
@@ -123,11 +131,12 @@ final class RootNode {
               FailureCode.LEADERSHIP_LOST,
               address.label()
                   + " was deleted and made anew: it is of cluster "
-                  + id
+                  + (ID.matcher(id).matches() ? id : "none")
                   + ", not of "
                   + known.get()));
     }
     known = Optional.of(id);
+    version = node.stat().getVersion();
     return id;
   }
 

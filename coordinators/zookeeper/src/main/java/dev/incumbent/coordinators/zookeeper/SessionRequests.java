@@ -23,6 +23,9 @@ record SessionRequests(ZooKeeper session) {
   /** A node as it is. */
   record Znode(Bytes data, Stat stat) {}
 
+  /** The names of a node's children, and the node's own state. */
+  record Children(List<String> names, Stat parent) {}
+
   /** Another name for another session; known once anything was answered. */
   String name() {
     return Long.toHexString(session.getSessionId());
@@ -53,12 +56,13 @@ record SessionRequests(ZooKeeper session) {
   }
 
   /** Empty if there is no such node. */
-  CompletableFuture<Optional<List<String>>> children(String path) {
-    CompletableFuture<Optional<List<String>>> answer = new CompletableFuture<>();
+  CompletableFuture<Optional<Children>> children(String path) {
+    CompletableFuture<Optional<Children>> answer = new CompletableFuture<>();
     session.getChildren(
         path,
         false,
-        (code, at, context, children) -> completeFound(answer, known(code), path, () -> children),
+        (code, at, context, children, stat) ->
+            completeFound(answer, known(code), path, () -> new Children(children, stat)),
         null);
     return answer;
   }

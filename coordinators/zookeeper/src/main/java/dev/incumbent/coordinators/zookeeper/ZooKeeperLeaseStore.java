@@ -5,6 +5,8 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
@@ -31,7 +33,7 @@ import org.apache.zookeeper.Op;
  *
  * <pre>
  * ROOT                    the cluster's id: random, made with the node
- * ROOT/ELECTION           empty
+ * ROOT/ELECTION           a mark that it is ours: see {@link OwnNodes}
  * ROOT/ELECTION/VERSION   the record: see {@link RecordNode}
  * </pre>
  *
@@ -66,22 +68,23 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   /** How often what others change meanwhile is looked at again, within one call. */
   private static final int ATTEMPTS = 20;
 
-  /** With these nothing was changed. */
+  /** With these nothing was changed, and nothing will be until an operator acts. */
+  private static final Set<Code> DENIED =
+      Set.of(Code.NOAUTH, Code.AUTHFAILED, Code.INVALIDACL, Code.QUOTAEXCEEDED);
+
+  /** With these nothing was changed either. */
   private static final Set<Code> REFUSED =
-      Set.of(
-          Code.NOAUTH,
-          Code.INVALIDACL,
-          Code.BADARGUMENTS,
-          Code.UNIMPLEMENTED,
-          Code.NOTREADONLY,
-          Code.QUOTAEXCEEDED,
-          Code.THROTTLEDOP);
+      Set.of(Code.BADARGUMENTS, Code.UNIMPLEMENTED, Code.NOTREADONLY, Code.THROTTLEDOP);
+
+  /** ZooKeeper names no time when it throttles. */
+  private static final Duration THROTTLE_PAUSE = Duration.ofMillis(500);
 
   private final ZooKeeperAddress address;
   private final Duration call;
   private final StoreCapabilities capabilities;
   private final RootNode root;
   private final ElectionList elections;
+  private final OwnNodes own = new OwnNodes();
   private final RecordWatch changes;
   private final ZooKeeperClient client;
 
@@ -150,7 +153,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
         .children(election)
         .thenCompose(
             found -> {
-              List<String> versions = found.orElse(List.of());
+              List<String> versions = found.map(SessionRequests.Children::names).orElse(List.of());
               if (!versions.stream().allMatch(it -> it.matches("-?[0-9]+"))) {
                 // Whoever deleted them as records could end somebody else's lock.
                 throw new IllegalStateException(
@@ -162,20 +165,24 @@ final class ZooKeeperLeaseStore implements LeaseStore {
               }
               return versions.isEmpty()
                   ? CompletableFuture.completedFuture(Optional.empty())
-                  : record(requests, election, versions.get(0), attempts);
+                  : record(requests, election, found.orElseThrow(), attempts);
             });
   }
 
   private CompletableFuture<Optional<StoredRecord>> record(
-      SessionRequests requests, String election, String version, int attempts) {
+      SessionRequests requests, String election, SessionRequests.Children only, int attempts) {
+    String version = only.names().get(0);
     return requests
         .node(election + "/" + version)
         .thenCompose(
-            node ->
-                node.isEmpty()
-                    ? record(requests, election, attempts - 1)
-                    : CompletableFuture.completedFuture(
-                        node.map(it -> RecordNode.decode(version, it.data()))));
+            node -> {
+              if (node.isEmpty()) {
+                return record(requests, election, attempts - 1);
+              }
+              StoredRecord record = RecordNode.decode(version, node.get().data());
+              own.sawRecordIn(election, only.parent().getCzxid());
+              return CompletableFuture.completedFuture(Optional.of(record));
+            });
   }
 
   @Override
@@ -201,28 +208,35 @@ final class ZooKeeperLeaseStore implements LeaseStore {
           if (server.filter(it -> !it.equals(requests.name())).isPresent()) {
             return CompletableFuture.completedFuture(false);
           }
-          String path = path(election);
           return ifVersion == 0
-              ? create(requests, election, next, ATTEMPTS)
-              : requests
-                  .all(List.of(Op.delete(path + "/" + ifVersion, -1), make(path, next)))
-                  .thenApply(code -> isDone(election, code));
+              ? root.look(requests).thenCompose(same -> create(requests, election, next, ATTEMPTS))
+              : replace(requests, election, ifVersion, next);
         });
   }
 
-  /** The election's node may be there and empty: somebody deleted the record alone. */
+  private CompletableFuture<Boolean> replace(
+      SessionRequests requests, ElectionName election, long ifVersion, StoredRecord next) {
+    String path = path(election);
+    return requests
+        .all(List.of(root.unchanged(), Op.delete(path + "/" + ifVersion, -1), make(path, next)))
+        .thenCompose(
+            code ->
+                code == Code.BADVERSION || code == Code.NONODE
+                    ? root.look(requests).thenApply(same -> false)
+                    : CompletableFuture.completedFuture(isDone(election, code)));
+  }
+
   private CompletableFuture<Boolean> create(
       SessionRequests requests, ElectionName election, StoredRecord next, int attempts) {
     String path = path(election);
-    Op node = Op.create(path, new byte[0], address.access(), CreateMode.PERSISTENT);
     return requests
-        .all(List.of(node, make(path, next)))
+        .all(List.of(make(path), make(path, next)))
         .thenCompose(
             code -> {
               if (code == Code.NODEEXISTS) {
                 return requests
-                    .all(List.of(Op.delete(path, -1), node, make(path, next)))
-                    .thenApply(again -> isDone(election, again));
+                    .node(path)
+                    .thenCompose(node -> recreate(requests, election, node, next));
               }
               if (code == Code.NONODE && attempts > 0) {
                 return root.make(requests)
@@ -230,6 +244,34 @@ final class ZooKeeperLeaseStore implements LeaseStore {
               }
               return CompletableFuture.completedFuture(isDone(election, code));
             });
+  }
+
+  /**
+   * The election's node exists. If only its record was deleted it is replaced, since deleting a
+   * node is the one operation that fails if it has gained a child meanwhile.
+   */
+  private CompletableFuture<Boolean> recreate(
+      SessionRequests requests,
+      ElectionName election,
+      Optional<SessionRequests.Znode> node,
+      StoredRecord next) {
+    String path = path(election);
+    if (node.isEmpty() || node.get().stat().getNumChildren() > 0) {
+      return CompletableFuture.completedFuture(false);
+    }
+    if (!own.contains(path, node.get())) {
+      throw new StoreDeniedException(
+          "node %s exists and is not marked as an election. Choose another election name or path, or delete the node if no other application uses it"
+              .formatted(path));
+    }
+    Op delete = Op.delete(path, node.get().stat().getVersion());
+    return requests
+        .all(List.of(delete, make(path), make(path, next)))
+        .thenApply(code -> isDone(election, code));
+  }
+
+  private Op make(String election) {
+    return Op.create(election, OwnNodes.MARK.toArray(), address.access(), CreateMode.PERSISTENT);
   }
 
   private Op make(String election, StoredRecord record) {
@@ -243,14 +285,11 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   private boolean isDone(ElectionName election, Code code) {
     return switch (code) {
       case OK -> true;
-      case NONODE, NODEEXISTS, NOTEMPTY -> false;
-      default -> {
-        String why = explain(code);
-        if (REFUSED.contains(code)) {
-          throw unavailable(named(election) + " was not changed: " + why);
-        }
-        throw unknown(named(election), why);
-      }
+      case NONODE, NODEEXISTS, NOTEMPTY, BADVERSION -> false;
+      default ->
+          throw DENIED.contains(code) || REFUSED.contains(code)
+              ? notApplied(named(election) + " was not changed", code)
+              : unknown(named(election), address.label() + ": " + explain(code));
     };
   }
 
@@ -303,24 +342,36 @@ final class ZooKeeperLeaseStore implements LeaseStore {
     if (cause instanceof IncumbentException known) {
       return known;
     }
-    String why =
-        cause instanceof KeeperException refused
-            ? explain(refused.code())
-            : address.label() + ": " + cause.getMessage();
-    return unavailable("cannot reach " + what + ": " + why);
+    return cause instanceof KeeperException refused
+        ? notApplied("cannot reach " + what, refused.code())
+        : unavailable("cannot reach " + what + ": " + address.label() + ": " + cause.getMessage());
   }
 
-  private String explain(Code code) {
-    String why =
-        switch (code) {
-          case CONNECTIONLOSS, SESSIONEXPIRED -> "the connection was lost, or there is none";
-          case NOAUTH ->
-              "the nodes' ACL does not allow it: this user needs to read, create and delete there";
-          case AUTHFAILED -> "the user was refused";
-          case QUOTAEXCEEDED -> "a quota of ZooKeeper's is used up";
-          default -> "ZooKeeper answered " + code;
-        };
-    return address.label() + ": " + why;
+  private UnavailableException notApplied(String effect, Code code) {
+    if (DENIED.contains(code)) {
+      return new StoreDeniedException(
+          explain(code) + " (" + address.label() + ": " + effect + "). " + remedy(code));
+    }
+    String message = effect + ": " + address.label() + ": " + explain(code);
+    return code == Code.THROTTLEDOP
+        ? new StoreThrottledException(message, THROTTLE_PAUSE)
+        : unavailable(message);
+  }
+
+  private static String explain(Code code) {
+    return switch (code) {
+      case CONNECTIONLOSS, SESSIONEXPIRED -> "the connection was lost, or there is none";
+      case NOAUTH -> "permission denied by the node's ACL";
+      case AUTHFAILED -> "ZooKeeper rejected the login";
+      case QUOTAEXCEEDED -> "a ZooKeeper quota is used up";
+      default -> "ZooKeeper answered " + code;
+    };
+  }
+
+  private static String remedy(Code code) {
+    return code == Code.QUOTAEXCEEDED
+        ? "Raise the quota"
+        : "Check the URI's user and password; the user needs cdrw on the path and below";
   }
 
   private <T> T await(CompletableFuture<T> answer, String what, boolean writes) {

@@ -75,6 +75,14 @@ final class Nodes implements AutoCloseable {
     }
   }
 
+  void set(String path, String data) throws Exception {
+    session.setData(path, data.getBytes(StandardCharsets.UTF_8), -1);
+  }
+
+  void restrict(String path, List<ACL> access) throws Exception {
+    session.setACL(path, new ArrayList<>(access), -1);
+  }
+
   List<String> children(String path) throws Exception {
     return session.getChildren(path, false);
   }

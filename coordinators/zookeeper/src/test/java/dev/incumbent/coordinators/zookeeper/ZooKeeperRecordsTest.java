@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.TcpProxy;
@@ -15,6 +16,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import org.apache.zookeeper.ZooDefs;
 import org.apache.zookeeper.client.FourLetterWordMain;
@@ -25,6 +27,8 @@ import org.apache.zookeeper.server.auth.DigestAuthenticationProvider;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Records that people delete, restore or guard, and sessions that are lost. */
 final class ZooKeeperRecordsTest {
@@ -136,6 +140,68 @@ final class ZooKeeperRecordsTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(strings = {"", "the settings of another application"})
+  void neverDeletesANodeThatItDidNotCreate(String data) throws Exception {
+    nodes.make("/incumbent", "");
+    nodes.make("/incumbent/orders", data);
+    try (ZooKeeperLeaseStore store = open()) {
+      assertThat(store.read(ORDERS)).isEmpty();
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, record(1)))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageStartingWith("node /incumbent/orders exists and is not marked as an election");
+    }
+    assertThat(nodes.data("/incumbent/orders")).isEqualTo(data);
+    assertThat(nodes.children("/incumbent/orders")).isEmpty();
+  }
+
+  @Test
+  void replacesAnEarlierVersionsUnmarkedNodeOnlyIfItHasReadARecordInIt() throws Exception {
+    nodes.make("/incumbent", "");
+    nodes.make("/incumbent/orders", "");
+    nodes.make("/incumbent/orders/1", "10 anna\nbody 1");
+    try (ZooKeeperLeaseStore store = open();
+        ZooKeeperLeaseStore other = open()) {
+      assertThat(store.read(ORDERS)).contains(record(1));
+      assertThat(other.read(ORDERS)).contains(record(1));
+      nodes.delete("/incumbent/orders/1");
+      assertThat(store.compareAndSet(ORDERS, 0, record(2))).isTrue();
+
+      nodes.delete("/incumbent/orders");
+      nodes.make("/incumbent/orders", "");
+      assertThatThrownBy(() -> other.compareAndSet(ORDERS, 0, record(3)))
+          .isInstanceOf(StoreDeniedException.class);
+    }
+  }
+
+  @Test
+  void s1_writesNothingOnceTheIdHasChanged() throws Exception {
+    try (ZooKeeperLeaseStore store = open()) {
+      assertThat(store.compareAndSet(ORDERS, 0, record(1))).isTrue();
+      nodes.set("/incumbent", UUID.randomUUID().toString());
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 1, record(2)))
+          .isInstanceOf(LeadershipLostException.class);
+      assertThatThrownBy(() -> store.compareAndSet(new ElectionName("other"), 0, record(2)))
+          .isInstanceOf(LeadershipLostException.class);
+
+      nodes.set("/incumbent", store.clusterId());
+      assertThat(store.read(ORDERS)).contains(record(1));
+      assertThat(store.compareAndSet(ORDERS, 1, record(2))).isTrue();
+    }
+  }
+
+  @Test
+  void aWriteOfAReadOnlyUserIsDenied() throws Exception {
+    try (ZooKeeperLeaseStore store = open()) {
+      assertThat(store.compareAndSet(ORDERS, 0, record(1))).isTrue();
+      nodes.restrict("/incumbent/orders", ZooDefs.Ids.READ_ACL_UNSAFE);
+      assertThat(store.read(ORDERS)).contains(record(1));
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 1, record(2)))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageStartingWith("permission denied by the node's ACL");
+    }
+  }
+
   @Test
   void readsNoneOfTwoRecords() throws Exception {
     try (ZooKeeperLeaseStore store = open()) {
@@ -213,7 +279,7 @@ final class ZooKeeperRecordsTest {
       assertThat(store.read(ORDERS)).contains(record(2));
       assertThat(store.list("", "", 10)).containsExactly(ORDERS);
       assertThatThrownBy(() -> stranger.read(ORDERS))
-          .isInstanceOf(UnavailableException.class)
+          .isInstanceOf(StoreDeniedException.class)
           .hasMessageContaining("ACL")
           .hasMessageNotContaining("not-to-be-shown");
       nodes.login(login);
