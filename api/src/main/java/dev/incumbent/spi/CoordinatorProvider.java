@@ -1,8 +1,12 @@
 package dev.incumbent.spi;
 
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.lease.LeaseTimings;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * Makes coordinators of one kind reachable by URI; found by {@link java.util.ServiceLoader}.
@@ -20,6 +24,21 @@ public interface CoordinatorProvider {
    *     form
    */
   Coordinator connect(URI uri, ClientConfig config);
+
+  /** The time to live for clients that do not choose one. */
+  default Duration defaultTtl() {
+    return LeaseTimings.defaults().ttl();
+  }
+
+  /**
+   * Reads whether another library's elector holds the election's lock. Always empty, without any
+   * request, unless the coordinator shares its locks with other libraries.
+   *
+   * @throws dev.incumbent.error.IncumbentException if it cannot be read within the timeout
+   */
+  default Optional<ForeignHolder> foreignHolder(URI uri, ElectionName election, Duration timeout) {
+    return Optional.empty();
+  }
 
   /**
    * The statements that make what the coordinator keeps its elections in, exactly as it would run

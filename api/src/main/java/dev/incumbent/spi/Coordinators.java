@@ -1,8 +1,10 @@
 package dev.incumbent.spi;
 
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import java.net.URI;
 import java.net.URISyntaxException;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -38,6 +40,28 @@ public final class Coordinators {
   public static List<String> schema(String uri) {
     CoordinatorProvider provider = provider(uri);
     return provider.schema(parse(uri));
+  }
+
+  /**
+   * The time to live that suits the coordinator of {@code uri}: 15 s on Kubernetes, 5 s elsewhere.
+   * Pass it to {@link ClientConfig#withTtl}.
+   *
+   * @throws IllegalArgumentException if no provider serves its scheme
+   */
+  public static Duration defaultTtl(String uri) {
+    return provider(uri).defaultTtl();
+  }
+
+  /**
+   * Reads whether another library's elector holds the election's lock; see {@link
+   * CoordinatorProvider#foreignHolder}.
+   *
+   * @throws IllegalArgumentException as {@link #connect} throws it
+   */
+  public static Optional<ForeignHolder> foreignHolder(
+      String uri, ElectionName election, Duration timeout) {
+    CoordinatorProvider provider = provider(uri);
+    return provider.foreignHolder(parse(uri), election, timeout);
   }
 
   private static CoordinatorProvider provider(String uri) {

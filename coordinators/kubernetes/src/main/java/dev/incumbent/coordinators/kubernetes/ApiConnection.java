@@ -2,17 +2,24 @@ package dev.incumbent.coordinators.kubernetes;
 
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.store.RetryAfter;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.Config;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.KubernetesClientBuilder;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.http.BasicBuilder;
+import io.fabric8.kubernetes.client.http.HttpResponse;
+import io.fabric8.kubernetes.client.http.Interceptor;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.net.HttpURLConnection;
 import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -43,6 +50,9 @@ final class ApiConnection {
   private final ScheduledExecutorService timer =
       Daemon.timer(work -> Daemon.thread("incumbent-kubernetes-credentials", work));
   private volatile KubernetesClient client;
+
+  /** The header of the last 429 or 503; the library's exceptions carry no headers. */
+  private volatile String retryAfter = "";
 
   /** Only used by the timer's thread, once there is one. */
   private Config config;
@@ -80,7 +90,32 @@ final class ApiConnection {
       token.set(with.getAutoOAuthToken());
       with.setOauthTokenProvider(token::get);
     }
-    return new KubernetesClientBuilder().withConfig(with).withKubernetesSerialization(JSON).build();
+    return new KubernetesClientBuilder()
+        .withConfig(with)
+        .withKubernetesSerialization(JSON)
+        .withHttpClientBuilderConsumer(
+            http -> http.addOrReplaceInterceptor("retry-after", new RetryAfterReader()))
+        .build();
+  }
+
+  private final class RetryAfterReader implements Interceptor {
+    @Override
+    public CompletableFuture<Boolean> afterFailure(
+        BasicBuilder request, HttpResponse<?> response, RequestTags tags) {
+      if (ApiErrors.isOverload(response.code())) {
+        retryAfter = Objects.requireNonNullElse(response.header("Retry-After"), "");
+      }
+      return CompletableFuture.completedFuture(false);
+    }
+  }
+
+  /** How long the server has asked to wait by that failure; empty if it has not. */
+  Optional<Duration> retryAfter(KubernetesClientException failure) {
+    String header = retryAfter;
+    boolean asked =
+        failure.getCode() == ApiErrors.TOO_MANY_REQUESTS
+            || (ApiErrors.isOverload(failure.getCode()) && !header.isEmpty());
+    return asked ? Optional.of(RetryAfter.parse(header, Instant.now())) : Optional.empty();
   }
 
   /** The one with the newest credentials: not to be kept. */

@@ -4,6 +4,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.client.KubernetesClientException;
@@ -20,6 +21,7 @@ import javax.net.ssl.SSLHandshakeException;
 final class ApiErrors {
   static final int CONFLICT = HttpURLConnection.HTTP_CONFLICT;
   static final int FORBIDDEN = HttpURLConnection.HTTP_FORBIDDEN;
+  static final int TOO_MANY_REQUESTS = 429;
 
   /** A patch whose tests fail, and an object that breaks a rule. */
   private static final int INVALID = 422;
@@ -35,8 +37,48 @@ final class ApiErrors {
   }
 
   static UnavailableException unreadable(String what, Throwable e) {
+    return notApplied("cannot read " + what, e);
+  }
+
+  private static UnavailableException notApplied(String effect, Throwable failure) {
+    if (failure instanceof KubernetesClientException e && isDenial(e)) {
+      return new StoreDeniedException(explain(e) + " (" + effect + ")" + remedy(e.getCode()), e);
+    }
     return new UnavailableException(
-        Failure.of(FailureCode.UNAVAILABLE, "cannot read " + what + ": " + explain(e)), e);
+        Failure.of(FailureCode.UNAVAILABLE, effect + ": " + explain(failure)), failure);
+  }
+
+  /** A login, a Role, an admission rule or a missing namespace: only an operator can change it. */
+  private static boolean isDenial(KubernetesClientException e) {
+    int code = e.getCode();
+    return code == HttpURLConnection.HTTP_UNAUTHORIZED
+        || code == FORBIDDEN
+        || code == HttpURLConnection.HTTP_BAD_REQUEST
+        || code == INVALID
+        || isNotFound(e);
+  }
+
+  private static String remedy(int code) {
+    return switch (code) {
+      case HttpURLConnection.HTTP_UNAUTHORIZED ->
+          ". Check the service account's token, or the credentials in the kubeconfig";
+      case FORBIDDEN ->
+          ". The Role needs create on Leases, and get and patch on the election's and on "
+              + LeaseNames.COORDINATOR;
+      default -> "";
+    };
+  }
+
+  /** Whether the API server itself says so: a proxy's 404 has no such status. */
+  static boolean isNotFound(KubernetesClientException e) {
+    return e.getCode() == HttpURLConnection.HTTP_NOT_FOUND
+        && e.getStatus() != null
+        && "NotFound".equals(e.getStatus().getReason());
+  }
+
+  /** Whether an answer with this status may ask to wait. */
+  static boolean isOverload(int code) {
+    return code == TOO_MANY_REQUESTS || code == HttpURLConnection.HTTP_UNAVAILABLE;
   }
 
   /** Whether a write may have been refused because what it was to replace is not there. */
@@ -48,8 +90,7 @@ final class ApiErrors {
   /** A write failed. */
   static IncumbentException unwritten(String what, KubernetesClientException e) {
     if (isRefusal(e.getCode()) || isUnsent(e)) {
-      String message = what + " was not changed: " + explain(e);
-      return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
+      return notApplied(what + " was not changed", e);
     }
     return unknown(what, e);
   }

@@ -2,26 +2,66 @@ package dev.incumbent.coordinators.kubernetes;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.Executor;
+import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * Whose tokens these are: random, and kept in a Lease of its own. If that was deleted it is made
- * again, with the id that the elections' records have, or that this client knew.
+ * again, with the id that the elections' records have, or that this client knew. While the store is
+ * in use the Lease is checked in the background, so that no call waits for a second request.
  *
  * <p>Threads: safe for use by any thread.
  */
 final class CoordinatorId {
   private static final int ATTEMPTS = 3;
 
+  private static final Duration CHECK_EVERY = Duration.ofSeconds(15);
+  private static final Logger LOG = System.getLogger(CoordinatorId.class.getName());
+
   private final LeaseApi api;
+  private final Executor background;
+  private final AtomicLong checkAtNanos = new AtomicLong(System.nanoTime() + CHECK_EVERY.toNanos());
   private volatile Optional<String> known = Optional.empty();
 
-  CoordinatorId(LeaseApi api) {
+  /** What the Lease had when it was read last. */
+  private volatile Optional<String> kept = Optional.empty();
+
+  CoordinatorId(LeaseApi api, Executor background) {
     this.api = api;
+    this.background = background;
+  }
+
+  /**
+   * Starts a check if one is due.
+   *
+   * @throws LeadershipLostException if the last one found another id
+   */
+  void requireUnchanged() {
+    long due = checkAtNanos.get();
+    long now = System.nanoTime();
+    if (known.isPresent()
+        && now - due >= 0
+        && checkAtNanos.compareAndSet(due, now + CHECK_EVERY.toNanos())) {
+      background.execute(this::check);
+    }
+    kept.ifPresent(it -> require(it, LeaseNames.COORDINATOR));
+  }
+
+  private void check() {
+    try {
+      keep();
+    } catch (IncumbentException e) {
+      LOG.log(Level.DEBUG, "the check of the id failed; the store's calls report the cause", e);
+    }
   }
 
   String get() {
@@ -32,16 +72,17 @@ final class CoordinatorId {
   /** Makes sure that it is kept, before anything is that it belongs to. */
   String keep() {
     for (int i = 0; i < ATTEMPTS; i++) {
-      Optional<String> kept = api.get(LeaseNames.COORDINATOR).flatMap(CoordinatorId::of);
-      if (kept.isPresent()) {
-        return require(kept.get());
+      Optional<String> found = api.get(LeaseNames.COORDINATOR).flatMap(CoordinatorId::of);
+      kept = found;
+      if (found.isPresent()) {
+        return require(found.get(), LeaseNames.COORDINATOR);
       }
       String id =
           known
               .or(() -> api.anyRecord().flatMap(CoordinatorId::of))
               .orElseGet(CoordinatorId::random);
       if (make(id)) {
-        return require(id);
+        return require(id, LeaseNames.COORDINATOR);
       }
     }
     throw ApiErrors.unavailable(
@@ -64,21 +105,20 @@ final class CoordinatorId {
       if (e.getCode() == ApiErrors.CONFLICT) {
         return false;
       }
-      throw ApiErrors.unwritten("the Lease " + LeaseNames.COORDINATOR, e);
+      throw api.unwritten("the Lease " + LeaseNames.COORDINATOR, e);
     }
   }
 
   /** The records are those that this client began with, or they are not used. */
-  synchronized String require(String found) {
+  synchronized String require(String found, String lease) {
     String id = known.orElse(found);
     if (!id.equals(found)) {
       throw new LeadershipLostException(
           Failure.of(
               FailureCode.LEADERSHIP_LOST,
-              "the Leases were deleted and made anew: they are of coordinator "
-                  + found
-                  + ", not of "
-                  + id));
+              "Lease %s has coordinator id %s, not %s: Leases were deleted and created again. Restart this process; if that does not help, set the annotation %s of Lease %s to %s"
+                  .formatted(
+                      lease, found, id, LeaseFormat.CLUSTER, LeaseNames.COORDINATOR, found)));
     }
     known = Optional.of(id);
     return id;

@@ -7,6 +7,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.spi.ForeignHolder;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
@@ -14,6 +15,7 @@ import dev.incumbent.store.StoredRecord;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import java.time.Duration;
+import java.time.ZonedDateTime;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -69,7 +71,8 @@ final class KubernetesLeaseStore implements LeaseStore {
     this.namespace = namespace;
     this.api = api;
     this.callTimeout = callTimeout;
-    this.id = new CoordinatorId(api);
+    this.id =
+        new CoordinatorId(api, work -> Daemon.thread("incumbent-kubernetes-id", work).start());
     this.pod = pod;
   }
 
@@ -96,10 +99,14 @@ final class KubernetesLeaseStore implements LeaseStore {
 
   @Override
   public Optional<StoredRecord> read(ElectionName election) {
+    id.requireUnchanged();
     Optional<Lease> lease = api.get(LeaseNames.of(election));
     SeenLease sight = see(election, lease);
     LeaseView view = sight.lease();
     if (view.version() == 0) {
+      if (sight.displacedToken() > sight.toldToken()) {
+        throw overtaken(election, sight, sight.displacedToken());
+      }
       return Optional.empty();
     }
     StoredRecord stored = stored(election, lease.orElseThrow(), view);
@@ -119,7 +126,9 @@ final class KubernetesLeaseStore implements LeaseStore {
       throw ApiErrors.unavailable(
           "the Lease of election '" + election + "' has the record of '" + of.get() + "'");
     }
-    lease.flatMap(it -> LeaseFormat.annotation(it, LeaseFormat.CLUSTER)).ifPresent(id::require);
+    lease
+        .flatMap(it -> LeaseFormat.annotation(it, LeaseFormat.CLUSTER))
+        .ifPresent(it -> id.require(it, LeaseNames.of(election)));
     try {
       return sights.see(election, lease.map(LeaseView::of).orElse(LeaseView.NONE));
     } catch (IllegalArgumentException e) {
@@ -146,21 +155,34 @@ final class KubernetesLeaseStore implements LeaseStore {
     }
     Optional<LeaseSpecs.Leading> leading = LeaseSpecs.leading(election, stored.body());
     if (leading.filter(it -> it.token() <= overtaken).isPresent()) {
-      sights.told(election, overtaken);
-      pod.ifPresent(it -> it.sees(election, 0));
-      throw new LeadershipLostException(
-          Failure.of(
-              FailureCode.LEADERSHIP_LOST,
-              "another elector has taken over the Lease of election '"
-                  + election
-                  + "', as '"
-                  + sight.lease().holder()
-                  + "'"));
+      throw overtaken(election, sight, overtaken);
     }
+  }
+
+  private LeadershipLostException overtaken(ElectionName election, SeenLease sight, long token) {
+    sights.told(election, token);
+    pod.ifPresent(it -> it.sees(election, 0));
+    return new LeadershipLostException(
+        Failure.of(
+            FailureCode.LEADERSHIP_LOST,
+            "another elector has taken over the Lease of election '%s', as '%s'"
+                .formatted(election, sight.lease().holder())));
+  }
+
+  /** Who holds the election's Lease, if that is another elector. */
+  Optional<ForeignHolder> foreignHolder(ElectionName election) {
+    return Optional.of(look(election).lease())
+        .filter(LeaseView::isHeldByAnother)
+        .map(
+            it ->
+                new ForeignHolder(
+                    it.holder(),
+                    Optional.ofNullable(it.spec().getRenewTime()).map(ZonedDateTime::toInstant)));
   }
 
   @Override
   public boolean compareAndSet(ElectionName election, long ifVersion, StoredRecord next) {
+    id.requireUnchanged();
     SeenLease seen = sights.get(election).orElseGet(() -> look(election));
     SeenLease sight = seen.lease().version() == ifVersion ? seen : look(election);
     if (sight.lease().version() != ifVersion || sight.isLedByAnother(System.nanoTime())) {
@@ -205,7 +227,7 @@ final class KubernetesLeaseStore implements LeaseStore {
                   : api.create(written.create(namespace, name))));
     } catch (KubernetesClientException e) {
       if (!ApiErrors.mayBeConflict(e)) {
-        throw ApiErrors.unwritten("election '" + election + "'", e);
+        throw api.unwritten("election '" + election + "'", e);
       }
       LeaseView now = lookAfter(e, election);
       // Something on the way may have sent it twice.
@@ -213,7 +235,7 @@ final class KubernetesLeaseStore implements LeaseStore {
         return Optional.of(now);
       }
       if (now.isSameAs(before)) {
-        throw ApiErrors.unwritten("election '" + election + "'", e);
+        throw api.unwritten("election '" + election + "'", e);
       }
       return Optional.empty();
     }
@@ -266,7 +288,7 @@ final class KubernetesLeaseStore implements LeaseStore {
 
   @Override
   public void onChange(Consumer<ElectionName> changed) {
-    LeaseWatch started = LeaseWatch.start(api::labelled, changed);
+    LeaseWatch started = LeaseWatch.start(api, changed);
     watch.getAndSet(Optional.of(started)).ifPresent(LeaseWatch::close);
   }
 

@@ -2,9 +2,13 @@ package dev.incumbent.coordinators.kubernetes;
 
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
+import dev.incumbent.spi.ForeignHolder;
 import java.net.URI;
+import java.time.Duration;
+import java.util.Optional;
 
 /**
  * Connects to elections in the Leases of a Kubernetes cluster: {@code kubernetes:/} or {@code
@@ -19,6 +23,20 @@ public final class KubernetesProvider implements CoordinatorProvider {
   @Override
   public String scheme() {
     return "kubernetes";
+  }
+
+  /** As client-go's lease: a call may take a quarter of it, which leaves room for a 2 s answer. */
+  @Override
+  public Duration defaultTtl() {
+    return Duration.ofSeconds(15);
+  }
+
+  @Override
+  public Optional<ForeignHolder> foreignHolder(URI uri, ElectionName election, Duration timeout) {
+    try (KubernetesLeaseStore store =
+        KubernetesLeaseStore.open(KubernetesAddress.of(uri), timeout)) {
+      return store.foreignHolder(election);
+    }
   }
 
   @Override

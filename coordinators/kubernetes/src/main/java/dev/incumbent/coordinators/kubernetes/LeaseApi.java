@@ -1,6 +1,10 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.error.StoreThrottledException;
+import dev.incumbent.error.UnavailableException;
 import io.fabric8.kubernetes.api.model.ListOptionsBuilder;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodList;
@@ -8,6 +12,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseList;
 import io.fabric8.kubernetes.client.KubernetesClientException;
+import io.fabric8.kubernetes.client.ResourceNotFoundException;
 import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
 import io.fabric8.kubernetes.client.dsl.NonNamespaceOperation;
 import io.fabric8.kubernetes.client.dsl.Resource;
@@ -57,13 +62,48 @@ final class LeaseApi {
     return connection.client().pods().inNamespace(namespace);
   }
 
+  Optional<Duration> retryAfter(KubernetesClientException failure) {
+    return connection.retryAfter(failure);
+  }
+
   Optional<Lease> get(String name) {
     try {
-      return Optional.ofNullable(leases().withName(name).get());
+      return Optional.of(leases().withName(name).require());
     } catch (KubernetesClientException e) {
-      connection.failed(e);
-      throw ApiErrors.unreadable("the Lease " + name, e);
+      KubernetesClientException answer =
+          e instanceof ResourceNotFoundException
+                  && e.getCause() instanceof KubernetesClientException cause
+              ? cause
+              : e;
+      if (ApiErrors.isNotFound(answer)) {
+        return Optional.empty();
+      }
+      throw unreadable("the Lease " + name, answer);
     }
+  }
+
+  private UnavailableException unreadable(String what, KubernetesClientException e) {
+    connection.failed(e);
+    return throttled(e).orElseGet(() -> ApiErrors.unreadable(what, e));
+  }
+
+  /** What a failed {@link #create} or {@link #patch} means. */
+  IncumbentException unwritten(String what, KubernetesClientException e) {
+    connection.failed(e);
+    // After a 503 the write may have been applied; the read that follows is throttled instead.
+    return e.getCode() == ApiErrors.TOO_MANY_REQUESTS
+        ? throttled(e).orElseThrow()
+        : ApiErrors.unwritten(what, e);
+  }
+
+  private Optional<UnavailableException> throttled(KubernetesClientException e) {
+    return retryAfter(e)
+        .map(
+            wait ->
+                new StoreThrottledException(
+                    "the API server is overloaded (%d), and asks to wait %d s"
+                        .formatted(e.getCode(), wait.toSeconds()),
+                    wait));
   }
 
   Lease create(Lease lease) {
@@ -83,8 +123,17 @@ final class LeaseApi {
     return leases().resource(named).patch(TESTED, patch);
   }
 
+  /** Empty also if the Role does not allow listing, as one with {@code resourceNames} does not. */
   Optional<Lease> anyRecord() {
-    return page("", 1).getItems().stream().findFirst();
+    try {
+      return labelled().list(new ListOptionsBuilder().withLimit(1L).build()).getItems().stream()
+          .findFirst();
+    } catch (KubernetesClientException e) {
+      if (e.getCode() == ApiErrors.FORBIDDEN) {
+        return Optional.empty();
+      }
+      throw unreadable("the elections", e);
+    }
   }
 
   /**
@@ -118,8 +167,12 @@ final class LeaseApi {
       ListOptionsBuilder options = new ListOptionsBuilder().withLimit(limit);
       return labelled().list((from.isEmpty() ? options : options.withContinue(from)).build());
     } catch (KubernetesClientException e) {
-      connection.failed(e);
-      throw ApiErrors.unreadable("the elections", e);
+      if (e.getCode() == ApiErrors.FORBIDDEN) {
+        throw new StoreDeniedException(
+            ApiErrors.explain(e) + ". Listing elections needs list on all Leases of the namespace",
+            e);
+      }
+      throw unreadable("the elections", e);
     }
   }
 

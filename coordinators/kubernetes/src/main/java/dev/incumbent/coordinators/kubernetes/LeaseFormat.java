@@ -74,7 +74,8 @@ final class LeaseFormat {
       long overtaken = before.overtakenNow();
       Optional<LeaseSpecs.Leading> leading =
           LeaseSpecs.leading(election, next.body()).filter(it -> it.token() > overtaken);
-      LeaseSpec spec = LeaseSpecs.next(before, next, leading);
+      LeaseSpec spec =
+          LeaseSpecs.pausedBy(election, next.body(), LeaseSpecs.next(before, next, leading));
       Map<String, String> record = new TreeMap<>();
       record.put(ELECTION, election.value());
       record.put(CLUSTER, cluster);

@@ -10,6 +10,7 @@ import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpecBuilder;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.time.temporal.ChronoUnit;
+import java.util.Objects;
 import java.util.Optional;
 
 /**
@@ -22,6 +23,14 @@ final class LeaseSpecs {
    * second late.
    */
   private static final int SECONDS_UNSEEN = 1;
+
+  /**
+   * The holder of a paused election that has no leader: other electors take a Lease without one.
+   */
+  static final String PAUSED = "incumbent.dev/paused";
+
+  /** Nobody renews a paused election, so its Lease must not expire: ten years. */
+  private static final int PAUSED_SECONDS = 10 * 365 * 24 * 60 * 60;
 
   private LeaseSpecs() {}
 
@@ -41,6 +50,28 @@ final class LeaseSpecs {
           .map(it -> new Leading(it.token().value(), it.ttlMillis(), it.beat() == state.index()));
     } catch (CodecException e) {
       return Optional.empty();
+    }
+  }
+
+  /** The spec that keeps other electors out if the record is paused; otherwise {@code spec}. */
+  static LeaseSpec pausedBy(ElectionName election, Bytes body, LeaseSpec spec) {
+    if (!isPaused(election, body)) {
+      return spec;
+    }
+    return new LeaseSpecBuilder(spec)
+        .withHolderIdentity(Objects.requireNonNullElse(spec.getHolderIdentity(), PAUSED))
+        .withLeaseDurationSeconds(PAUSED_SECONDS)
+        .build();
+  }
+
+  private static boolean isPaused(ElectionName election, Bytes body) {
+    try {
+      return RecordState.decode(election, body)
+          .view()
+          .filter(it -> it.conditions().paused())
+          .isPresent();
+    } catch (CodecException e) {
+      return false;
     }
   }
 

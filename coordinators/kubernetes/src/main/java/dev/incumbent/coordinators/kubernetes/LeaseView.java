@@ -82,6 +82,11 @@ record LeaseView(
     return exists() && !LeaseSpecs.mark(spec).equals(specWritten);
   }
 
+  /** Whether the spec names another elector as the holder, however long ago that renewed. */
+  boolean isHeldByAnother() {
+    return isOfAnother() && !holder().isEmpty();
+  }
+
   /** Who leads by the spec; empty if nobody does. */
   String holder() {
     return Optional.ofNullable(spec.getHolderIdentity()).orElse("");

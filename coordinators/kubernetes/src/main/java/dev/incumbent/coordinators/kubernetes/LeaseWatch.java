@@ -3,21 +3,18 @@ package dev.incumbent.coordinators.kubernetes;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.ElectionName;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseList;
 import io.fabric8.kubernetes.client.KubernetesClientException;
 import io.fabric8.kubernetes.client.Watch;
 import io.fabric8.kubernetes.client.Watcher;
 import io.fabric8.kubernetes.client.WatcherException;
-import io.fabric8.kubernetes.client.dsl.FilterWatchListDeletable;
-import io.fabric8.kubernetes.client.dsl.Resource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 
 /**
  * Hears of changes by a watch, which is begun anew when it ends, and once a minute in case nobody
@@ -32,24 +29,20 @@ final class LeaseWatch {
   private static final long LONGEST_RETRY_MILLIS = 16_000;
   private static final long LONGEST_SECONDS = 60;
 
-  private final Supplier<FilterWatchListDeletable<Lease, LeaseList, Resource<Lease>>> leases;
+  private final LeaseApi api;
   private final Consumer<ElectionName> changed;
   private final CountDownLatch closed = new CountDownLatch(1);
   private volatile CountDownLatch ended = closed;
   private volatile boolean hasHeard;
   private String said = "";
 
-  private LeaseWatch(
-      Supplier<FilterWatchListDeletable<Lease, LeaseList, Resource<Lease>>> leases,
-      Consumer<ElectionName> changed) {
-    this.leases = leases;
+  private LeaseWatch(LeaseApi api, Consumer<ElectionName> changed) {
+    this.api = api;
     this.changed = changed;
   }
 
-  static LeaseWatch start(
-      Supplier<FilterWatchListDeletable<Lease, LeaseList, Resource<Lease>>> leases,
-      Consumer<ElectionName> changed) {
-    LeaseWatch watch = new LeaseWatch(leases, changed);
+  static LeaseWatch start(LeaseApi api, Consumer<ElectionName> changed) {
+    LeaseWatch watch = new LeaseWatch(api, changed);
     Daemon.thread("incumbent-kubernetes-watch", Daemon.lasting(watch::run)).start();
     return watch;
   }
@@ -64,9 +57,9 @@ final class LeaseWatch {
       long pauseMillis = RETRY_MILLIS;
       while (closed.getCount() > 0) {
         hasHeard = false;
-        watch();
+        long askedMillis = watch().toMillis();
         pauseMillis = hasHeard ? RETRY_MILLIS : pauseMillis;
-        closed.await(pauseMillis, TimeUnit.MILLISECONDS);
+        closed.await(Math.max(pauseMillis, askedMillis), TimeUnit.MILLISECONDS);
         pauseMillis = Math.min(2 * pauseMillis, LONGEST_RETRY_MILLIS);
       }
     } catch (InterruptedException e) {
@@ -74,11 +67,12 @@ final class LeaseWatch {
     }
   }
 
-  private void watch() throws InterruptedException {
+  /** Returns how long the server has asked to wait before the next one. */
+  private Duration watch() throws InterruptedException {
     CountDownLatch end = new CountDownLatch(1);
     ended = end;
     try {
-      Watch watch = leases.get().watch(new Ear(end));
+      Watch watch = api.labelled().watch(new Ear(end));
       said = "";
       try {
         boolean hasEnded = closed.getCount() == 0 || end.await(LONGEST_SECONDS, TimeUnit.SECONDS);
@@ -88,10 +82,12 @@ final class LeaseWatch {
       }
     } catch (KubernetesClientException e) {
       say(e);
+      return api.retryAfter(e).orElse(Duration.ZERO);
     } catch (IllegalStateException e) {
       // The library says so of a client that was closed meanwhile.
       LOG.log(Level.DEBUG, "the watch has ended", e);
     }
+    return Duration.ZERO;
   }
 
   /** Once: that the server is out of reach is told by its other calls. */

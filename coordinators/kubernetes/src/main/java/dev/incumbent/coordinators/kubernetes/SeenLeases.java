@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import dev.incumbent.election.ElectionName;
-import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
+import java.time.Duration;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -50,21 +50,37 @@ final class SeenLeases {
    *
    * @param sinceNanos since when its spec is seen to be as it is, by this process's own clock
    * @param toldToken the last overtaken leadership of which the protocol was told
+   * @param ourToken the last token of the record that was seen last, also if that is deleted now
+   * @param foreignLease how long after {@code sinceNanos} another elector may lead; zero if none
    */
-  record SeenLease(LeaseView lease, long sinceNanos, long toldToken) {
+  record SeenLease(
+      LeaseView lease, long sinceNanos, long toldToken, long ourToken, Duration foreignLease) {
     static SeenLease first(LeaseView lease, long nanos) {
-      return new SeenLease(lease, nanos, 0);
+      return new SeenLease(LeaseView.NONE, nanos, 0, 0, Duration.ZERO).next(lease, nanos);
     }
 
-    /** It is read, or written, now. */
+    /**
+     * It is read, or written, now. An elector whose Lease is deleted leads on, and may have renewed
+     * just before: its lease runs in full from the first read that finds no Lease.
+     */
     SeenLease next(LeaseView now, long nanos) {
-      LeaseSpec before = lease.spec();
-      boolean isSame = lease.uid().equals(now.uid()) && before.equals(now.spec());
-      return new SeenLease(now, isSame ? sinceNanos : nanos, toldToken);
+      boolean isSame = lease.uid().equals(now.uid()) && lease.spec().equals(now.spec());
+      Duration foreign = now.isHeldByAnother() ? now.duration() : Duration.ZERO;
+      return new SeenLease(
+          now,
+          isSame ? sinceNanos : nanos,
+          toldToken,
+          now.version() == 0 ? ourToken : now.token(),
+          now.exists() ? foreign : foreignLease);
     }
 
     SeenLease told(long token) {
-      return new SeenLease(lease, sinceNanos, token);
+      return new SeenLease(lease, sinceNanos, token, ourToken, foreignLease);
+    }
+
+    /** The last token of a record that was deleted before another elector took the Lease; or 0. */
+    long displacedToken() {
+      return lease.version() == 0 && lease.isHeldByAnother() ? ourToken : 0;
     }
 
     /**
@@ -72,9 +88,7 @@ final class SeenLeases {
      * duration ago, as it is seen from here. What its clock says is not looked at.
      */
     boolean isLedByAnother(long nanos) {
-      return lease.isOfAnother()
-          && !lease.holder().isEmpty()
-          && nanos - sinceNanos < lease.duration().toNanos();
+      return !foreignLease.isZero() && nanos - sinceNanos < foreignLease.toNanos();
     }
   }
 }
