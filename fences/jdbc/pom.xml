@@ -17,9 +17,6 @@
 
   <properties>
     <module.name>dev.incumbent.fence.jdbc</module.name>
-    <tests.at.once>4</tests.at.once>
-    <!-- What a server answers does not depend on who asks: H2 and SQLite, which run in the JVM, do for the second. -->
-    <newest.jvm.left.out>%regex[.*/(Mariadb|Mysql|Postgres)[A-Za-z]*Test.*]</newest.jvm.left.out>
     <hikari.version>7.1.0</hikari.version>
     <!-- The last that needs no newer Java than 17. -->
     <jooq.version>3.19.40</jooq.version>
@@ -48,23 +45,9 @@
       <artifactId>incumbent-fence-kit</artifactId>
       <scope>test</scope>
     </dependency>
-    <!-- The databases' starters. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-jdbc</artifactId>
-      <version>${project.version}</version>
-      <type>test-jar</type>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-kit</artifactId>
+      <artifactId>incumbent-test-support</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

@@ -2,16 +2,19 @@ package dev.incumbent.cluster.engine;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.Set;
 import java.util.stream.Collectors;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
 /** What a closed engine leaves in the process: nobody else may start a thread meanwhile. */
+@Tag("cluster")
 @Timeout(180)
 @Isolated
 class ProcessWideTest {
@@ -22,7 +25,7 @@ class ProcessWideTest {
     startAndClose("warm");
     Set<Thread> before = Thread.getAllStackTraces().keySet();
     startAndClose("cold");
-    EngineCluster.await("no thread is left", () -> left(before).isEmpty());
+    Await.until("no thread is left", () -> left(before).isEmpty());
   }
 
   @Test

@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
-import dev.incumbent.kit.store.StoreServer;
 import java.net.URI;
+import dev.incumbent.hosts.Ports;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;
@@ -16,8 +16,8 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
 /** Tokens and certificates, against a Consul that asks for them. */
+@Tag("consul")
 @Timeout(120)
-@Tag("long")
 final class ConsulAccessTest {
   private static final String ACLS =
       ", \"acl\": {\"enabled\": true, \"default_policy\": \"deny\", \"tokens\": {\"master\": \""
@@ -109,7 +109,7 @@ final class ConsulAccessTest {
     helper.run("tls", "cert", "create", "-server");
     helper.run("tls", "ca", "create", "-domain", "other");
     helper.stop();
-    int port = StoreServer.freePort();
+    int port = Ports.free();
     Path files = helper.folder();
     ConsulServer server =
         ConsulServer.begin(

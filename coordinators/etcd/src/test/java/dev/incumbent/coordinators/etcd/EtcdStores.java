@@ -5,6 +5,7 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.kit.store.StoreUnderTest;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.EtcdServer;
 import java.net.URI;
 import java.time.Duration;
 import java.util.Optional;

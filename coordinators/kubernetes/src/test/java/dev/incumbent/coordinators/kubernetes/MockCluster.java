@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.fasterxml.jackson.databind.ObjectMapper;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.store.StoredRecord;
@@ -34,7 +35,7 @@ final class MockCluster implements StoreServer, Cluster {
   private KubernetesMockServer server;
 
   private MockCluster() throws IOException {
-    port = StoreServer.freePort();
+    port = Ports.free();
     server = serve();
   }
 

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.zookeeper;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import dev.incumbent.kit.store.StoreServer;
 import java.io.IOException;
@@ -35,7 +36,7 @@ final class ZooKeeperServer implements StoreServer, AutoCloseable {
   }
 
   static ZooKeeperServer begin() throws Exception {
-    return new ZooKeeperServer(newFolder(), StoreServer.freePort());
+    return new ZooKeeperServer(newFolder(), Ports.free());
   }
 
   static Path newFolder() {

@@ -6,12 +6,14 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.testing.Await;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInstance;
 
@@ -19,6 +21,7 @@ import org.junit.jupiter.api.TestInstance;
  * What is true while the synchronous standby is away. PostgreSQL answers a commit whose wait for it
  * was cancelled like any other, and shows what a restart let through to everybody.
  */
+@Tag("postgresql")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 final class PostgresStandbyTest {
   private PostgresPair pair;
@@ -45,9 +48,9 @@ final class PostgresStandbyTest {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> claim = claiming(scene, Scene.claim(6));
-    Waiting.until("it waits", () -> pair.cancelWaits() > 0);
-    Waiting.until("everybody sees its row", () -> scene.fenceToken() == 6);
-    Waiting.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
+    Await.until("it waits", () -> pair.cancelWaits() > 0);
+    Await.until("everybody sees its row", () -> scene.fenceToken() == 6);
+    Await.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
     assertThat(claim).isNotDone();
     pair.bringStandbyBack();
     claim.join();
@@ -59,9 +62,9 @@ final class PostgresStandbyTest {
     Scene scene = Scene.claimed(pair, 5);
     pair.cutStandbyOff();
     CompletableFuture<Void> claim = claiming(scene, Scene.claim(6));
-    Waiting.until("it waits", pair::isAnybodyWaiting);
+    Await.until("it waits", pair::isAnybodyWaiting);
     pair.restartPrimary();
-    Waiting.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
+    Await.until("it waits again", () -> claim.isDone() || pair.isAnybodyWaiting());
     assertThat(claim).isNotDone();
     assertThat(scene.fenceToken()).isEqualTo(6);
     pair.bringStandbyBack();
@@ -80,7 +83,7 @@ final class PostgresStandbyTest {
           .isInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("standby");
     }
-    Waiting.until("none of them waits", () -> !pair.isAnybodyWaiting());
+    Await.until("none of them waits", () -> !pair.isAnybodyWaiting());
   }
 
   @Test
@@ -90,7 +93,7 @@ final class PostgresStandbyTest {
     CompletableFuture<Void> write =
         CompletableFuture.runAsync(
             () -> Writes.writeOrThrow(scene.fence(), scene, Scene.writer(5)));
-    Waiting.until("it waits", () -> pair.cancelWaits() > 0);
+    Await.until("it waits", () -> pair.cancelWaits() > 0);
     assertThatThrownBy(write::join)
         .isInstanceOf(CompletionException.class)
         .hasCauseInstanceOf(OutcomeUnknownException.class)
@@ -103,7 +106,7 @@ final class PostgresStandbyTest {
     pair.cutStandbyOff();
     for (int i = 0; i < 2; i++) {
       CompletableFuture<Void> creation = CompletableFuture.runAsync(() -> create(scene));
-      Waiting.until("its waits are cancelled", () -> pair.cancelWaits() == 0 && creation.isDone());
+      Await.until("its waits are cancelled", () -> pair.cancelWaits() == 0 && creation.isDone());
       assertThatThrownBy(creation::join).hasCauseInstanceOf(OutcomeUnknownException.class);
     }
     pair.bringStandbyBack();

@@ -5,16 +5,19 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.PGStatement;
 
+@Tag("postgresql")
 final class PostgresTransactionTest extends TransactionContract {
   private static final String LIMIT = "idle_in_transaction_session_timeout";
 
@@ -132,7 +135,7 @@ final class PostgresTransactionTest extends TransactionContract {
 
   private void untilEnded(int session) {
     try {
-      Waiting.until("the server ended the session", () -> !isThere(session));
+      Await.until("the server ended the session", () -> !isThere(session));
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
