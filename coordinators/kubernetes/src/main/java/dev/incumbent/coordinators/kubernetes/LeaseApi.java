@@ -69,16 +69,15 @@ final class LeaseApi {
   Optional<Lease> get(String name) {
     try {
       return Optional.of(leases().withName(name).require());
-    } catch (KubernetesClientException e) {
-      KubernetesClientException answer =
-          e instanceof ResourceNotFoundException
-                  && e.getCause() instanceof KubernetesClientException cause
-              ? cause
-              : e;
-      if (ApiErrors.isNotFound(answer)) {
+    } catch (ResourceNotFoundException e) {
+      // The library wraps every failure so; its get() would take a proxy's 404 for "not found".
+      if (!(e.getCause() instanceof KubernetesClientException failure)) {
+        throw e;
+      }
+      if (ApiErrors.isNotFound(failure)) {
         return Optional.empty();
       }
-      throw unreadable("the Lease " + name, answer);
+      throw unreadable("the Lease " + name, failure);
     }
   }
 

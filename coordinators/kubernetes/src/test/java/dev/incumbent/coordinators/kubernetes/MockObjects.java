@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
+import io.fabric8.kubernetes.api.model.Status;
 import io.fabric8.kubernetes.api.model.StatusBuilder;
 import io.fabric8.kubernetes.client.server.mock.KubernetesCrudDispatcher;
 import io.fabric8.kubernetes.client.utils.Serialization;
@@ -90,6 +91,10 @@ final class MockObjects extends KubernetesCrudDispatcher {
       return new MockResponse().setResponseCode(500);
     }
     MockResponse answer = super.dispatch(request);
+    if (answer.code() == 404) {
+      Status status = new StatusBuilder().withCode(404).withReason("NotFound").build();
+      return new MockResponse().setResponseCode(404).setBody(Serialization.asJson(status));
+    }
     if (repeats && request.getMethod().toString().equals("PATCH")) {
       repeats = false;
       silent = true;

@@ -1,20 +1,31 @@
 package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.spi.Coordinators;
+import dev.incumbent.spi.ForeignHolder;
+import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.Await;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
+import io.fabric8.kubernetes.api.model.coordination.v1.LeaseBuilder;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseSpec;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaderElectionRecord;
 import io.fabric8.kubernetes.client.extended.leaderelection.resourcelock.LeaseLock;
+import java.net.URI;
 import java.time.Duration;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -29,6 +40,8 @@ import org.junit.jupiter.api.Timeout;
 @Tag("kubernetes")
 @Timeout(400)
 final class RealElectorsTest {
+  private static final StoredRecord RECORD = new StoredRecord(1, 1, "ours", Bytes.utf8(""));
+  private static final Duration PATIENT = Duration.ofSeconds(30);
   private static RealCluster cluster;
 
   private KubernetesClient client;
@@ -152,6 +165,93 @@ final class RealElectorsTest {
       Leading.awaitThat("one of ours leads", () -> !led.isEmpty() || !waiting.isEmpty());
       Leadership next = led.isEmpty() ? Leading.next(waiting) : Leading.next(led);
       assertThat(next.token().value()).isGreaterThan(first.token().value());
+    }
+  }
+
+  private void create(String holder, Duration duration) {
+    ZonedDateTime now = ZonedDateTime.now(ZoneOffset.UTC);
+    new LeaseLock(namespace, "orders", holder)
+        .create(client, new LeaderElectionRecord(holder, duration, now, now, 0));
+  }
+
+  private void deleteLease() {
+    client.leases().inNamespace(namespace).withName("orders").delete();
+  }
+
+  private KubernetesLeaseStore open() {
+    return KubernetesLeaseStore.open(KubernetesAddress.of(URI.create(url)), Duration.ofSeconds(30));
+  }
+
+  @Test
+  void s2_anotherElectorsLeaseRunsInFullAfterItsLeaseObjectIsDeleted() {
+    create("theirs", OtherElector.LEASE);
+    try (KubernetesLeaseStore store = open()) {
+      assertThat(store.read(Leading.ORDERS)).isEmpty();
+      deleteLease();
+      long deletedNanos = System.nanoTime();
+      assertThat(store.read(Leading.ORDERS)).isEmpty();
+      Await.until("it is free", () -> store.compareAndSet(Leading.ORDERS, 0, RECORD));
+      assertThat(Duration.ofNanos(System.nanoTime() - deletedNanos))
+          .isGreaterThanOrEqualTo(OtherElector.LEASE);
+    }
+  }
+
+  @Test
+  void s2_aLeaderIsToldWhenAnotherElectorCreatesItsDeletedLease() {
+    try (KubernetesLeaseStore store = open()) {
+      assertThat(store.compareAndSet(Leading.ORDERS, 0, RECORD)).isTrue();
+      deleteLease();
+      create("theirs", Duration.ofMinutes(10));
+      assertThatThrownBy(() -> store.read(Leading.ORDERS))
+          .isInstanceOf(LeadershipLostException.class)
+          .hasMessageContaining("'theirs'");
+      assertThat(store.read(Leading.ORDERS)).isEmpty();
+    }
+  }
+
+  @Test
+  void anotherElectorStaysOutWhileTheElectionIsPaused() throws Exception {
+    try (Coordinator operator = Leading.connect(url)) {
+      try (Coordinator ours = Leading.connect(url)) {
+        Leadership unused = Leading.next(Leading.lead(ours, "ours"));
+        Await.answer(operator.elections().operate(Leading.ORDERS, new OperatorAct.Pause()));
+        assertThat(spec().getHolderIdentity()).isEqualTo("ours");
+        assertThat(spec().getLeaseDurationSeconds()).isGreaterThan(365 * 86_400);
+      }
+      try (OtherElector theirs = new OtherElector(client, namespace, "theirs", true)) {
+        assertThatThrownBy(
+                () -> theirs.leads().get(2 * OtherElector.LEASE.toSeconds(), TimeUnit.SECONDS))
+            .isInstanceOf(TimeoutException.class);
+        assertThat(spec().getHolderIdentity()).isEqualTo(LeaseSpecs.PAUSED);
+        assertThat(Coordinators.foreignHolder(url, Leading.ORDERS, PATIENT)).isEmpty();
+
+        Await.answer(operator.elections().operate(Leading.ORDERS, new OperatorAct.Resume()));
+        Await.answer(theirs.leads());
+        assertThat(Coordinators.foreignHolder(url, Leading.ORDERS, PATIENT))
+            .map(ForeignHolder::identity)
+            .contains("theirs");
+      }
+    }
+  }
+
+  @Test
+  void aChangedCoordinatorIdEndsTheLeadership() throws Exception {
+    try (Coordinator ours = Leading.connect(url)) {
+      BlockingQueue<Leadership> led = Leading.lead(ours, "ours");
+      Leadership first = Leading.next(led);
+      client
+          .leases()
+          .inNamespace(namespace)
+          .withName(LeaseNames.COORDINATOR)
+          .edit(
+              it ->
+                  new LeaseBuilder(it)
+                      .editMetadata()
+                      .addToAnnotations(LeaseFormat.CLUSTER, "another")
+                      .endMetadata()
+                      .build());
+      assertThat(first.stopSignal().await(Duration.ofMinutes(2))).isTrue();
+      assertThat(first.stopSignal().cause()).contains(StopSignal.Cause.LOST);
     }
   }
 

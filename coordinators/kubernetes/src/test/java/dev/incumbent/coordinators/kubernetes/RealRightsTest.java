@@ -2,17 +2,25 @@ package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
-import dev.incumbent.error.UnavailableException;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.StoreDeniedException;
+import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.Await;
 import io.fabric8.kubernetes.api.model.GenericKubernetesResource;
 import io.fabric8.kubernetes.api.model.Pod;
 import io.fabric8.kubernetes.api.model.PodBuilder;
 import io.fabric8.kubernetes.api.model.ServiceAccountBuilder;
 import io.fabric8.kubernetes.client.KubernetesClient;
 import io.fabric8.kubernetes.client.dsl.FieldValidateable.Validation;
+import io.fabric8.kubernetes.client.utils.Serialization;
 import java.net.URI;
 import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.BlockingQueue;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -85,6 +93,77 @@ final class RealRightsTest {
     }
   }
 
+  /** The URI of a service account whose Role has these rules. */
+  private static String urlWith(KubernetesClient client, String rules) throws Exception {
+    String namespace = apply(client);
+    client.raw(
+        "/apis/rbac.authorization.k8s.io/v1/namespaces/" + namespace + "/roles/incumbent-elections",
+        "PUT",
+        Serialization.unmarshal(
+            "metadata: {name: incumbent-elections}\nrules:\n" + rules, Map.class));
+    return cluster.urlAs("nightly", namespace);
+  }
+
+  private static KubernetesLeaseStore open(String url) {
+    return KubernetesLeaseStore.open(KubernetesAddress.of(URI.create(url)), Duration.ofSeconds(30));
+  }
+
+  /** The API server applies a changed Role a moment later. */
+  private static void awaitDenied(Runnable call, String verb) {
+    Await.until(
+        verb + " is denied",
+        () ->
+            catchThrowable(call::run) instanceof StoreDeniedException e
+                && e.getMessage().contains("cannot " + verb + " resource \"leases\""));
+  }
+
+  @Test
+  void aRoleLimitedByResourceNamesElectsAndHandsOver() throws Exception {
+    try (KubernetesClient client = cluster.client()) {
+      String url =
+          urlWith(
+              client,
+              """
+              - {apiGroups: [coordination.k8s.io], resources: [leases], verbs: [create]}
+              - apiGroups: [coordination.k8s.io]
+                resources: [leases]
+                resourceNames: [orders, 0-incumbent-coordinator]
+                verbs: [get, patch]
+              """);
+      try (KubernetesLeaseStore store = open(url)) {
+        awaitDenied(() -> store.list("", "", 1), "list");
+      }
+      Coordinator one = Leading.connect(url);
+      try (Coordinator two = Leading.connect(url)) {
+        Leadership first = Leading.next(Leading.lead(one, "a"));
+        BlockingQueue<Leadership> next = Leading.lead(two, "b");
+        assertThat(first.stopSignal().await(Duration.ofSeconds(Leading.TTL_SECONDS))).isFalse();
+        assertThat(two.health().toString()).doesNotContain("cannot list");
+        one.close();
+        assertThat(Leading.next(next).token().value()).isEqualTo(2);
+      } finally {
+        one.close();
+      }
+    }
+  }
+
+  @Test
+  void theRoleOfAnotherElectorIsToldThatItLacksPatch() throws Exception {
+    try (KubernetesClient client = cluster.client();
+        KubernetesLeaseStore store =
+            open(
+                urlWith(
+                    client,
+                    "- {apiGroups: [coordination.k8s.io], resources: [leases],"
+                        + " verbs: [get, create, update]}"))) {
+      awaitDenied(() -> store.list("", "", 1), "list");
+      StoredRecord record = new StoredRecord(1, 0, "", Bytes.utf8(""));
+      Await.until(() -> catchThrowable(store::clusterId) == null);
+      assertThat(store.compareAndSet(Leading.ORDERS, 0, record)).isTrue();
+      awaitDenied(() -> store.compareAndSet(Leading.ORDERS, 1, record), "patch");
+    }
+  }
+
   @Test
   void anotherServiceAccountIsToldWhatItMayNot() throws Exception {
     try (KubernetesClient client = cluster.client()) {
@@ -103,8 +182,8 @@ final class RealRightsTest {
       try (KubernetesLeaseStore store =
           KubernetesLeaseStore.open(KubernetesAddress.of(url), Duration.ofSeconds(30))) {
         assertThatThrownBy(() -> store.read(Leading.ORDERS))
-            .isInstanceOf(UnavailableException.class)
-            .hasMessageContaining("403")
+            .isInstanceOf(StoreDeniedException.class)
+            .hasMessageStartingWith("403")
             .hasMessageContaining(namespace + ":stranger\" cannot get resource \"leases\"");
       }
     }

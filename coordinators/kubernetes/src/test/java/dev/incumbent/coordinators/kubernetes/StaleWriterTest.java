@@ -119,7 +119,7 @@ final class StaleWriterTest {
       }
       assertThatThrownBy(() -> one.read(ORDERS))
           .isInstanceOf(LeadershipLostException.class)
-          .hasMessageContaining("made anew");
+          .hasMessageContaining("deleted and created again");
     }
   }
 
