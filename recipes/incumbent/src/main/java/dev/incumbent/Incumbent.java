@@ -61,13 +61,14 @@ public final class Incumbent implements AutoCloseable {
 
   /**
    * Connects in the background to the coordinator of a URI: {@code jdbc:postgresql://db/app},
-   * {@code etcd://…}, {@code incumbent://…}; in tests, {@code mem:NAME}.
+   * {@code etcd://…}, {@code incumbent://…}; in tests, {@code mem:NAME}. The time to live is {@link
+   * Coordinators#defaultTtl}.
    *
    * @throws IllegalArgumentException if the URI is malformed, or the artifact that serves it is not
    *     on the class path; names it
    */
   public static Incumbent connect(String uri) {
-    return connect(uri, ClientConfig.ofThisProcess());
+    return connect(uri, ClientConfig.ofThisProcess().withTtl(Coordinators.defaultTtl(uri)));
   }
 
   /** The same under another label, or with another lease: {@link ClientConfig#withTtl}. */

@@ -83,12 +83,16 @@ public final class GlobalOptions {
 
   /** Connects with the timeout given, or 5 s. */
   public Coordinator connect() {
-    return connect(Optional.of(givenTimeout().orElse(DEFAULT_TIMEOUT)), LeaseTimings.defaults());
+    return connect(Optional.of(givenTimeout().orElse(DEFAULT_TIMEOUT)), defaultTimings());
   }
 
   /** Connects with the timeout given, or no bound. */
   public Coordinator connectWithoutBound() {
-    return connect(givenTimeout(), LeaseTimings.defaults());
+    return connect(givenTimeout(), defaultTimings());
+  }
+
+  private LeaseTimings defaultTimings() {
+    return LeaseTimings.ofTtl(Coordinators.defaultTtl(coordinatorUri()));
   }
 
   /** Connects with these timings. */

@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -26,7 +27,7 @@ public record IncumbentProperties(
     @Nullable String coordinator,
     @Nullable String dataSource,
     @Nullable String candidate,
-    @DefaultValue("5s") Duration ttl,
+    Duration ttl,
     @DefaultValue("true") boolean fenced,
     @DefaultValue("true") boolean createTables) {
   /** The coordinator that is the application's own database. */
@@ -41,7 +42,9 @@ public record IncumbentProperties(
               + DATA_SOURCE
               + " for the application's own database, or a URI such as etcd://HOST:PORT/PREFIX");
     }
-    check("incumbent.ttl", () -> LeaseTimings.ofTtl(ttl));
+    Duration chosen = ttl == null ? defaultTtl(coordinator) : ttl;
+    check("incumbent.ttl", () -> LeaseTimings.ofTtl(chosen));
+    ttl = chosen;
     if (candidate != null) {
       check("incumbent.candidate", () -> new CandidateName(candidate));
     }
@@ -53,6 +56,15 @@ public record IncumbentProperties(
       making.run();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(property + ": " + e.getMessage());
+    }
+  }
+
+  private static Duration defaultTtl(@Nullable String coordinator) {
+    try {
+      return Coordinators.defaultTtl(coordinator == null ? DATA_SOURCE : coordinator);
+    } catch (IllegalArgumentException e) {
+      // No URI, or one without a provider, which connecting reports.
+      return LeaseTimings.defaults().ttl();
     }
   }
 

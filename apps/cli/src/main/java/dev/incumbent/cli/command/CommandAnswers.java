@@ -5,6 +5,7 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.spi.ForeignHolder;
 import java.time.Duration;
 
 /** Answers that several commands give. */
@@ -14,6 +15,16 @@ final class CommandAnswers {
   static CommandFailedException noSuchElection(ElectionName election) {
     return CommandFailedException.of(
         Failure.of(FailureCode.NOT_FOUND, "election '" + election + "' does not exist"));
+  }
+
+  static CommandFailedException heldByAnotherElector(ElectionName election, ForeignHolder holder) {
+    String message =
+        "election '%s' is held by '%s', an elector that is not Incumbent%s"
+            .formatted(
+                election,
+                holder.identity().replaceAll("\\p{Cc}", "?"),
+                holder.renewed().map(it -> " (last renewed " + it + ")").orElse(""));
+    return CommandFailedException.of(Failure.of(FailureCode.NOT_FOUND, message));
   }
 
   /** A wait for something that was only read ran out. */

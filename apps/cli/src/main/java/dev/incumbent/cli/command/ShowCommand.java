@@ -1,5 +1,6 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.cli.output.ElectionText;
@@ -11,6 +12,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.spi.Coordinators;
+import java.time.Duration;
 import java.util.Optional;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -42,8 +45,16 @@ public final class ShowCommand implements Runnable {
       Read<Optional<Elections.Listed>> read =
           Waiting.on(coordinator.elections().find(name, freshness));
       Freshnesses.note(output, read);
-      Elections.Listed listed = read.value().orElseThrow(() -> CommandAnswers.noSuchElection(name));
+      Elections.Listed listed = read.value().orElseThrow(() -> notFound(name));
       output.answer(() -> ElectionText.full(listed), () -> Json.election(listed, read));
     }
+  }
+
+  /** While another library's elector holds the lock there is no record to show. */
+  private CommandFailedException notFound(ElectionName name) {
+    Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
+    return Coordinators.foreignHolder(options.coordinatorUri(), name, timeout)
+        .map(it -> CommandAnswers.heldByAnotherElector(name, it))
+        .orElseGet(() -> CommandAnswers.noSuchElection(name));
   }
 }
