@@ -121,6 +121,15 @@ public interface LeaseStore extends AutoCloseable {
   List<ElectionName> list(String prefix, String after, int limit);
 
   /**
+   * Makes the cheapest request that shows that the storage can serve a read now, and fails as a
+   * read does. A client that leads nothing calls it up to once per renewal. Override it if listing
+   * is expensive, or needs a privilege that a candidate may lack.
+   */
+  default void ping() {
+    List<ElectionName> unused = list("", "", 1);
+  }
+
+  /**
    * Calls {@code changed} soon after a record was changed by any client, on a thread of the
    * store's; at least once a change while {@link StoreCapabilities#pushes} holds and the connection
    * lives. A hint only: the protocol polls too. Called once, before any other call that contacts

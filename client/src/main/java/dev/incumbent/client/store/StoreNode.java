@@ -9,11 +9,13 @@ import dev.incumbent.core.records.RecordCoordinator;
 import dev.incumbent.core.records.StoreAction;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.time.RandomSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -210,11 +212,15 @@ final class StoreNode implements Transport {
     public void list(StoreAction.ListNames action) {
       long call = action.call();
       calls.read(
-          call,
-          () ->
-              CompletableFuture.completedStage(
-                  new StoreEvent.Listed(
-                      call, setup.store().list(action.prefix(), action.after(), action.limit()))));
+          call, () -> CompletableFuture.completedStage(new StoreEvent.Listed(call, names(action))));
+    }
+
+    private List<ElectionName> names(StoreAction.ListNames action) {
+      if (action.ping()) {
+        setup.store().ping();
+        return List.of();
+      }
+      return setup.store().list(action.prefix(), action.after(), action.limit());
     }
 
     @Override

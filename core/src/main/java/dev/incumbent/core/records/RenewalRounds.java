@@ -119,7 +119,7 @@ final class RenewalRounds {
     }
     asking = true;
     askAtNanos = OptionalLong.empty();
-    calls.list("", "", 1, new Asking());
+    calls.ping(new Asking());
   }
 
   /** The question that is not answered yet. */

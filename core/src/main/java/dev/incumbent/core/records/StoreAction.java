@@ -73,8 +73,13 @@ public sealed interface StoreAction {
     }
   }
 
-  /** Ask for a page of names. */
-  record ListNames(long call, String prefix, String after, int limit) implements StoreAction {
+  /**
+   * Ask for a page of names.
+   *
+   * @param ping only an answer matters, not the names: any cheaper request will do
+   */
+  record ListNames(long call, String prefix, String after, int limit, boolean ping)
+      implements StoreAction {
     @Override
     public void match(Cases cases) {
       cases.list(this);

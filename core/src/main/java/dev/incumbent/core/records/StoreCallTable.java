@@ -122,7 +122,13 @@ final class StoreCallTable {
 
   void list(String prefix, String after, int limit, Listing sink) {
     listings.put(++last, new Open<>(desk.stamp(), StoreDenials.LIST, sink));
-    start(new StoreAction.ListNames(last, prefix, after, limit));
+    start(new StoreAction.ListNames(last, prefix, after, limit, false));
+  }
+
+  /** Asks anything, to see whether the store answers. */
+  void ping(Listing sink) {
+    listings.put(++last, new Open<>(desk.stamp(), "ping", sink));
+    start(new StoreAction.ListNames(last, "", "", 1, true));
   }
 
   void identified(StoreEvent.Identified event) {

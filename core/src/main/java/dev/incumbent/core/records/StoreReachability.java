@@ -114,10 +114,7 @@ final class StoreReachability {
       return;
     }
     asking = true;
-    calls.list(
-        "",
-        "",
-        1,
+    calls.ping(
         new StoreCallTable.Listing() {
           @Override
           public void listed(List<ElectionName> names) {
