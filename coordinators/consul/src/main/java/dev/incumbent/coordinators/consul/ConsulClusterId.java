@@ -44,6 +44,11 @@ final class ConsulClusterId {
     return known.orElseThrow();
   }
 
+  /** Reads the key, whatever it holds. */
+  void ping(CallDeadline limit) {
+    Reply unused = agent.read(key, ConsulAgent.CONSISTENT + "&raw", limit);
+  }
+
   /** {@link #requireInPlace}, unless that has just succeeded. */
   void checkIfDue(CallDeadline limit) {
     if (known.isEmpty() || System.nanoTime() - checkAtNanos >= 0) {

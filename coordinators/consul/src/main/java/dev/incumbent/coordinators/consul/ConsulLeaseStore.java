@@ -198,6 +198,11 @@ final class ConsulLeaseStore implements LeaseStore {
   }
 
   @Override
+  public void ping() {
+    cluster.ping(CallDeadline.in(call));
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> changed) {
     ConsulListener started =
         ConsulListener.start(agent, keys, () -> revisions.recent(System.nanoTime()), changed);

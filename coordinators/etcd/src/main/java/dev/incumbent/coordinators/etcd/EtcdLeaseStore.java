@@ -315,6 +315,15 @@ final class EtcdLeaseStore implements LeaseStore {
   }
 
   @Override
+  public void ping() {
+    DatedAnswer unused =
+        await(
+            commit(txn -> txn.Then(Op.get(layout.cluster(), GetOption.DEFAULT))),
+            "the elections",
+            answers::unreadable);
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> changed) {
     if (capabilities.pushes()) {
       ChangeWatch started = new ChangeWatch(connection, layout, changed);

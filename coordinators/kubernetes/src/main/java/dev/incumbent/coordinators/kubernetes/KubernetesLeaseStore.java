@@ -287,6 +287,11 @@ final class KubernetesLeaseStore implements LeaseStore {
   }
 
   @Override
+  public void ping() {
+    Optional<Lease> unused = api.get(LeaseNames.COORDINATOR);
+  }
+
+  @Override
   public void onChange(Consumer<ElectionName> changed) {
     LeaseWatch started = LeaseWatch.start(api, changed);
     watch.getAndSet(Optional.of(started)).ifPresent(LeaseWatch::close);
