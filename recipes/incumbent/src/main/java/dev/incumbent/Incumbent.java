@@ -61,13 +61,14 @@ public final class Incumbent implements AutoCloseable {
 
   /**
    * Connects in the background to the coordinator of a URI: {@code jdbc:postgresql://db/app},
-   * {@code etcd://…}, {@code incumbent://…}; in tests, {@code mem:NAME}.
+   * {@code etcd://…}, {@code incumbent://…}; in tests, {@code mem:NAME}. The time to live is {@link
+   * Coordinators#defaultTtl}.
    *
    * @throws IllegalArgumentException if the URI is malformed, or the artifact that serves it is not
    *     on the class path; names it
    */
   public static Incumbent connect(String uri) {
-    return connect(uri, ClientConfig.ofThisProcess());
+    return connect(uri, ClientConfig.ofThisProcess().withTtl(Coordinators.defaultTtl(uri)));
   }
 
   /** The same under another label, or with another lease: {@link ClientConfig#withTtl}. */
@@ -96,6 +97,18 @@ public final class Incumbent implements AutoCloseable {
   public static Incumbent connect(DataSource database, ClientConfig config) {
     Objects.requireNonNull(database, "database");
     return new Incumbent(JdbcProvider.connect(database, required(config)), true);
+  }
+
+  /**
+   * Connects like {@link #connect(DataSource, ClientConfig)}, with the election tables in the given
+   * PostgreSQL schema, which is created if it is missing.
+   *
+   * @throws IllegalArgumentException also if the name is invalid or the database is not PostgreSQL
+   */
+  public static Incumbent connect(DataSource database, ClientConfig config, String schema) {
+    Objects.requireNonNull(database, "database");
+    Objects.requireNonNull(schema, "schema");
+    return new Incumbent(JdbcProvider.connect(database, required(config), schema), true);
   }
 
   /**
