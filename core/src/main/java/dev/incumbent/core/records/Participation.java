@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * The client's part in one election: what it asked for, and which write comes next.
@@ -28,6 +29,12 @@ import java.util.OptionalLong;
 final class Participation {
   /** A version lasts for four thousand million writes. */
   private static final long MAX_VERSION_STEP = 1L << 30;
+
+  /**
+   * How much of a record's reserve a rejoining waiter may use: the counters in a full record grow
+   * by a few bytes, which must not cost a live waiter its place at a roll call.
+   */
+  private static final int REJOIN_BYTES = 512;
 
   private final RecordStep desk;
   private final LocalSession session;
@@ -149,7 +156,7 @@ final class Participation {
       RecordWrite write = known.state().apply(entry);
       boolean isDueAnyway = !entry.decided().isEmpty() || now.mustHeal();
       Optional<Failure> tooLong =
-          first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after()));
+          first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after(), 0));
       Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
       Optional<PendingWrite> rollCall =
           first.filter(it -> failed.isPresent()).flatMap(it -> rollCall(known, entry, it));
@@ -186,7 +193,7 @@ final class Participation {
     }
     RecordEntry cleared = entry.alsoDeciding(drops);
     RecordWrite trial = state.apply(cleared);
-    if (failure(trial).isPresent() || excess(known, trial.after()).isPresent()) {
+    if (failure(trial).isPresent() || excess(known, trial.after(), 0).isPresent()) {
       return Optional.empty();
     }
     dead.callsRoll(
@@ -270,7 +277,21 @@ final class Participation {
 
   /** What the record says about this session while it holds the election. */
   private Map<String, String> hints() {
-    return Map.of(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
+    Map<String, String> hints = new TreeMap<>();
+    hints.put(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
+    desk.lock().hint(campaigns()).ifPresent(it -> hints.put(AdvertisedLock.HINT, it));
+    return hints;
+  }
+
+  /** This session's campaigns in the election, entered or asked for. */
+  List<Operation.Campaign> campaigns() {
+    List<Operation.Campaign> campaigns = new ArrayList<>(told.campaigns());
+    for (Asked one : asked) {
+      if (one.operation().orElse(null) instanceof Operation.Campaign campaign) {
+        campaigns.add(campaign);
+      }
+    }
+    return campaigns;
   }
 
   /** Who holds the election decides at once; of those who wait each in its turn. */
@@ -282,7 +303,8 @@ final class Participation {
   private RecordEntry withRoom(KnownRecord known, RecordEntry entry) {
     boolean fits =
         entry.rejoins().isEmpty()
-            || excess(known, known.state().apply(entry.withoutAsked()).after()).isEmpty();
+            || excess(known, known.state().apply(entry.withoutAsked()).after(), REJOIN_BYTES)
+                .isEmpty();
     return fits ? entry : entry.withoutRejoins();
   }
 
@@ -299,10 +321,10 @@ final class Participation {
    * Why a record may not grow to that, if it may not: renewals and releases must always fit. One
    * that another client, told of a larger bound, has made too long already may shrink.
    */
-  private Optional<Failure> excess(KnownRecord known, RecordState after) {
+  private Optional<Failure> excess(KnownRecord known, RecordState after, int slackBytes) {
     int largest = desk.capabilities().largestBodyBytes();
     int needed = after.neededBytes();
-    return needed <= largest || needed <= known.state().neededBytes()
+    return needed <= largest + slackBytes || needed <= known.state().neededBytes()
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(

@@ -2,10 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("mariadb")
-final class MysqlMoveTest extends MoveContract {
+@Tag("mysql")
+final class RealMysqlMoveTest extends MoveContract {
   @Override
   Database database() {
-    return MysqlDatabase.mysql();
+    return MysqlDatabase.realMysql();
   }
 }
