@@ -7,6 +7,7 @@ import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What one writer wants to make of a record, in one step.
@@ -72,7 +73,7 @@ public record RecordEntry(
       Map<String, String> hints) {
     /** One that stores no hints. */
     public Writer(SessionId session, long ttlMillis, String client, long atMillis, int reads) {
-      this(session, ttlMillis, client, atMillis, reads, Map.of());
+      this(session, ttlMillis, client, atMillis, reads, new TreeMap<>());
     }
 
     /** One that reads the first format only. */

@@ -11,8 +11,8 @@ import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.EndReason;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 
 /**
  * Applies entries to records: the state machine's rules, and those of a coordinator in which each
@@ -209,7 +209,8 @@ final class RecordMachine {
             .isPresent();
     draft
         .session(writer.session())
-        .ifPresent(it -> draft.put(HolderHints.written(it, holds ? writer.hints() : Map.of())));
+        .ifPresent(
+            it -> draft.put(HolderHints.written(it, holds ? writer.hints() : new TreeMap<>())));
   }
 
   private void forgetIdle() {

@@ -41,7 +41,6 @@ enum Lie implements Liar {
   NEVER_EXPIRES(
       "l1_crashedLeaderIsReplaced",
       "l1_crashedLeaderIsReplacedByCallersThatDoNotWait",
-      "l1_revokedLeadershipOfACrashedLeaderEndsWithoutACandidate",
       "s1_tokensGrowThroughACrash",
       "s2_nextLeadershipBeginsWhenTheLastIsNoLongerValid",
       "s4_nobodyLeadsPastAPredecessorsFence",
@@ -92,6 +91,9 @@ enum Lie implements Liar {
   RELEASES_AT_THE_OVERRUN("s5_drainOverrunReleasesNothing"),
   CAMPAIGNS_AGAIN_AT_ONCE(
       "s5_doesNotCampaignBeforeItsWorkHasReturned", "s5_drainOverrunReleasesNothing"),
+  ENDS_LEASES_ONLY_FOR_A_WAITER(
+      "l1_crashedLeaderIsReplacedByCallersThatDoNotWait",
+      "l1_revokedLeadershipOfACrashedLeaderEndsWithoutACandidate"),
   REVOKES_WITHOUT_WAITING("s5_revokedLeadershipStopsBeforeTheNext"),
   REVOKES_WHATEVER_THE_TOKEN("s5_revocationOfAnOlderTokenDoesNothing"),
   IGNORES_THE_NAMED_SUCCESSOR("l4_handOverWaitsForTheWorkAndForNoTimer"),

@@ -279,7 +279,10 @@ final class MemoryBackend implements AutoCloseable {
   }
 
   private synchronized void expire() {
-    if (down) {
+    boolean unwatched =
+        lie == Lie.ENDS_LEASES_ONLY_FOR_A_WAITER
+            && elector.contests.values().stream().allMatch(it -> it.queue.isEmpty());
+    if (down || unwatched) {
       return;
     }
     long now = world.nanos();
