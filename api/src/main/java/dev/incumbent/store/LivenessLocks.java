@@ -1,6 +1,8 @@
 package dev.incumbent.store;
 
+import java.util.Collections;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Locks that a store releases as soon as their owner's connection closes, such as PostgreSQL's
@@ -36,7 +38,7 @@ public interface LivenessLocks {
    */
   record Probe(String server, Set<Long> held) {
     public Probe {
-      held = Set.copyOf(held);
+      held = Collections.unmodifiableSet(new TreeSet<>(held));
     }
   }
 

@@ -100,7 +100,7 @@ final class CrashDetector {
   void settle() {
     if (wakeAt().isPresent() && nextProbeNanos - step.nanos() <= 0) {
       OpenProbe probe =
-          new OpenProbe(calls.nextCall(), step.nanos(), Set.copyOf(evidence.keySet()));
+          new OpenProbe(calls.nextCall(), step.nanos(), new TreeSet<>(evidence.keySet()));
       open = Optional.of(probe);
       step.act(new StoreAction.ProbeLocks(probe.call(), List.copyOf(evidence.keySet())));
     }
