@@ -4,8 +4,10 @@ import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.session.SessionId;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.TreeMap;
 
 /**
  * What one writer wants to make of a record, in one step.
@@ -39,6 +41,13 @@ public record RecordEntry(
         writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, List.of());
   }
 
+  /** The same with more decided commands. */
+  public RecordEntry alsoDeciding(List<Command> more) {
+    List<Command> all = new ArrayList<>(decided);
+    all.addAll(more);
+    return new RecordEntry(writer, randomHigh, randomLow, floor, mayGrant, all, rejoins, asked);
+  }
+
   /** The same without the candidates that the record lost. */
   public RecordEntry withoutRejoins() {
     return new RecordEntry(
@@ -64,7 +73,7 @@ public record RecordEntry(
       Map<String, String> hints) {
     /** One that stores no hints. */
     public Writer(SessionId session, long ttlMillis, String client, long atMillis, int reads) {
-      this(session, ttlMillis, client, atMillis, reads, Map.of());
+      this(session, ttlMillis, client, atMillis, reads, new TreeMap<>());
     }
 
     /** One that reads the first format only. */

@@ -4,6 +4,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.StoredRecord;
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -23,7 +24,11 @@ public sealed interface StoreAction {
 
     void list(ListNames action);
 
+    void probeLocks(ProbeLocks action);
+
     void log(Log action);
+
+    void reportDenial(ReportDenial action);
   }
 
   /** Takes the action apart: calls the one method of {@code cases} that is its kind's. */
@@ -71,11 +76,40 @@ public sealed interface StoreAction {
     }
   }
 
-  /** Ask for a page of names. */
-  record ListNames(long call, String prefix, String after, int limit) implements StoreAction {
+  /**
+   * Ask for a page of names.
+   *
+   * @param ping only an answer matters, not the names: any cheaper request will do
+   */
+  record ListNames(long call, String prefix, String after, int limit, boolean ping)
+      implements StoreAction {
     @Override
     public void match(Cases cases) {
       cases.list(this);
+    }
+  }
+
+  /** Ask which of these liveness locks are held. */
+  record ProbeLocks(long call, List<Long> keys) implements StoreAction {
+    public ProbeLocks {
+      keys = List.copyOf(keys);
+    }
+
+    @Override
+    public void match(Cases cases) {
+      cases.probeLocks(this);
+    }
+  }
+
+  /**
+   * Tell the client that the store rejects its login or its calls, for its health.
+   *
+   * @param cause empty once it no longer does
+   */
+  record ReportDenial(Optional<String> cause) implements StoreAction {
+    @Override
+    public void match(Cases cases) {
+      cases.reportDenial(this);
     }
   }
 

@@ -1,0 +1,51 @@
+package dev.incumbent.cli;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.fence.jdbc.JdbcFence;
+import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.testing.PostgresServer;
+import java.nio.file.Path;
+import java.util.Map;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code fence move} takes a URL as {@code --coordinator} does. */
+@Tag("postgresql")
+class FenceMoveUrlTest {
+  private static void createScope(String url, String password) throws Exception {
+    JdbcFence fence = JdbcFence.of(new DriverDataSource(url, "", password), "orders", "db");
+    fence.create();
+    fence.createScope(new TokenSpace("old", new ElectionName("orders")));
+  }
+
+  private static void assertMoves(String url, Map<String, String> environment) {
+    String move = "fence move --scope orders --to-election orders --to-cluster new --timeout 60s";
+    CommandLineRun run = CommandLineRun.with(environment, "", (move + " --url " + url).split(" "));
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(run.out()).contains("takes the tokens of new/orders");
+  }
+
+  @Test
+  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path folder) throws Exception {
+    String url = "jdbc:h2:" + folder.resolve("fence") + ";USER=app";
+    createScope(url + ";PASSWORD=secret", "");
+    assertMoves(url, Map.of("INCUMBENT_JDBC_PASSWORD", "secret"));
+  }
+
+  @Test
+  void passesOverAStandby() throws Exception {
+    PostgresServer primary = PostgresServer.begin();
+    PostgresServer standby = primary.standby("reader");
+    try {
+      createScope(primary.url(), "");
+      assertMoves(primary.url().replace("//", "//127.0.0.1:" + standby.port() + ","), Map.of());
+    } finally {
+      standby.stop();
+      primary.stop();
+    }
+  }
+}
