@@ -5,8 +5,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
-import java.net.URI;
 import dev.incumbent.hosts.Ports;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Map;

@@ -94,7 +94,10 @@ final class LeaseWatch {
   private void say(KubernetesClientException e) {
     String why = ApiErrors.explain(e);
     if (e.getCode() == ApiErrors.FORBIDDEN && !why.equals(said)) {
-      LOG.log(Level.WARNING, "the Role does not allow watch on all Leases ({0}), so changes are found by polling", why);
+      LOG.log(
+          Level.WARNING,
+          "the Role does not allow watch on all Leases ({0}), so changes are found by polling",
+          why);
     }
     said = why;
   }
