@@ -79,6 +79,8 @@ final class ConsulRestoreTest {
       server.stop();
       server.startEmpty();
       server.restore(backup);
+      // Read first, so that Consul's own writes have only one request's time to take the index.
+      assertThat(other.read(Stores.ORDERS)).isPresent();
       raiseIndexTo(repeated - 1);
       assertThat(other.compareAndSet(Stores.ORDERS, 1, Stores.record(3, "other"))).isTrue();
       assertThat(index()).as("the same index, another record").isEqualTo(repeated);
