@@ -1,7 +1,11 @@
 #!/bin/sh
 # How long a crash, a pause and a hand-over take over each coordinator, beside the same server's own way, as a table.
 #
-#   lab/peers/coordinators.sh [RUNS [SECONDS]]    5 runs unless said; none is begun after so many seconds (330)
+#   lab/peers/coordinators.sh [RUNS [SECONDS [COORDINATOR...]]]
+#
+#   RUNS           of each measurement; default 5
+#   SECONDS        no crash or pause starts after this time; default 330. With 0, only hand-overs are measured
+#   COORDINATOR    etcd, zookeeper, consul, kubernetes or jdbc; default all
 #
 #   INCUMBENT_TEST_CONSUL           the program consul, if it is not on the path
 #   INCUMBENT_TEST_KUBE_APISERVER   the program kube-apiserver, likewise
@@ -20,6 +24,10 @@ modules=coordinators/etcd,coordinators/zookeeper,coordinators/consul,coordinator
 JAVA_HOME=$java_home mvn -q -B -pl "$modules" -am test-compile \
   dependency:build-classpath -Dmdep.outputFile=target/coordinators.cp >&2
 
+runs=${1:-5}
+seconds=${2:-330}
+shift $(($# < 2 ? $# : 2))
+
 cd lab/peers
 exec "$java_home/bin/java" -cp "target/test-classes:target/classes:$(cat target/coordinators.cp)" \
-  dev.incumbent.lab.peers.CoordinatorTimes "${1:-5}" "${2:-330}"
+  dev.incumbent.lab.peers.CoordinatorTimes "$runs" "$seconds" "$@"

@@ -41,6 +41,7 @@ final class Participation {
   private final ReportedState told;
   private final UnconfirmedWrites doubts;
   private final DeadProcessWatch dead;
+  private final SuccessorWindow window;
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private long renewalStamp;
   private long writtenStamp;
@@ -49,6 +50,7 @@ final class Participation {
     this.desk = desk;
     this.session = session;
     this.told = new ReportedState(session);
+    this.window = new SuccessorWindow(desk);
     this.doubts = new UnconfirmedWrites();
     this.dead = new DeadProcessWatch(desk, session);
   }
@@ -127,7 +129,9 @@ final class Participation {
     boolean waits = !told.queued().isEmpty() || entersIfVacant();
     OptionalLong own = waits ? turn.atNanos() : OptionalLong.empty();
     OptionalLong rollCall = asked.isEmpty() ? OptionalLong.empty() : dead.wakeAt(asked.getFirst());
-    return MonotonicTimes.earlier(MonotonicTimes.earlier(decided, own), rollCall);
+    OptionalLong deferred =
+        asked.isEmpty() ? rollCall : MonotonicTimes.earlier(rollCall, window.wakeAt());
+    return MonotonicTimes.earlier(MonotonicTimes.earlier(decided, own), deferred);
   }
 
   /** Whether this session ends the leases and delays that it has watched to their end. */
@@ -224,7 +228,7 @@ final class Participation {
             && known.state().isOpen()
             && !turn.ahead().isEmpty()
             && !turn.hasCome(desk.nanos());
-    return waits ? Optional.empty() : first;
+    return waits ? Optional.empty() : first.filter(it -> !window.defers(it, known.state(), turn));
   }
 
   private boolean isDue(
@@ -406,6 +410,7 @@ final class Participation {
     asked.remove(it);
     if (it.operation().isPresent()) {
       dead.applied(it.operation().get(), result);
+      window.applied(it.operation().get());
       session.answer(it.sequence(), result);
     }
   }

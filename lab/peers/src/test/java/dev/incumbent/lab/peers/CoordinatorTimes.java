@@ -35,13 +35,17 @@ final class CoordinatorTimes {
 
   private final int runs;
   private final long untilNanos;
+  private final boolean handOversOnly;
+  private final List<String> modules;
   private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
   private final List<Side> sides = new ArrayList<>();
   private final ExecutorService lanes = Executors.newCachedThreadPool();
   private final CountDownLatch allStand = new CountDownLatch(1);
   private final Semaphore handOvers = new Semaphore(1);
 
-  private CoordinatorTimes(int runs, long seconds) {
+  private CoordinatorTimes(int runs, long seconds, List<String> modules) {
+    this.handOversOnly = seconds == 0;
+    this.modules = modules;
     this.runs = runs;
     this.untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
   }
@@ -81,10 +85,10 @@ final class CoordinatorTimes {
     void once() throws IOException, InterruptedException;
   }
 
-  /** Takes how many runs, and after how many seconds no crash or pause is begun any more. */
+  /** Takes how many runs, after how many seconds no crash or pause is begun any more (0: hand-overs only), and the coordinators' modules (none: all). */
   public static void main(String[] args) throws Exception {
     CoordinatorTimes times =
-        new CoordinatorTimes(Integer.parseInt(args[0]), Long.parseLong(args[1]));
+        new CoordinatorTimes(Integer.parseInt(args[0]), Long.parseLong(args[1]), List.of(args).subList(2, args.length));
     Runtime.getRuntime().addShutdownHook(new Thread(times::end));
     times.run();
     System.exit(0);
@@ -94,7 +98,11 @@ final class CoordinatorTimes {
     Files.createDirectories(FOLDER);
     addSides();
     for (Side side : sides) {
-      begin(side);
+      if (handOversOnly) {
+        onlyHandOver(side);
+      } else {
+        begin(side);
+      }
     }
     allStand.countDown();
     lanes.shutdown();
@@ -111,10 +119,12 @@ final class CoordinatorTimes {
     etcd.ifPresent(it -> sides.add(Side.of("etcd", "jetcd's Election", etcdCandidate(it))));
     etcd.ifPresent(it -> ours.add(ours("etcd", "etcd", it)));
 
+    if (isWanted("zookeeper")) {
     CoordinatorServer zookeeper = CoordinatorServer.startZooKeeper(FOLDER, log("zookeeper"));
     open.add(zookeeper);
     sides.add(Side.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
     ours.add(ours("ZooKeeper", "zookeeper", zookeeper));
+    }
 
     Optional<CoordinatorServer> consul =
         server("consul", "dev.incumbent.coordinators.consul.ConsulServer", "begin");
@@ -136,9 +146,16 @@ final class CoordinatorTimes {
 
   private Optional<CoordinatorServer> server(String module, String type, String method)
       throws IOException {
+    if (!isWanted(module)) {
+      return Optional.empty();
+    }
     Optional<CoordinatorServer> started = CoordinatorServer.start(module, type, method, log(type));
     started.ifPresent(open::add);
     return started;
+  }
+
+  private boolean isWanted(String module) {
+    return modules.isEmpty() || modules.contains(module);
   }
 
   private static Path log(String name) {
@@ -194,8 +211,23 @@ final class CoordinatorTimes {
             election);
   }
 
+  private static Path log(Side side) {
+    return log(side.coordinator() + "-" + side.way().replaceAll("\\W", ""));
+  }
+
+  /** No other side's candidates run meanwhile. */
+  private void onlyHandOver(Side side) throws IOException, InterruptedException {
+    allStand.countDown();
+    try (Contest contest = new Contest(side.command(), "hand-over", log(side))) {
+      open.add(contest);
+      // For the second candidate to start.
+      Thread.sleep(SHORT_MILLIS);
+      handOver(side, contest);
+    }
+  }
+
   private void begin(Side side) throws IOException, InterruptedException {
-    Path log = log(side.coordinator() + "-" + side.way().replaceAll("\\W", ""));
+    Path log = log(side);
     Contest crashed = new Contest(side.command(), "crash", log);
     open.add(crashed);
     Contest paused = new Contest(side.command(), "pause", log);

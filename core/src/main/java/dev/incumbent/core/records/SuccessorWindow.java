@@ -1,0 +1,40 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.records.PendingWrite.Asked;
+import java.util.OptionalLong;
+
+/**
+ * Keeps a session that has just released an election out of its successor's way. Its next write, to
+ * campaign again or to close, would land between the successor's read and its grant, and cost the
+ * successor another read and another write. So it waits until the election is taken, or briefly.
+ *
+ * <p>Only where changes are pushed: a successor that polls comes too late to collide.
+ */
+final class SuccessorWindow {
+  static final long NANOS = 100_000_000;
+
+  private final RecordStep step;
+  private OptionalLong endNanos = OptionalLong.empty();
+
+  SuccessorWindow(RecordStep step) {
+    this.step = step;
+  }
+
+  void applied(Operation operation) {
+    if (operation instanceof Operation.Release && step.capabilities().pushes()) {
+      endNanos = OptionalLong.of(step.nanos() + NANOS);
+    }
+  }
+
+  boolean defers(Asked request, RecordState state, TakeoverOrder turn) {
+    boolean canWait = request.operation().map(Operation.Campaign.class::isInstance).orElse(true);
+    return canWait && wakeAt().isPresent() && state.isOpen() && !turn.ahead().isEmpty();
+  }
+
+  /** When the window closes; empty if it is closed. */
+  OptionalLong wakeAt() {
+    return endNanos.stream().filter(end -> end - step.nanos() > 0).findFirst();
+  }
+}
