@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class StoreFastFailoverTest {
   private static final long LOCK = -7;
   private static final long GRACE_MILLIS = CrashDetector.GRACE_NANOS / StoreWorld.MILLI;
-  private static final long FAST_MILLIS = 230;
+  private static final long FAST_MILLIS = 180;
 
   private final StoreWorld world = new StoreWorld();
 
