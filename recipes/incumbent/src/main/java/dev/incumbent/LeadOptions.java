@@ -82,13 +82,25 @@ public final class LeadOptions {
 
   /**
    * Registers the fences through which every write of the work goes, and every read that must be
-   * current: after a crash another leads at once, and not when the lease is over.
+   * current. On the built-in cluster a crashed leader is then replaced immediately; on PostgreSQL, add {@link #fastFailover}.
    */
   public LeadOptions fencedBy(Fence... fences) {
     for (Fence fence : Objects.requireNonNull(fences, "fences")) {
       Objects.requireNonNull(fence, "fence");
     }
     return campaign(it -> it.fencedBy(fences));
+  }
+
+  /**
+   * On PostgreSQL, replaces this leader about 200 ms after its process dies, instead of after its
+   * lease. Other stores log a warning and use the lease.
+   *
+   * <p>NOT guaranteed: that the replaced leader is dead, so effects that bypass the fence can
+   * overlap. Without {@link #fencedBy}, {@link Incumbent#lead} throws {@link
+   * IllegalArgumentException}.
+   */
+  public LeadOptions fastFailover() {
+    return campaign(CampaignConfig.Builder::fastFailover);
   }
 
   /** A higher one is granted first; −1,000 to 1,000, by default 0. */

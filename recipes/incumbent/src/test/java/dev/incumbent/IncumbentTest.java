@@ -18,6 +18,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
@@ -42,6 +43,27 @@ final class IncumbentTest {
   @AfterEach
   void close() {
     replicas.close();
+  }
+
+  @Test
+  void fastFailoverIsOptInAndNeedsAFence() {
+    Fence fence =
+        new Fence() {
+          @Override
+          public String name() {
+            return "db";
+          }
+
+          @Override
+          public void claim(Claim claim) {}
+        };
+    LeadOptions fast = LeadOptions.defaults().fastFailover();
+
+    assertThat(LeadOptions.defaults().fencedBy(fence).campaign("mail").fastFailover()).isFalse();
+    assertThat(fast.fencedBy(fence).campaign("mail").fastFailover()).isTrue();
+    assertThatThrownBy(() -> fast.campaign("mail"))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageContaining("Fast failover of 'mail' needs a fence");
   }
 
   private void tell(String what) {

@@ -407,6 +407,18 @@ class PostgresTest {
   }
 
   @Test
+  void fastFailoverMakesTheLeaderAdvertiseItsLockAndExcludesUnfencedMethods() {
+    String fast = "incumbent.fast-failover=true";
+    String advertised = "SELECT position('lock=' IN body) > 0 FROM incumbent_election";
+    try (Replica replica = startInDatabase(fast)) {
+      replica.bean(Jobs.class).run(write(replica, "led"));
+      Await.until(() -> outside.queryForList(advertised, Boolean.class).contains(true));
+    }
+    assertThatThrownBy(() -> Replica.start(List.of(Maintenance.class), "a", url, fast))
+        .hasStackTraceContaining("could run an @Unfenced method on two replicas");
+  }
+
+  @Test
   void theSchemaSettingLetsAJobSwitchToATenantsSchema() {
     String tenant = schema + "_tenant";
     String tables = schema + "_incumbent";

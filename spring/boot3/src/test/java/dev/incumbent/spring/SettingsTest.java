@@ -44,6 +44,7 @@ class SettingsTest {
     refuses("incumbent.startup-wait=-1s", "incumbent.startup-wait is PT-1S: allowed 0s to");
     refuses("incumbent.max-failures=-1", "incumbent.max-failures is -1: allowed");
     refuses("incumbent.claims-data-source=none", "incumbent.claims-data-source is 'none': allowed");
+    refuses("incumbent.fast-failover=true", "incumbent.fast-failover needs a fence");
     refuses("incumbent.coordinator=nowhere:1", "no known scheme");
   }
 

@@ -191,6 +191,16 @@ public class IncumbentAutoConfiguration {
     String candidate = properties.candidate();
     LeadOptions options =
         candidate == null ? LeadOptions.defaults() : LeadOptions.defaults().candidate(candidate);
-    return database.findFence().map(it -> options.fencedBy(it.fence())).orElse(options);
+    Optional<LeadOptions> fenced = database.findFence().map(it -> options.fencedBy(it.fence()));
+    if (!properties.fastFailover()) {
+      return fenced.orElse(options);
+    }
+    return fenced
+        .orElseThrow(
+            () ->
+                new IllegalStateException(
+                    "incumbent.fast-failover needs a fence, and no DataSource is fenced. Add one"
+                        + " and leave incumbent.fenced on, or remove the property."))
+        .fastFailover();
   }
 }

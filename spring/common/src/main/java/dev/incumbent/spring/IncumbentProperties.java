@@ -30,6 +30,7 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param claimsDataSource the bean of a separate data source for the fence's claims
  * @param keepIdleTimeout whether PostgreSQL ends a fenced transaction that is idle for a lease
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
+ * @param fastFailover whether a crashed leader on PostgreSQL is replaced before its lease ends
  */
 @ConfigurationProperties("incumbent")
 public record IncumbentProperties(
@@ -45,7 +46,8 @@ public record IncumbentProperties(
     @Nullable String schema,
     @Nullable String claimsDataSource,
     @DefaultValue("false") boolean keepIdleTimeout,
-    @DefaultValue("false") boolean downOnOutage) {
+    @DefaultValue("false") boolean downOnOutage,
+    @DefaultValue("false") boolean fastFailover) {
   /** The coordinator that is the application's own database. */
   public static final String DATA_SOURCE = "datasource";
 
@@ -84,7 +86,7 @@ public record IncumbentProperties(
       Duration ttl,
       boolean fenced,
       boolean createTables) {
-    this(coordinator, dataSource, candidate, ttl, fenced, createTables, true, null, 3, null, null, false, false);
+    this(coordinator, dataSource, candidate, ttl, fenced, createTables, true, null, 3, null, null, false, false, false);
   }
 
   /** The default outlasts the lease of a predecessor that has crashed. */

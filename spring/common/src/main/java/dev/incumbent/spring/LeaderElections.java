@@ -115,6 +115,14 @@ final class LeaderElections implements SmartLifecycle, DisposableBean {
               + " @LeaderOnly methods from running. Create the bean with LeadOptions.defaults(),"
               + " and pass LeadOptions.every() directly to Incumbent.lead().");
     }
+    if (properties.fastFailover()) {
+      if (hasUnfenced) {
+        throw new IllegalStateException(
+            "incumbent.fast-failover could run an @Unfenced method on two replicas at once. Remove"
+                + " the property or the annotation.");
+      }
+      return given.fastFailover();
+    }
     return hasUnfenced ? given.campaign(it -> it.revocation(Revocation.AFTER_LEASE)) : given;
   }
 
