@@ -73,6 +73,9 @@ final class MixedVersionsTest {
     Replica second = standby(RunnableJar.JAR, "new-1");
     first.signal("KILL");
     jobs.awaitTakeoverFrom(first);
+    assertThat(command(RunnableJar.JAR, "show", "nightly"))
+        .as("an old holder advertises no liveness lock")
+        .contains("expired");
 
     // The old version rewrites the record, and with it the new holder's timestamp.
     Replica third = standby(released, "old-2");
