@@ -82,7 +82,8 @@ public final class LeadOptions {
 
   /**
    * Registers the fences through which every write of the work goes, and every read that must be
-   * current. On the built-in cluster a crashed leader is then replaced immediately; on PostgreSQL, add {@link #fastFailover}.
+   * current. On the built-in cluster a crashed leader is then replaced immediately; on PostgreSQL,
+   * add {@link #fastFailover}.
    */
   public LeadOptions fencedBy(Fence... fences) {
     for (Fence fence : Objects.requireNonNull(fences, "fences")) {

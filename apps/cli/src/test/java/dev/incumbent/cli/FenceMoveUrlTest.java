@@ -30,7 +30,8 @@ class FenceMoveUrlTest {
   }
 
   @Test
-  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path folder) throws Exception {
+  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path folder)
+      throws Exception {
     String url = "jdbc:h2:" + folder.resolve("fence") + ";USER=app";
     createScope(url + ";PASSWORD=secret", "");
     assertMoves(url, Map.of("INCUMBENT_JDBC_PASSWORD", "secret"));

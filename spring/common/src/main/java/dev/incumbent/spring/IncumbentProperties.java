@@ -74,7 +74,9 @@ public record IncumbentProperties(
     }
     if (maxFailures < 0) {
       throw new IllegalArgumentException(
-          "incumbent.max-failures is " + maxFailures + ": allowed 1 or more, or 0 for no hand-over");
+          "incumbent.max-failures is "
+              + maxFailures
+              + ": allowed 1 or more, or 0 for no hand-over");
     }
   }
 
@@ -86,7 +88,21 @@ public record IncumbentProperties(
       Duration ttl,
       boolean fenced,
       boolean createTables) {
-    this(coordinator, dataSource, candidate, ttl, fenced, createTables, true, null, 3, null, null, false, false, false);
+    this(
+        coordinator,
+        dataSource,
+        candidate,
+        ttl,
+        fenced,
+        createTables,
+        true,
+        null,
+        3,
+        null,
+        null,
+        false,
+        false,
+        false);
   }
 
   /** The default outlasts the lease of a predecessor that has crashed. */

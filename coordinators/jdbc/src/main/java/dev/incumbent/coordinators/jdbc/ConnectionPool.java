@@ -13,7 +13,8 @@ import java.util.function.LongSupplier;
 
 /**
  * The store's own connections, so that no other work can keep them. As many are open as there are
- * callers at once, up to a bound; at most {@value #MAX_IDLE} wait for the next. A spare one that no caller has needed for a minute is closed.
+ * callers at once, up to a bound; at most {@value #MAX_IDLE} wait for the next. A spare one that no
+ * caller has needed for a minute is closed.
  *
  * <p>Those that come from the application's pool are kept as well: a renewal never waits until the
  * application gives one back, unless all of them were lost. So one that merely refused a statement
@@ -47,7 +48,8 @@ final class ConnectionPool {
    * @param most that are open at once
    * @param borrowed whether they are the application's
    */
-  ConnectionPool(Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
+  ConnectionPool(
+      Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
     this.nanos = nanos;
     this.opening = opening;
     this.borrowed = borrowed;

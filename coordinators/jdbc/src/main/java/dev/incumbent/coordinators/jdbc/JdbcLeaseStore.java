@@ -95,7 +95,8 @@ final class JdbcLeaseStore implements LeaseStore {
             borrowed,
             timeouts,
             System::nanoTime);
-    this.lockedOut = new LockoutNotice(address.label(), () -> dialect.lockHolder(address.url()));
+    this.lockedOut =
+        new LockoutNotice(address.label(), () -> dialect.explainLockout(address.url()));
     this.leave = dialect.enter(address);
   }
 

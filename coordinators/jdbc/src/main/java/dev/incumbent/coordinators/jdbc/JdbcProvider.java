@@ -16,7 +16,8 @@ import javax.sql.DataSource;
  * jdbc:mariadb:…}, {@code jdbc:h2:…} or {@code jdbc:sqlite:FILE}.
  *
  * <p>A password is in the URI, as the driver takes it, or in the environment variable {@value
- * #PASSWORD}; it is never shown. The tables are made when they are missing. On PostgreSQL, {@code incumbentSchema=NAME} in the URI names their schema.
+ * #PASSWORD}; it is never shown. The tables are made when they are missing. On PostgreSQL, {@code
+ * incumbentSchema=NAME} in the URI names their schema.
  *
  * <p>Threads: safe for use by any thread.
  */

@@ -19,17 +19,17 @@ final class LockoutNotice {
   private static final Logger LOG = System.getLogger(LockoutNotice.class.getName());
 
   private final String place;
-  private final Supplier<Optional<String>> holder;
+  private final Supplier<String> cause;
   private Optional<Long> sinceNanos = Optional.empty();
   private boolean said;
 
   /**
-   * @param place the file, for people
-   * @param holder who holds its lock now, if that is known
+   * @param place the database, for people
+   * @param cause a sentence about who holds the lock now
    */
-  LockoutNotice(String place, Supplier<Optional<String>> holder) {
+  LockoutNotice(String place, Supplier<String> cause) {
     this.place = place;
-    this.holder = holder;
+    this.cause = cause;
   }
 
   /** A write was refused because another process holds the lock; it was begun at that time. */
@@ -42,11 +42,10 @@ final class LockoutNotice {
     said = true;
     LOG.log(
         Level.WARNING,
-        "{0}: nothing could be written for {1} ms. The file''s lock is held by {2}: until that goes"
-            + " on or ends, nobody can lead anew",
+        "{0}: nothing could be written for {1} ms. {2}",
         place,
         Long.toString((nowNanos - since) / 1_000_000),
-        holder.get().orElse("another process, which the system does not name"));
+        cause.get());
   }
 
   /** A write was answered. */

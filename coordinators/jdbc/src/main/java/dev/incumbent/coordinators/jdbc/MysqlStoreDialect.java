@@ -81,6 +81,10 @@ final class MysqlStoreDialect implements StoreDialect {
       "SELECT election FROM incumbent_election WHERE election > ? AND election >= ?"
           + " AND LEFT(election, LENGTH(?)) = ? ORDER BY election LIMIT ?";
 
+  private static final String LOCKED =
+      "another session has locked the table incumbent_election or its row. If that is a dump, run"
+          + " it with --single-transaction";
+
   private static final int LOCK_WAIT_TIMEOUT = 1205;
   private static final int TABLE_EXISTS = 1050;
   private static final int DUPLICATE_KEY = 1062;
@@ -291,6 +295,16 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   @Override
+  public boolean isLockedOut(SQLException failure) {
+    return failure.getErrorCode() == LOCK_WAIT_TIMEOUT;
+  }
+
+  @Override
+  public String explainLockout(String url) {
+    return "No lease can be renewed: " + LOCKED;
+  }
+
+  @Override
   public boolean isReadOnly(SQLException failure) {
     return READ_ONLY.contains(failure.getErrorCode());
   }
@@ -315,9 +329,8 @@ final class MysqlStoreDialect implements StoreDialect {
     if (failure.getErrorCode() == UNKNOWN_DATABASE) {
       return "create the database first: CREATE DATABASE …";
     }
-    if (failure.getErrorCode() == LOCK_WAIT_TIMEOUT) {
-      return "another session has locked the table incumbent_election or its row. If that is a"
-          + " dump, run it with --single-transaction";
+    if (isLockedOut(failure)) {
+      return LOCKED;
     }
     return isReadOnly(failure) ? "elections need the primary" : "";
   }

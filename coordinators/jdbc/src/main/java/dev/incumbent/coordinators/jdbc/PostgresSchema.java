@@ -71,7 +71,8 @@ record PostgresSchema(Optional<String> name, boolean explicit) {
 
   /** The statement with its table names qualified. */
   String qualify(String sql) {
-    return name.map(it -> TABLE.matcher(sql).replaceAll(Matcher.quoteReplacement(quoted(it)) + ".$0"))
+    return name.map(
+            it -> TABLE.matcher(sql).replaceAll(Matcher.quoteReplacement(quoted(it)) + ".$0"))
         .orElse(sql);
   }
 

@@ -221,8 +221,11 @@ final class SqliteStoreDialect implements StoreDialect {
   }
 
   @Override
-  public Optional<String> lockHolder(String url) {
-    return LOCK.holder(SqliteFile.path(url).toString());
+  public String explainLockout(String url) {
+    return "The file's lock is held by "
+        + LOCK.holder(SqliteFile.path(url).toString())
+            .orElse("another process, which the system does not name")
+        + ": until that goes on or ends, nobody can lead anew";
   }
 
   @Override

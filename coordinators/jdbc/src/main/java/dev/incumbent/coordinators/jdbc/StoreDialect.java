@@ -135,14 +135,14 @@ interface StoreDialect {
   /** A row, or a table, is there already. */
   boolean isDuplicate(SQLException failure);
 
-  /** Whether a change failed because another process kept a lock for as long as it stood still. */
+  /** Whether a change failed because another process or session kept a lock. */
   default boolean isLockedOut(SQLException failure) {
     return false;
   }
 
-  /** Who holds that lock now, if it is known. */
-  default Optional<String> lockHolder(String url) {
-    return Optional.empty();
+  /** A sentence about who holds that lock now. */
+  default String explainLockout(String url) {
+    return "";
   }
 
   /** What people should know of this error besides its message; empty if nothing. */

@@ -48,7 +48,8 @@ final class StoreSchema {
   }
 
   /** Empty if the tables were made by hand, or by a migration, and nobody has used them yet. */
-  private static Optional<String> find(Connection connection, StoreDialect dialect) throws SQLException {
+  private static Optional<String> find(Connection connection, StoreDialect dialect)
+      throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(dialect.findCluster())) {
       return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();

@@ -14,8 +14,7 @@ final class StoreStatements {
   static final String NAME_CLUSTER =
       "INSERT INTO incumbent_coordinator (one, cluster_id) VALUES (1, ?)";
 
-  static final String READ =
-      read("''");
+  static final String READ = read("''");
 
   static final String INSERT =
       "INSERT INTO incumbent_election (election, version, token, holder, body)"

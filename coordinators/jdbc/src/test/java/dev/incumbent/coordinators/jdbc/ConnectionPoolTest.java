@@ -63,9 +63,6 @@ final class ConnectionPoolTest {
     for (int i = 0; i < 5; i++) {
       callAtOnce(1);
     }
-    assertThat(opened)
-        .hasSize(3)
-        .filteredOn(ConnectionPoolTest::isOpen)
-        .hasSize(1);
+    assertThat(opened).hasSize(3).filteredOn(ConnectionPoolTest::isOpen).hasSize(1);
   }
 }

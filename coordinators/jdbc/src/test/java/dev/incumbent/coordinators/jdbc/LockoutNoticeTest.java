@@ -121,7 +121,11 @@ final class LockoutNoticeTest {
 
   @Test
   void saysNothingBeforeItsPatienceIsOverAndNothingOfShortWaits() {
-    LockoutNotice lockedOut = new LockoutNotice("file", () -> Optional.of("process 7"));
+    LockoutNotice lockedOut =
+        new LockoutNotice(
+            "file",
+            () ->
+                "The file's lock is held by process 7: until that goes on or ends, nobody can lead anew");
     lockedOut.refused(0, SECOND);
     lockedOut.refused(SECOND, 2 * SECOND - 1);
     lockedOut.over();
@@ -137,7 +141,9 @@ final class LockoutNoticeTest {
 
   @Test
   void saysThatItDoesNotKnowTheHolder() {
-    LockoutNotice lockedOut = new LockoutNotice("file", Optional::empty);
+    String url = "jdbc:sqlite:" + folder.resolve("unlocked.db");
+    LockoutNotice lockedOut =
+        new LockoutNotice("file", () -> SqliteStoreDialect.INSTANCE.explainLockout(url));
     lockedOut.refused(0, 2 * SECOND);
 
     assertThat(said)

@@ -5,15 +5,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Optional;
-import dev.incumbent.election.ElectionName;
-import dev.incumbent.kit.store.TcpProxy;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;

@@ -194,7 +194,8 @@ final class PostgresFastFailoverTest {
 
     Leading.within(standby.led);
     assertThat(firstEnd()).contains(EndReason.EXPIRED);
-    assertThat(log).contains("Fast failover is not available: the connection leads through a pooler");
+    assertThat(log)
+        .contains("Fast failover is not available: the connection leads through a pooler");
   }
 
   @Test

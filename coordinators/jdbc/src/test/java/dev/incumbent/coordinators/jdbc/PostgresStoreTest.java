@@ -168,8 +168,7 @@ final class PostgresStoreTest extends StoreContract {
       if (!inserts) {
         statement.setString(at++, "x");
         statement.setLong(at++, 1);
-        statement.setString(
-            at++, StoreSchema.clusterOf(connection, PostgresStoreDialect.INSTANCE));
+        statement.setString(at++, StoreSchema.clusterOf(connection, PostgresStoreDialect.INSTANCE));
       }
       statement.setString(at, "");
       assertThat(PostgresStoreDialect.INSTANCE.change(statement)).isTrue();

@@ -74,7 +74,8 @@ public final class DatabaseCandidate {
   }
 
   static DataSource database(String url) {
-    return new DriverDataSource(url, "", System.getenv().getOrDefault("INCUMBENT_JDBC_PASSWORD", ""));
+    return new DriverDataSource(
+        url, "", System.getenv().getOrDefault("INCUMBENT_JDBC_PASSWORD", ""));
   }
 
   private static String inSchema(String url, String schema) {

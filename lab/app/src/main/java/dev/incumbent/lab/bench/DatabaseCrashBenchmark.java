@@ -20,7 +20,9 @@ import java.util.concurrent.ThreadLocalRandom;
 final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
 
-  /** Until a new standby has joined and warmed up. Up to one renewal interval is added at random. */
+  /**
+   * Until a new standby has joined and warmed up. Up to one renewal interval is added at random.
+   */
   private static final long SETTLE_MILLIS = 2_000;
 
   private static final long RENEWAL_MILLIS = 1_000;
@@ -112,7 +114,8 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
         Statement statement = connection.createStatement()) {
       statement.execute(sql);
     } catch (SQLException e) {
-      String cause = String.valueOf(e.getMessage()).replace(url, "the URL").lines().findFirst().orElse("");
+      String cause =
+          String.valueOf(e.getMessage()).replace(url, "the URL").lines().findFirst().orElse("");
       throw CommandFailedException.of(
           Failure.of(
               FailureCode.UNAVAILABLE,

@@ -85,10 +85,16 @@ final class CoordinatorTimes {
     void once() throws IOException, InterruptedException;
   }
 
-  /** Takes how many runs, after how many seconds no crash or pause is begun any more (0: hand-overs only), and the coordinators' modules (none: all). */
+  /**
+   * Takes how many runs, after how many seconds no crash or pause is begun any more (0: hand-overs
+   * only), and the coordinators' modules (none: all).
+   */
   public static void main(String[] args) throws Exception {
     CoordinatorTimes times =
-        new CoordinatorTimes(Integer.parseInt(args[0]), Long.parseLong(args[1]), List.of(args).subList(2, args.length));
+        new CoordinatorTimes(
+            Integer.parseInt(args[0]),
+            Long.parseLong(args[1]),
+            List.of(args).subList(2, args.length));
     Runtime.getRuntime().addShutdownHook(new Thread(times::end));
     times.run();
     System.exit(0);
@@ -120,10 +126,10 @@ final class CoordinatorTimes {
     etcd.ifPresent(it -> ours.add(ours("etcd", "etcd", it)));
 
     if (isWanted("zookeeper")) {
-    CoordinatorServer zookeeper = CoordinatorServer.startZooKeeper(FOLDER, log("zookeeper"));
-    open.add(zookeeper);
-    sides.add(Side.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
-    ours.add(ours("ZooKeeper", "zookeeper", zookeeper));
+      CoordinatorServer zookeeper = CoordinatorServer.startZooKeeper(FOLDER, log("zookeeper"));
+      open.add(zookeeper);
+      sides.add(Side.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
+      ours.add(ours("ZooKeeper", "zookeeper", zookeeper));
     }
 
     Optional<CoordinatorServer> consul =
