@@ -24,7 +24,7 @@ final class CrashDetector {
   static final long PROBE_NANOS = 50_000_000;
 
   /** The time in which a live holder reconnects, or withdraws its lock from the record. */
-  static final long GRACE_NANOS = 150_000_000;
+  static final long GRACE_NANOS = 120_000_000;
 
   private static final long RETRY_NANOS = 1_000_000_000;
 
@@ -141,8 +141,15 @@ final class CrashDetector {
   private void sawFree(long lock, Evidence seen, long sentNanos) {
     if (seen.freeSinceNanos.isEmpty()) {
       seen.freeSinceNanos = OptionalLong.of(step.nanos());
-    } else if (seen.crash.isEmpty() && sentNanos - seen.freeSinceNanos.getAsLong() >= GRACE_NANOS) {
+    }
+    if (seen.crash.isPresent()) {
+      return;
+    }
+    long graceEndNanos = seen.freeSinceNanos.getAsLong() + GRACE_NANOS;
+    if (sentNanos - graceEndNanos >= 0) {
       conclude(seen, Optional.of(new Crash(lock, step.nanos())));
+    } else if (graceEndNanos - nextProbeNanos < 0) {
+      nextProbeNanos = graceEndNanos;
     }
   }
 
