@@ -41,10 +41,10 @@ final class StoreWire implements StoreAction.Cases {
   private final ArrayDeque<Fate> fates = new ArrayDeque<>();
   private long callMillis = 1;
   private long writes;
-  private long probes;
   private long reads;
   private long lists;
   private Function<StoreAction, Optional<StoreEvent>> rejection = action -> Optional.empty();
+  private long probes;
   private Optional<Optional<StoredRecord>> old = Optional.empty();
 
   StoreWire(StoreWorld world, StoreClient client) {
