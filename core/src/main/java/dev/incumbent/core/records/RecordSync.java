@@ -115,6 +115,11 @@ final class RecordSync {
     polls.want();
   }
 
+  /** See {@link ObservedDeadlines#suspect}. */
+  boolean suspect(Optional<CrashDetector.Crash> crash) {
+    return knowledge.watches().suspect(crash);
+  }
+
   /** The store notified a change of the record. */
   void notified() {
     polls.notified();

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -153,6 +154,31 @@ final class DatabaseRunTest {
     assertThat(Files.size(folder.resolve("a"))).as("what the first one wrote").isEqualTo(linesOfA);
     signal("CONT", started.get(0));
     assertThat(Files.size(folder.resolve("a"))).as("after it went on").isEqualTo(linesOfA);
+  }
+
+  /** The test locks the database whenever the job has started, as a dump would. */
+  @Test
+  void givesUpAJobThatLosesItsLeaseInEveryRun() throws Exception {
+    Path runs = folder.resolve("runs");
+    String job = "echo began >>" + runs + "; sleep 600";
+    String run = "run dump --once --ttl 3s --grace 200ms --coordinator " + uri + " -- sh -c";
+    List<String> arguments = new ArrayList<>(List.of(run.split(" ")));
+    arguments.add(job);
+    try (RunProcess process =
+        RunProcess.start(folder.resolve("a.log"), arguments.toArray(String[]::new))) {
+      for (int count = 1; count <= 3; count++) {
+        RunProcess.awaitIn(runs, "began\n".repeat(count));
+        try (Connection connection = DriverManager.getConnection(uri + "?busy_timeout=30000");
+            Statement statement = connection.createStatement()) {
+          statement.execute("BEGIN IMMEDIATE");
+          int stopped = count;
+          Await.until(() -> process.text().split("the command was ended", -1).length > stopped);
+        }
+      }
+      assertThat(process.exitCode()).isEqualTo(ExitCode.LEADERSHIP_LOST);
+      assertThat(process.text()).contains("giving up").contains("--single-transaction");
+      assertThat(Files.readAllLines(runs)).hasSize(3);
+    }
   }
 
   @Test

@@ -2,8 +2,10 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.testing.MysqlServer;
@@ -13,6 +15,8 @@ import java.sql.DriverManager;
 import java.sql.PreparedStatement;
 import java.sql.Statement;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
@@ -102,6 +106,27 @@ abstract class MysqlContract extends StoreContract {
     }
   }
 
+  /** As a dump does without {@code --single-transaction}; at the default TTL of 5 s. */
+  @Test
+  final void namesALockOnItsTableAsTheCause() throws Exception {
+    String url = emptyDatabase();
+    try (JdbcLeaseStore patient = Stores.open(url);
+        JdbcLeaseStore store = Stores.open(url, new StoreTimeouts(Duration.ofMillis(1_250)));
+        Connection dump = DriverManager.getConnection(url);
+        Statement statement = dump.createStatement()) {
+      assertThat(patient.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
+      statement.execute("LOCK TABLES incumbent_election READ, incumbent_coordinator READ");
+      // On a busy machine the network timeout can come first.
+      List<String> messages = new ArrayList<>();
+      while (messages.size() < 20 && !messages.toString().contains("--single-transaction")) {
+        messages.add(
+            catchThrowable(() -> store.compareAndSet(ORDERS, 1, Stores.record(2, "second")))
+                .getMessage());
+      }
+      assertThat(messages).last().asString().contains("has locked the table incumbent_election");
+    }
+  }
+
   /** Whatever the server's defaults, and whatever people have in their URLs for their programs. */
   @Test
   final void showsNothingThatIsNotCommitted() throws Exception {
@@ -139,6 +164,30 @@ abstract class MysqlContract extends StoreContract {
       Optional<String> server = store.sight(ORDERS).server();
       assertThat(server).isPresent();
       assertThat(store.list("", "", 10)).containsExactly(ORDERS);
+    }
+  }
+
+  @Test
+  final void reportsAWrongPasswordAndAReadOnlyUserAsFinal() throws Exception {
+    String url = emptyDatabase();
+    String database = url.replaceFirst(".*/(\\w+)\\?.*", "$1");
+    String reader = "reader" + database.substring(0, 9);
+    Stores.execute(
+        url,
+        "CREATE USER " + reader + " IDENTIFIED BY 'reader'",
+        "GRANT SELECT ON " + database + ".* TO " + reader);
+    String wrong = url.replace("user=elector", "user=" + reader);
+    try (JdbcLeaseStore owner = Stores.open(url);
+        JdbcLeaseStore stranger = Stores.open(wrong.replace("//", "//127.0.0.1:1,"));
+        JdbcLeaseStore store = Stores.open(wrong.replace("not-to-be-shown", "reader"))) {
+      assertThat(owner.read(ORDERS)).isEmpty();
+      assertThatThrownBy(stranger::clusterId)
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("Access denied")
+          .hasMessageNotContaining("not-to-be-shown");
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
+          .isInstanceOf(StoreDeniedException.class)
+          .hasMessageContaining("INSERT command denied");
     }
   }
 

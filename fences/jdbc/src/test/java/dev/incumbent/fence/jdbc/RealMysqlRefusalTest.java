@@ -2,10 +2,10 @@ package dev.incumbent.fence.jdbc;
 
 import org.junit.jupiter.api.Tag;
 
-@Tag("mariadb")
-final class MysqlRefusalTest extends RefusalContract {
+@Tag("mysql")
+final class RealMysqlRefusalTest extends RefusalContract {
   @Override
   Database database() {
-    return MysqlDatabase.mysql();
+    return MysqlDatabase.realMysql();
   }
 }
