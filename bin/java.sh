@@ -100,6 +100,12 @@ read_arguments() {
 # exec_java JAVA_ARGUMENT…: replaces this shell with the JVM that was found. The first three options keep Java 24
 # and later from warning about the bundled libraries.
 exec_java() {
+  # Java encodes file names in the locale's character set, which is ASCII under cron. The property lets the program
+  # give the caller's locale back to the commands that it starts.
+  if [ -d /usr/lib/locale/C.utf8 ] || [ -d /usr/lib/locale/C.UTF-8 ]; then
+    set -- "-Dincumbent.caller.locale=${LC_ALL+LC_ALL=$LC_ALL}" "$@"
+    export LC_ALL=C.UTF-8
+  fi
   # To create its file for jps and jstat, the JVM leaves the working directory, and stays in /tmp/hsperfdata_USER if it
   # cannot read that directory. Relative paths, such as that of an SQLite file, would silently point there.
   [ -r . ] || vm="$vm -XX:+PerfDisableSharedMem"

@@ -49,6 +49,17 @@ public interface Coordinator extends AutoCloseable {
   List<NodeReport> nodes();
 
   /**
+   * Logs in to the backend and reads its durability settings, for {@code incumbent doctor}. Blocks
+   * for a few round trips, and changes no election. The built-in cluster answers without a call.
+   *
+   * @throws dev.incumbent.error.StoreDeniedException if the backend rejects the login
+   * @throws dev.incumbent.error.IncumbentException if it cannot be reached or used
+   */
+  default BackendReport inspect() {
+    return BackendReport.unknown("");
+  }
+
+  /**
    * Closes every candidacy in the safe order (S-5), then the session. Idempotent. Blocks as long as
    * the drain bounds allow.
    */

@@ -1,8 +1,10 @@
 package dev.incumbent.spi;
 
+import java.util.regex.Pattern;
+import java.util.regex.Matcher;
+import java.util.function.BiFunction;
 import dev.incumbent.election.Coordinator;
 import java.net.URI;
-import java.net.URISyntaxException;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -15,18 +17,21 @@ import java.util.stream.Collectors;
  * path.
  */
 public final class Coordinators {
+  private static final Pattern ADDRESS =
+      Pattern.compile("(?:https?://)?(?<hosts>[^/]+:(?<port>\\d+))/?");
+
   private Coordinators() {}
 
   /**
-   * Connects to the coordinator of {@code uri}, in the background.
+   * Connects to the coordinator of {@code uri}, in the background. {@link CoordinatorUri#of} lists
+   * the spellings that are accepted.
    *
    * @throws IllegalArgumentException if no provider serves its scheme, naming it and the artifact
    *     to add or the schemes that are served, or if the URI is malformed
    */
   public static Coordinator connect(String uri, ClientConfig config) {
     Objects.requireNonNull(config, "config");
-    CoordinatorProvider provider = provider(uri);
-    return provider.connect(parse(uri), config);
+    return withProvider(uri, (provider, parsed) -> provider.connect(parsed, config));
   }
 
   /**
@@ -36,32 +41,70 @@ public final class Coordinators {
    * @throws IllegalArgumentException as {@link #connect} throws it
    */
   public static List<String> schema(String uri) {
-    CoordinatorProvider provider = provider(uri);
-    return provider.schema(parse(uri));
+    return withProvider(uri, CoordinatorProvider::schema);
   }
 
-  private static CoordinatorProvider provider(String uri) {
-    Objects.requireNonNull(uri, "uri");
+  /** No provider has to be careful about what its errors repeat of the URI. */
+  private static <T> T withProvider(String typed, BiFunction<CoordinatorProvider, URI, T> call) {
+    CoordinatorUri uri = CoordinatorUri.of(Objects.requireNonNull(typed, "uri"));
+    CoordinatorProvider provider = provider(uri);
+    try {
+      return call.apply(provider, uri.toUri());
+    } catch (IllegalArgumentException e) {
+      String message = String.valueOf(e.getMessage());
+      String redacted = uri.redact(message);
+      throw redacted.equals(message) ? e : new IllegalArgumentException(redacted);
+    }
+  }
+
+  private static CoordinatorProvider provider(CoordinatorUri uri) {
     TreeMap<String, CoordinatorProvider> providers = new TreeMap<>();
     for (CoordinatorProvider provider : ServiceLoader.load(CoordinatorProvider.class)) {
       providers.put(provider.scheme(), provider);
     }
-    String scheme = uri.substring(0, Math.max(0, uri.indexOf(':')));
-    CoordinatorProvider provider = providers.get(scheme);
+    CoordinatorProvider provider = providers.get(uri.scheme());
     if (provider == null) {
       String served =
           providers.keySet().stream().map(it -> it + ":").collect(Collectors.joining(", "));
       throw new IllegalArgumentException(
-          "coordinator '"
-              + shown(uri)
-              + "' "
-              + missingArtifact(scheme)
-                  .map(it -> "needs dev.incumbent:" + it + " on the class path; without it")
-                  .orElse("has no known scheme:")
-              + " allowed "
-              + (served.isEmpty() ? "none" : served));
+          "coordinator '%s' %s allowed %s"
+              .formatted(uri, whyUnknown(uri), served.isEmpty() ? "none" : served));
     }
     return provider;
+  }
+
+  private static String whyUnknown(CoordinatorUri uri) {
+    Optional<String> artifact = missingArtifact(uri.scheme());
+    if (artifact.isPresent()) {
+      return "needs dev.incumbent:" + artifact.get() + " on the class path; without it";
+    }
+    if (uri.text().matches("(?s)[\\p{Pi}\\p{Pf}„\"'].*")) {
+      return "begins with a quotation mark; remove it, or use plain quotes in a shell:";
+    }
+    return suggestion(uri)
+        .map(it -> "has no known scheme; write " + it + ":")
+        .orElse("has no known scheme:");
+  }
+
+  /** The URI that was probably meant, by the well-known port of an HTTP URL or a bare address. */
+  private static Optional<String> suggestion(CoordinatorUri uri) {
+    String plain = uri.text().replaceAll(",\\s*https?://", ",");
+    Matcher address = ADDRESS.matcher(CoordinatorUri.of(plain).toString());
+    if (!address.matches()) {
+      return Optional.empty();
+    }
+    String hosts = address.group("hosts");
+    String tls = uri.scheme().equals("https") ? "?tls=true" : "";
+    return switch (address.group("port")) {
+      case "2379" -> Optional.of("etcd://" + hosts + tls);
+      case "8500", "8501" -> Optional.of("consul://" + hosts + tls);
+      case "2181" -> Optional.of("zookeeper://" + hosts + "/incumbent");
+      case "5432" -> Optional.of("jdbc:postgresql://" + hosts + "/DATABASE");
+      case "3306" -> Optional.of("jdbc:mysql://" + hosts + "/DATABASE");
+      case "6443" -> Optional.of("kubernetes://NAMESPACE, with the server in the kubeconfig");
+      case "7480" -> Optional.of("incumbent://" + hosts);
+      default -> Optional.empty();
+    };
   }
 
   /** What serves a scheme of ours; an application adds only what it uses. */
@@ -73,26 +116,5 @@ public final class Coordinators {
       case "mem" -> Optional.of("incumbent-test");
       default -> Optional.empty();
     };
-  }
-
-  /** It may hold a password: without settings, and without {@code user:password@}. */
-  private static String shown(String uri) {
-    return uri.replaceFirst("^([a-z]+://)?.*@", "$1").split("[?;]", 2)[0];
-  }
-
-  private static URI parse(String uri) {
-    // To java.net.URI a scheme alone is none; kubernetes: needs no more.
-    boolean isSchemeAlone = uri.indexOf(':') == uri.length() - 1;
-    try {
-      return new URI(isSchemeAlone ? uri + "/" : uri);
-    } catch (URISyntaxException e) {
-      throw new IllegalArgumentException(
-          "coordinator is no URI: "
-              + e.getReason()
-              + " at index "
-              + e.getIndex()
-              + " (a space is written %20, and a percent sign %25)",
-          e);
-    }
   }
 }

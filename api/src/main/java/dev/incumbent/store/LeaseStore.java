@@ -1,5 +1,6 @@
 package dev.incumbent.store;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import java.util.List;
 import java.util.Optional;
@@ -56,6 +57,15 @@ public interface LeaseStore extends AutoCloseable {
    * dev.incumbent.error.LeadershipLostException}.
    */
   String clusterId();
+
+  /**
+   * Logs in and reports whether the storage's settings keep acknowledged writes, for {@code
+   * incumbent doctor}. Fails as a read does. By default the settings are reported as unknown.
+   */
+  default BackendReport inspect() {
+    var unused = clusterId();
+    return BackendReport.unknown("");
+  }
 
   /**
    * The record as it is now: no older than any write, of any client, that was answered before the

@@ -1,5 +1,7 @@
 package dev.incumbent.client;
 
+import java.util.function.Supplier;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
@@ -56,6 +58,7 @@ public final class SessionCoordinator implements Coordinator {
   private final CoordinatorCapabilities capabilities;
   private final Collection<String> addresses;
   private final SessionClient client;
+  private final Supplier<BackendReport> inspection;
 
   /**
    * A coordinator that is reached by that client.
@@ -64,6 +67,20 @@ public final class SessionCoordinator implements Coordinator {
    */
   public SessionCoordinator(
       CoordinatorCapabilities capabilities, Collection<String> addresses, SessionClient client) {
+    this(capabilities, addresses, client, () -> BackendReport.unknown(""));
+  }
+
+  /**
+   * A coordinator whose backend can be inspected.
+   *
+   * @param inspection implements {@link #inspect}
+   */
+  public SessionCoordinator(
+      CoordinatorCapabilities capabilities,
+      Collection<String> addresses,
+      SessionClient client,
+      Supplier<BackendReport> inspection) {
+    this.inspection = inspection;
     this.capabilities = capabilities;
     this.addresses = addresses;
     this.client = client;
@@ -109,6 +126,11 @@ public final class SessionCoordinator implements Coordinator {
       askUnasked(reports);
     }
     return List.copyOf(reports.values());
+  }
+
+  @Override
+  public BackendReport inspect() {
+    return inspection.get();
   }
 
   @Override

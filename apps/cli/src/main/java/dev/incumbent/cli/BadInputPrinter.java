@@ -9,16 +9,16 @@ import picocli.CommandLine.ParameterException;
  * Says what was wrong with the command line, as JSON if the line asked for it, and exits with 2.
  */
 final class BadInputPrinter implements IParameterExceptionHandler {
-  private final Surroundings surroundings;
+  private final GlobalOptions options;
 
-  BadInputPrinter(Surroundings surroundings) {
-    this.surroundings = surroundings;
+  BadInputPrinter(GlobalOptions options) {
+    this.options = options;
   }
 
   @Override
   public int handleParseException(ParameterException thrown, String[] args) {
     boolean json = Arrays.asList(args).contains("--json");
-    Output output = new Output(surroundings.out(), surroundings.err(), json, false);
+    Output output = options.output(json);
     output.failure(BadInput.of(String.valueOf(thrown.getMessage())));
     if (!json) {
       output.warn("see 'incumbent " + subcommand(thrown) + "--help'");

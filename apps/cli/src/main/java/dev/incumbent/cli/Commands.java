@@ -1,5 +1,6 @@
 package dev.incumbent.cli;
 
+import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.command.BackupCommand;
 import dev.incumbent.cli.command.CompletionCommand;
 import dev.incumbent.cli.command.ConfirmDeadCommand;
@@ -39,6 +40,7 @@ final class Commands {
           ServerCommand.class,
           DevCommand.class,
           StatusCommand.class,
+          DoctorCommand.class,
           ListCommand.class,
           ShowCommand.class,
           ObserveCommand.class,

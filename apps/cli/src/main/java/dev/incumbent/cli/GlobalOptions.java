@@ -1,5 +1,8 @@
 package dev.incumbent.cli;
 
+import java.util.function.UnaryOperator;
+import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
@@ -56,6 +59,12 @@ public final class GlobalOptions {
 
   private Surroundings surroundings = Surroundings.ofProcess();
 
+  private UnaryOperator<String> redactor = Secrets::mask;
+
+  void redactor(UnaryOperator<String> value) {
+    redactor = value;
+  }
+
   void surroundings(Surroundings value) {
     surroundings = value;
   }
@@ -65,7 +74,11 @@ public final class GlobalOptions {
   }
 
   public Output output() {
-    return new Output(surroundings.out(), surroundings.err(), json, quiet);
+    return output(json);
+  }
+
+  Output output(boolean asJson) {
+    return new Output(surroundings.out(), surroundings.err(), asJson, quiet, redactor);
   }
 
   /** The timeout that was given, if one was. */
@@ -73,7 +86,7 @@ public final class GlobalOptions {
     return Optional.ofNullable(timeout);
   }
 
-  /** The coordinator's URI: given, from the environment, or the default. */
+  /** The coordinator's URI: given, from the environment, or the default. It may hold a password. */
   public String coordinatorUri() {
     if (coordinator != null) {
       return coordinator;
@@ -84,6 +97,16 @@ public final class GlobalOptions {
   /** The URI of {@code --coordinator}, if that option was given. */
   public Optional<String> givenCoordinatorUri() {
     return Optional.ofNullable(coordinator);
+  }
+
+  /** The coordinator's URI in the form that may be printed. */
+  public CoordinatorUri coordinator() {
+    return CoordinatorUri.of(coordinatorUri());
+  }
+
+  /** Whether the coordinator is the built-in cluster, and not a store. */
+  public boolean isBuiltInCluster() {
+    return coordinator().scheme().equals("incumbent");
   }
 
   /** Connects with the timeout given, or 5 s. */
@@ -98,7 +121,15 @@ public final class GlobalOptions {
 
   /** Connects with these timings. */
   public Coordinator connect(Optional<Duration> callTimeout, LeaseTimings timings) {
-    MariadbDriver.requireFor(coordinatorUri());
+    String uri = coordinator().text();
+    MariadbDriver.requireFor(uri);
+    if (!ProcessText.isUtf8(uri)) {
+      throw new IllegalArgumentException(
+          "$" + COORDINATOR_VARIABLE + " is not valid UTF-8. Write it in UTF-8 or ASCII");
+    }
+    if (uri.matches("(?s)jdbc:(sqlite:|h2:(?!tcp:|ssl:|mem:)).*")) {
+      ProcessText.requireEncodable("coordinator", coordinator().toString());
+    }
     return Coordinators.connect(
         coordinatorUri(), new ClientConfig(timings, ProcessLabel.ofThisProcess(), callTimeout));
   }

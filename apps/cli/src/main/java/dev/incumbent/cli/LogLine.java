@@ -1,5 +1,7 @@
 package dev.incumbent.cli;
 
+import java.util.function.UnaryOperator;
+import dev.incumbent.spi.Secrets;
 import java.text.MessageFormat;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
@@ -29,6 +31,13 @@ public final class LogLine extends Formatter {
 
   private static final int MOST_CAUSES = 8;
 
+  private static volatile UnaryOperator<String> redactor = Secrets::mask;
+
+  /** Sets what removes secrets from every line of this process, drivers' lines included. */
+  static void redactWith(UnaryOperator<String> value) {
+    redactor = value;
+  }
+
   @Override
   public String format(LogRecord event) {
     StringBuilder line = new StringBuilder(TIME.format(event.getInstant()));
@@ -42,7 +51,7 @@ public final class LogLine extends Formatter {
       }
       cause = cause.getCause();
     }
-    return line.toString().strip().replaceAll("\\s*\\R\\s*", " | ") + System.lineSeparator();
+    return redactor.apply(line.toString()).strip().replaceAll("\\s*\\R\\s*", " | ") + System.lineSeparator();
   }
 
   /** Numbers as they are, without the separators and digits of a locale. */

@@ -1,5 +1,7 @@
 package dev.incumbent.cli;
 
+import picocli.CommandLine.TypeConversionException;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import picocli.CommandLine;
@@ -37,12 +39,15 @@ public final class Main {
     System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     HostNames.believeBriefly();
     LogLevels.configure();
-    System.exit(execute(Surroundings.ofProcess(), args));
+    Surroundings surroundings = Surroundings.ofProcess();
+    String[] arguments = ProcessText.arguments(args);
+    LogLine.redactWith(new Redactor(surroundings.environment(), arguments));
+    System.exit(execute(surroundings, arguments));
   }
 
   /** Runs the command line; returns the exit code. */
   public static int execute(Surroundings surroundings, String... args) {
-    return commandLine(surroundings, Commands.neededFor(args)).execute(args);
+    return commandLine(surroundings, Commands.neededFor(args), args).execute(args);
   }
 
   /** The commands with their options, ready to run. */
@@ -50,17 +55,28 @@ public final class Main {
     return commandLine(surroundings, Commands.all());
   }
 
-  private static CommandLine commandLine(Surroundings surroundings, List<Class<?>> commands) {
+  private static CommandLine commandLine(Surroundings surroundings, List<Class<?>> commands, String... args) {
     Main main = new Main(surroundings);
+    main.options.redactor(new Redactor(surroundings.environment(), args));
     CommandLine commandLine = new CommandLine(main, new CommandFactory(main.options));
     commands.forEach(commandLine::addSubcommand);
     commandLine.setOut(surroundings.outWriter());
     commandLine.setErr(surroundings.errWriter());
+    commandLine.registerConverter(Path.class, Main::path);
+    commandLine.setExecutionStrategy(new ArgumentCheck());
     commandLine.setCaseInsensitiveEnumValuesAllowed(true);
     // An argument that begins with '@' is the user's, or the command's that `run` starts.
     commandLine.setExpandAtFiles(false);
     commandLine.setExecutionExceptionHandler(new FailurePrinter(main.options));
-    commandLine.setParameterExceptionHandler(new BadInputPrinter(surroundings));
+    commandLine.setParameterExceptionHandler(new BadInputPrinter(main.options));
     return commandLine;
+  }
+
+  private static Path path(String text) {
+    try {
+      return ProcessText.path(text);
+    } catch (IllegalArgumentException e) {
+      throw new TypeConversionException(e.getMessage());
+    }
   }
 }

@@ -83,7 +83,8 @@ public final class StoreCoordinators {
         capabilities,
         addresses,
         SessionClient.start(
-            settings, clocks, random::nextLong, tell -> StoreNode.start(setup, tell)));
+            settings, clocks, random::nextLong, tell -> StoreNode.start(setup, tell)),
+        store::inspect);
   }
 
   private static CoordinatorCapabilities capabilities(StoreCapabilities store) {

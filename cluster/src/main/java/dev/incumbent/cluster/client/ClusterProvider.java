@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.client;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SessionClient;
 import dev.incumbent.client.SessionCoordinator;
@@ -59,7 +60,8 @@ public final class ClusterProvider implements CoordinatorProvider {
           CAPABILITIES,
           addresses,
           SessionClient.start(
-              settings, clocks, random, tell -> new ClientConnections(addresses, tell)));
+              settings, clocks, random, tell -> new ClientConnections(addresses, tell)),
+          () -> BackendReport.durable("a majority of the nodes syncs every write to disk"));
     }
   }
 }

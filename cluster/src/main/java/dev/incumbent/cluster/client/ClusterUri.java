@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.client;
 
+import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
 import java.util.ArrayList;
 import java.util.LinkedHashSet;
@@ -27,6 +28,9 @@ final class ClusterUri {
     if (uri.getAuthority() == null || !(path == null || path.isEmpty() || path.equals("/"))) {
       throw malformed(uri, "it names no nodes, or a path");
     }
+    if (uri.getAuthority().contains("@")) {
+      throw malformed(uri, "the built-in cluster takes no user or password");
+    }
     LinkedHashSet<String> addresses = new LinkedHashSet<>();
     for (String part : uri.getAuthority().split(",", -1)) {
       try {
@@ -47,7 +51,7 @@ final class ClusterUri {
     if (query.equals("wall-clock=ignored")) {
       return false;
     }
-    throw malformed(uri, "its query is '" + query + "'");
+    throw malformed(uri, "its only setting is wall-clock=watched or wall-clock=ignored");
   }
 
   /**
@@ -77,6 +81,6 @@ final class ClusterUri {
 
   private static IllegalArgumentException malformed(URI uri, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + uri + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + CoordinatorUri.of(uri.toString()) + "' is refused: " + why + ": " + FORM);
   }
 }

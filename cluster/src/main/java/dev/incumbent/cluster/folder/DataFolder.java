@@ -65,6 +65,26 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /**
+   * Reads the identity of the node in a directory without locking or changing it.
+   *
+   * @return empty if the directory is missing or empty
+   */
+  public static Optional<NodeIdentity> findIdentity(Path folder) throws IOException {
+    Path file = folder.resolve(IdentityFile.NAME);
+    if (Files.exists(file)) {
+      return Optional.of(new IdentityFile(file).decode(Files.readAllBytes(file)));
+    }
+    SortedSet<String> others = entries(folder);
+    if (!others.isEmpty()) {
+      throw StartRefusals.folder(
+          folder,
+          "has no file '" + IdentityFile.NAME + "' but has " + others,
+          "use an empty folder, or the whole folder of a node");
+    }
+    return Optional.empty();
+  }
+
+  /**
    * Takes hold of the folder and notes one more start in it; makes it, and in it a new random node
    * id, if it is missing or empty.
    */
@@ -111,17 +131,11 @@ public final class DataFolder implements AutoCloseable {
 
   private static NodeIdentity identity(Path folder, DurableFiles files, RandomSource random)
       throws IOException {
+    Optional<NodeIdentity> found = findIdentity(folder);
+    if (found.isPresent()) {
+      return found.get();
+    }
     Path file = folder.resolve(IdentityFile.NAME);
-    if (Files.exists(file)) {
-      return new IdentityFile(file).decode(Files.readAllBytes(file));
-    }
-    SortedSet<String> others = entries(folder);
-    if (!others.isEmpty()) {
-      throw StartRefusals.folder(
-          folder,
-          "has no file '" + IdentityFile.NAME + "' but has " + others,
-          "use an empty folder, or the whole folder of a node");
-    }
     NodeIdentity made = new NodeIdentity(RandomId.draw(random), Optional.empty());
     files.replace(file, new IdentityFile(file).encode(made));
     return made;

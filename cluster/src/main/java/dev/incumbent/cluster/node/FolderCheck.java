@@ -1,5 +1,8 @@
 package dev.incumbent.cluster.node;
 
+import java.util.Optional;
+import java.nio.file.Path;
+import java.nio.file.Files;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
@@ -41,11 +44,35 @@ final class FolderCheck {
         }
       }
     } catch (IOException e) {
-      throw StartRefusals.refusal(
-          "data folder " + config.data() + " cannot be used: " + e,
-          config.data().toString(),
-          "name a folder that this process can read and write");
+      throw unusable(config, e.toString());
     }
+  }
+
+  /** Checks what can be checked without creating, locking or changing the directory. */
+  static void inspect(NodeConfig config) {
+    Path existing = config.data().toAbsolutePath();
+    while (!Files.exists(existing) && existing.getParent() != null) {
+      existing = existing.getParent();
+    }
+    if (!Files.isDirectory(existing) || !Files.isWritable(existing)) {
+      throw unusable(config, existing + " is not a directory that this user can write to");
+    }
+    try {
+      Optional<NodeIdentity> identity = DataFolder.findIdentity(config.data());
+      if (identity.isEmpty() && !config.bootstrap()) {
+        throw emptyFolder(config, "is empty");
+      }
+      identity.ifPresent(it -> requireFits(config, it));
+    } catch (IOException e) {
+      throw unusable(config, e.toString());
+    }
+  }
+
+  private static RuntimeException unusable(NodeConfig config, String why) {
+    return StartRefusals.refusal(
+        "data folder " + config.data() + " cannot be used: " + why,
+        config.data().toString(),
+        "name a folder that this process can read and write");
   }
 
   private static void requireFits(NodeConfig config, NodeIdentity identity) {

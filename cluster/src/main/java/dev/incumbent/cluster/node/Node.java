@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.node;
 
+import java.util.List;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.IncumbentException;
@@ -56,6 +57,22 @@ public final class Node implements CoordinatorSource, AutoCloseable {
     Node node = new Node(config);
     node.runtime.start();
     return node;
+  }
+
+  /**
+   * Validates a configuration against this JVM, the listen policy and the data directory. It binds
+   * no port, and locks and changes no file, so the node may be running.
+   *
+   * <p>NOT checked: whether the ports are free, the log is intact, or the peers agree.
+   *
+   * @return warnings about what would not stop the node from starting
+   * @throws dev.incumbent.error.RejectedException if {@link #start} would throw it
+   */
+  public static List<String> check(NodeConfig config) {
+    NodeRuntime.MemoryAccess.require();
+    new ListenPolicy(config.insecureNetwork()).requireAllowed(config.listen());
+    FolderCheck.inspect(config);
+    return ListenPolicy.unreachable(config.listen(), config.peers()).stream().toList();
   }
 
   /** Its front address, {@code host:port}. */

@@ -361,7 +361,7 @@ final class NodeRuntime {
    * Whether this JVM lets the Raft library read memory by {@code sun.misc.Unsafe}. Where it does
    * not a node would run, and never elect or follow anybody.
    */
-  private static final class MemoryAccess {
+  static final class MemoryAccess {
     private static final String NEEDED =
         UnsafeByteOperations.class.getPackageName() + ".UnsafeUtil";
 

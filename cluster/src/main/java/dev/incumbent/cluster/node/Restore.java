@@ -9,7 +9,8 @@ import dev.incumbent.core.machine.Backup;
 import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.machine.StateConfig;
 import java.io.BufferedInputStream;
-import java.io.ByteArrayInputStream;
+import java.io.ByteArrayOutputStream;
+import java.io.FilterInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -59,12 +60,11 @@ public final class Restore {
    *     the folder is not that of a new node
    */
   public static Summary prepare(Path backup, Path data) {
-    try {
-      byte[] bytes = Files.readAllBytes(backup);
-      Backup read = read(backup, new ByteArrayInputStream(bytes), StateConfig.defaults());
+    try (CopyingStream in = new CopyingStream(Files.newInputStream(backup))) {
+      Backup read = read(backup, in, StateConfig.defaults());
       requireId(backup, read);
       try (DataFolder folder = DataFolder.open(data, SystemSources.ofMachine().random())) {
-        folder.keepCopy(bytes);
+        folder.keepCopy(in.copy.toByteArray());
       }
       CoordinatorState state = read.state();
       return new Summary(
@@ -79,6 +79,34 @@ public final class Restore {
           "backup " + backup + " cannot be restored to " + data + ": " + reason(e),
           backup.toString(),
           "name a backup that this process can read, and a folder that it can write");
+    }
+  }
+
+  /** Keeps what was read: a pipe is read only once, and a wrong file only up to its first error. */
+  private static final class CopyingStream extends FilterInputStream {
+    private final ByteArrayOutputStream copy = new ByteArrayOutputStream();
+
+    CopyingStream(InputStream in) {
+      super(in);
+    }
+
+    @Override
+    public int read() throws IOException {
+      byte[] one = new byte[1];
+      return read(one, 0, 1) < 0 ? -1 : Byte.toUnsignedInt(one[0]);
+    }
+
+    @Override
+    public int read(byte[] buffer, int offset, int length) throws IOException {
+      int count = in.read(buffer, offset, length);
+      copy.write(buffer, offset, Math.max(0, count));
+      return count;
+    }
+
+    /** The channel of a pipe fails when it is asked for its position. */
+    @Override
+    public int available() {
+      return 0;
     }
   }
 

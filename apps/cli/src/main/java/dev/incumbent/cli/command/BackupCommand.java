@@ -1,5 +1,8 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.Failure;
+import dev.incumbent.cli.ExitCode;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
@@ -23,7 +26,7 @@ import picocli.CommandLine.Parameters;
     description =
         "Writes the coordinator's whole replicated state, as of one log index, to a new file.")
 public final class BackupCommand implements Runnable {
-  @Parameters(index = "0", paramLabel = "FILE", description = "The file; it must not exist.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "A new file, or - for stdout.")
   private Path file = Path.of("");
 
   private final GlobalOptions options;
@@ -34,6 +37,10 @@ public final class BackupCommand implements Runnable {
 
   @Override
   public void run() {
+    if (file.toString().equals("-")) {
+      toStdout();
+      return;
+    }
     Path target = file.toAbsolutePath();
     Path folder = target.getParent();
     if (Files.exists(target)) {
@@ -47,6 +54,21 @@ public final class BackupCommand implements Runnable {
       Bytes bytes = Waiting.on(coordinator.elections().backup());
       write(bytes, folder, target);
       options.output().answer(() -> file + ": " + bytes.length() + " bytes", () -> object(bytes));
+    }
+  }
+
+  private void toStdout() {
+    try (Coordinator coordinator = options.connect()) {
+      Bytes bytes = Waiting.on(coordinator.elections().backup());
+      options.output().raw(bytes.toArray());
+      if (options.surroundings().out().checkError()) {
+        throw new CommandFailedException(
+            ExitCode.FAILED,
+            Failure.of(
+                FailureCode.UNAVAILABLE,
+                "stdout is closed or its disk is full, so the backup is incomplete"));
+      }
+      options.output().note("wrote " + bytes.length() + " bytes to stdout");
     }
   }
 

@@ -10,7 +10,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "completion",
     description =
-        "Prints a completion script: source it, as in: source <(incumbent completion bash)")
+        {"Prints a shell completion script.", "Load it with: source <(incumbent completion bash)"})
 public final class CompletionCommand implements Runnable {
   /** The shells that the script is for; it is one script, and turns itself to zsh there. */
   enum ShellName {

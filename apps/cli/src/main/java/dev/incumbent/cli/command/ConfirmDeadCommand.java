@@ -12,9 +12,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "confirm-dead",
     description = {
-      "States that every process of the leadership with that token is dead: if it is the current one,",
-      "it ends at once, and the next leader need not fence it. Say it only if you made sure: a process",
-      "that still runs could write where no fence is."
+      "Confirms that every process of a leadership is dead.",
+      "The current leadership ends immediately, and the next leader does not fence it.",
+      "Make sure first: a process that still runs could write where there is no fence."
     })
 public final class ConfirmDeadCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

@@ -11,8 +11,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "retire",
     description = {
-      "States that nothing can write through that fence any more: no leader claims it for its",
-      "predecessors' sake. A candidate that registers it still claims it as its own."
+      "Confirms that nothing can write through a fence any more.",
+      "Leaders no longer claim it for their predecessors. A candidate that registers it still claims it."
     })
 public final class FenceRetireCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

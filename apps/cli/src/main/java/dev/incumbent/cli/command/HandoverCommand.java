@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "handover",
     description = {
-      "Asks the holder to stop its work and hand the election to the candidate named;",
-      "returns when another leads. Exits with 1 if the named one was passed over."
+      "Asks the holder to stop its work and hand the election over to a candidate.",
+      "Returns when another candidate leads. Exits with 1 if the named one was passed over."
     },
     footer = "Waits without bound unless --timeout is given; then exits with 4 when it has passed.")
 public final class HandoverCommand implements Runnable {

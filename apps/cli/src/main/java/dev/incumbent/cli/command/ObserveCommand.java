@@ -24,8 +24,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "observe",
     description = {
-      "Prints what happens in the elections named, or in all: in order, without a gap,",
-      "or a 'resync' with the elections as they are."
+      "Prints the events of the named elections, or of all.",
+      "Events are in order and without a gap; otherwise a 'resync' shows the current state."
     },
     footer = "Ends by a signal, or with 0 after --timeout if it is given.")
 public final class ObserveCommand implements Runnable {
@@ -44,7 +44,7 @@ public final class ObserveCommand implements Runnable {
   @Override
   public void run() {
     List<ElectionName> names = elections.stream().map(ElectionName::new).toList();
-    Printer printer = new Printer(options.output(), options.coordinatorUri());
+    Printer printer = new Printer(options.output(), options.coordinator().toString());
     try (Coordinator coordinator = options.connectWithoutBound()) {
       Observation observation = coordinator.elections().observe(names, printer);
       try {

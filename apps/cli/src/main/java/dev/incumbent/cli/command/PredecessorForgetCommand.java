@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "forget",
     description = {
-      "States that nothing of the ended leadership with that token can write any more:",
-      "no leader claims its fences, or acts against its processes."
+      "Confirms that an ended leadership can no longer write.",
+      "Later leaders neither claim its fences nor act against its processes."
     })
 public final class PredecessorForgetCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

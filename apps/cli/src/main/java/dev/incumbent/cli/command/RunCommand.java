@@ -30,6 +30,8 @@ import picocli.CommandLine.Parameters;
 /** {@code run}: runs a command only while leading. */
 @Command(
     name = "run",
+    customSynopsis = "incumbent run [OPTIONS] ELECTION -- COMMAND [ARGUMENT...]",
+    preprocessor = CommandSeparator.class,
     description = {
       "Runs a command only while this process leads the election, and waits for its turn.",
       "The command finds INCUMBENT_TOKEN, _GRANT, _ELECTION, _CANDIDATE and _COORDINATOR in its environment."

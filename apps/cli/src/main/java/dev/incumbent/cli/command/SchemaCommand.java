@@ -12,8 +12,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "schema",
     description = {
-      "Prints the statements that make the tables of a coordinator in a database, for those who make",
-      "them by hand; they are the ones that it runs itself when the tables are missing. Contacts nothing."
+      "Prints the SQL that creates the election tables.",
+      "These are the statements that run automatically when the tables are missing. Contacts nothing."
     })
 public final class SchemaCommand implements Runnable {
   @Parameters(

@@ -1,5 +1,8 @@
 package dev.incumbent.cli.command;
 
+import java.util.stream.Collectors;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.Failure;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.DurationConverter;
@@ -30,7 +33,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "status",
     description =
-        "Shows each node; exits with 0 only if there is a quorum and a ready leader, else 3.")
+        "Shows the coordinator's nodes; exits with 0 only if it can hold elections, else 3.")
 public final class StatusCommand implements Callable<Integer> {
   private static final long POLL_MILLIS = 100;
   private static final int MAX_NOTABLE = 100;
@@ -56,7 +59,11 @@ public final class StatusCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     try (Coordinator coordinator = options.connect()) {
       List<NodeReport> reports = poll(coordinator);
-      print(reports, hasQuorum(reports) ? notable(coordinator) : List.of());
+      boolean store = !options.isBuiltInCluster();
+      if (store && !isServing(reports)) {
+        reports = withCause(reports, coordinator);
+      }
+      print(reports, hasQuorum(reports) ? notable(coordinator) : List.of(), store);
       return isServing(reports) ? ExitCode.DONE : ExitCode.UNREACHABLE;
     }
   }
@@ -82,9 +89,16 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
-  private void print(List<NodeReport> reports, List<Elections.Listed> notable) {
+  /** A store's one node is part of this client, so only the store can report what is wrong. */
+  private List<NodeReport> withCause(List<NodeReport> reports, Coordinator coordinator) {
+    String cause = options.output().redact(coordinator.health().why());
+    Optional<Failure> failure = Optional.of(Failure.of(FailureCode.UNAVAILABLE, cause));
+    return reports.stream().map(r -> new NodeReport(r.address(), r.view(), failure)).toList();
+  }
+
+  private void print(List<NodeReport> reports, List<Elections.Listed> notable, boolean store) {
     Output output = options.output();
-    output.answer(() -> text(reports, notable), () -> object(reports, notable));
+    output.answer(() -> store ? storeText(reports, notable) : text(reports, notable), () -> object(reports, notable));
     for (NodeReport report : reports) {
       if (report.view().map(NodeView::insecure).orElse(false)) {
         output.warn(
@@ -96,13 +110,24 @@ public final class StatusCommand implements Callable<Integer> {
     }
   }
 
+  private static String storeText(List<NodeReport> reports, List<Elections.Listed> notable) {
+    NodeReport store = reports.get(0);
+    return attention(notable)
+        + (isServing(reports)
+            ? store.address() + "  available  cluster id " + store.view().orElseThrow().cluster()
+            : "unavailable: " + store.failure().map(Failure::message).orElse(store.address()));
+  }
+
+  private static String attention(List<Elections.Listed> notable) {
+    return notable.stream()
+        .map(it -> it.view().election() + "  " + ConditionsText.brief(it.view()) + "\n")
+        .collect(Collectors.joining());
+  }
+
   private static String text(List<NodeReport> reports, List<Elections.Listed> notable) {
     StringBuilder text = new StringBuilder();
     reports.forEach(report -> text.append(NodeText.line(report)).append('\n'));
-    for (Elections.Listed listed : notable) {
-      String brief = ConditionsText.brief(listed.view());
-      text.append(listed.view().election()).append("  ").append(brief).append('\n');
-    }
+    text.append(attention(notable));
     long heldOff = heldOffMillis(reports);
     text.append(
         heldOff == 0 ? "" : "restored: nothing is granted for another " + heldOff + " ms\n");

@@ -23,8 +23,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "move",
     description = {
-      "Moves a fence in a SQL database to another election or coordinator: its scope then takes the",
-      "tokens of that one only, and only above a floor that is higher than every token it has had."
+      "Moves a fence in a SQL database to another election or coordinator.",
+      "Its scope then accepts only that election's tokens, above a floor higher than all earlier ones."
     },
     footer = "The password, if there is one, is taken from $" + FenceMoveCommand.PASSWORD + ".")
 public final class FenceMoveCommand implements Runnable {

@@ -17,8 +17,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "gameday",
     description = {
-      "Disturbs a running election on purpose, undoes it, and reports what it did to whom, who led",
-      "when, and whether each rule held. Without --yes it only says what it would do."
+      "Disturbs a running election on purpose, undoes that, and reports the outcome.",
+      "The report shows who led when, and whether each rule held. Without --yes it only prints the plan."
     },
     footer = {
       "",

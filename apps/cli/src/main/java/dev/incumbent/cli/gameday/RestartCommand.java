@@ -1,5 +1,6 @@
 package dev.incumbent.cli.gameday;
 
+import dev.incumbent.cli.ProcessText;
 import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -13,7 +14,7 @@ final class RestartCommand {
   /** Starts it and leaves it alone: it may be the very process that was ended, and go on. */
   static void start(String command, String node) {
     ProcessBuilder builder =
-        new ProcessBuilder(List.of("/bin/sh", "-c", command))
+        ProcessText.inCallerLocale(new ProcessBuilder(List.of("/bin/sh", "-c", command)))
             .redirectInput(Redirect.from(new File("/dev/null")))
             .redirectOutput(Redirect.DISCARD)
             .redirectError(Redirect.DISCARD);

@@ -1,5 +1,8 @@
 package dev.incumbent.cli.http;
 
+import java.util.concurrent.Future;
+import java.util.Queue;
+import java.util.ArrayDeque;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.cli.CommandFailedException;
@@ -19,13 +22,13 @@ import java.util.function.Supplier;
  * A few pages that are made anew for each request, by the JDK's own HTTP server. They can be read
  * only, and by whoever reaches the port.
  *
- * <p>Bounds: few threads, few waiting requests, a few seconds for a request to arrive and be read.
+ * <p>Bounds: a request has 5 s to arrive and 5 s to be read, and holds a thread meanwhile. When all
+ * {@value #THREADS} are taken, a new request evicts the oldest, so slow clients cannot starve a probe.
  *
  * <p>Threads: pages are made on threads of the server's own, several at a time.
  */
 public final class HttpPages implements AutoCloseable {
-  private static final int THREADS = 4;
-  private static final int MOST_WAITING = 64;
+  private static final int THREADS = 64;
   private static final int NOT_FOUND = 404;
   private static final int NOT_ALLOWED = 405;
   private static final int FAILED = 500;
@@ -33,21 +36,20 @@ public final class HttpPages implements AutoCloseable {
 
   private final HttpServer server;
   private final ThreadPoolExecutor threads;
+  private final Queue<Future<?>> requests = new ArrayDeque<>();
   private final SortedMap<String, Supplier<HttpPage>> pages;
 
   private HttpPages(HttpServer server, SortedMap<String, Supplier<HttpPage>> pages) {
     this.server = server;
     this.pages = new TreeMap<>(pages);
-    // What is too much is served by the thread that accepts: others wait in the system's queue.
     this.threads =
         new ThreadPoolExecutor(
             THREADS,
             THREADS,
             1,
             TimeUnit.SECONDS,
-            new ArrayBlockingQueue<>(MOST_WAITING),
-            task -> Daemon.thread("incumbent-http", task),
-            new ThreadPoolExecutor.CallerRunsPolicy());
+            new ArrayBlockingQueue<>(THREADS),
+            task -> Daemon.thread("incumbent-http", task));
     threads.allowCoreThreadTimeOut(true);
   }
 
@@ -62,7 +64,7 @@ public final class HttpPages implements AutoCloseable {
       HttpServer server = HttpServer.create(new InetSocketAddress(at.host(), at.port()), 0);
       HttpPages serving = new HttpPages(server, pages);
       server.createContext("/", serving::answer);
-      server.setExecutor(serving.threads);
+      server.setExecutor(serving::admit);
       server.start();
       return serving;
     } catch (IOException | RuntimeException e) {
@@ -82,16 +84,28 @@ public final class HttpPages implements AutoCloseable {
     }
   }
 
+  /** The interrupt closes the connection from which the evicted request is still being read. */
+  private synchronized void admit(Runnable request) {
+    requests.removeIf(Future::isDone);
+    if (requests.size() >= THREADS) {
+      requests.remove().cancel(true);
+      threads.purge();
+    }
+    requests.add(threads.submit(request));
+  }
+
   private void answer(HttpExchange exchange) throws IOException {
     try (exchange) {
       String method = exchange.getRequestMethod();
       boolean head = method.equals("HEAD");
+      // HAProxy probes with OPTIONS by default, and needs the same status as a GET.
       HttpPage page =
-          head || method.equals("GET")
+          head || method.equals("GET") || method.equals("OPTIONS")
               ? page(exchange.getRequestURI().getPath())
-              : HttpPage.line(NOT_ALLOWED, "only GET and HEAD are allowed");
+              : HttpPage.line(NOT_ALLOWED, "only GET, HEAD and OPTIONS are allowed");
       byte[] bytes = page.bytes();
       exchange.getResponseHeaders().set("Content-Type", page.contentType());
+      exchange.getResponseHeaders().set("Allow", "GET, HEAD, OPTIONS");
       exchange.getResponseHeaders().set("Cache-Control", "no-store");
       exchange.sendResponseHeaders(page.status(), head ? NO_BODY : bytes.length);
       if (!head) {

@@ -1,5 +1,7 @@
 package dev.incumbent.cli.output;
 
+import java.util.function.UnaryOperator;
+import dev.incumbent.spi.Secrets;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
@@ -22,8 +24,16 @@ public final class Output {
   private final PrintStream err;
   private final boolean json;
   private final boolean quiet;
+  private final UnaryOperator<String> redactor;
 
   public Output(PrintStream out, PrintStream err, boolean json, boolean quiet) {
+    this(out, err, json, quiet, Secrets::mask);
+  }
+
+  /** An output whose notes, warnings and errors pass through {@code redactor}. */
+  public Output(
+      PrintStream out, PrintStream err, boolean json, boolean quiet, UnaryOperator<String> redactor) {
+    this.redactor = redactor;
     this.out = out;
     this.err = err;
     this.json = json;
@@ -50,7 +60,7 @@ public final class Output {
   /** Says something that is not the answer. */
   public void note(String line) {
     if (!quiet) {
-      println(err, "incumbent: " + line);
+      println(err, "incumbent: " + redact(line));
     }
   }
 
@@ -63,12 +73,20 @@ public final class Output {
 
   /** Says what must be heard, even by those who asked for quiet. */
   public void warn(String line) {
-    println(err, "incumbent: " + line);
+    println(err, "incumbent: " + redact(line));
   }
 
   /** Says why a command failed. */
   public void failure(Failure failure) {
-    println(err, json ? GSON.toJson(Json.error(failure)) : "incumbent: " + failure.message());
+    Failure shown =
+        new Failure(
+            failure.code(), redact(failure.message()), redact(failure.value()), failure.allowed());
+    println(err, json ? GSON.toJson(Json.error(shown)) : "incumbent: " + shown.message());
+  }
+
+  /** Removes secrets from a message that becomes part of an answer. */
+  public String redact(String message) {
+    return redactor.apply(message);
   }
 
   private static void println(PrintStream stream, String line) {

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.cli.ProcessText;
 import dev.incumbent.election.HealthCheck;
 import java.io.File;
 import java.io.IOException;
@@ -26,7 +27,7 @@ public final class HealthCommand implements HealthCheck {
   @Override
   public void check() throws IOException, InterruptedException {
     Process process =
-        new ProcessBuilder(List.of("/bin/sh", "-c", command))
+        ProcessText.inCallerLocale(new ProcessBuilder(List.of("/bin/sh", "-c", command)))
             .redirectInput(Redirect.from(new File("/dev/null")))
             .redirectOutput(Redirect.DISCARD)
             .redirectError(Redirect.DISCARD)

@@ -1,5 +1,8 @@
 package dev.incumbent.cli.server;
 
+import java.nio.file.NoSuchFileException;
+import java.nio.file.AccessDeniedException;
+import java.io.InputStream;
 import dev.incumbent.cli.CommandFailedException;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -18,6 +21,8 @@ import java.util.Locale;
  */
 final class ConfigText {
   private static final int LAST_ASCII = 127;
+  private static final int MAX_BYTES = 1 << 18;
+  private static final String TYPOGRAPHIC_QUOTES = "“”„‘’‚«»";
 
   /** An encoding, and the mark with which a file in it begins, a character a byte. */
   private record Mark(String bytes, Charset charset) {
@@ -59,16 +64,23 @@ final class ConfigText {
   }
 
   private static byte[] bytes(Path file) {
-    try {
-      return Files.readAllBytes(file);
+    String problem;
+    try (InputStream in = Files.newInputStream(file)) {
+      byte[] bytes = in.readNBytes(MAX_BYTES + 1);
+      if (bytes.length <= MAX_BYTES) {
+        return bytes;
+      }
+      problem = "is too large for a configuration";
+    } catch (NoSuchFileException e) {
+      problem = "does not exist";
+    } catch (AccessDeniedException e) {
+      problem = "is not readable by this user";
     } catch (IOException e) {
-      throw CommandFailedException.badInput(
-          "file '"
-              + file
-              + "' cannot be read ("
-              + e
-              + "): allowed a file that this process can read");
+      problem = "cannot be read (" + e.getMessage() + ")";
     }
+    throw CommandFailedException.badInput(
+        "file '%s' %s: allowed a readable YAML file of at most %d KiB"
+            .formatted(file, problem, MAX_BYTES >> 10));
   }
 
   private static ConfigText decode(Path file, byte[] bytes) {
@@ -101,6 +113,9 @@ final class ConfigText {
       requireKnown(c, number, i + 1);
       if (quote == 0) {
         requirePlain(c, number, i + 1);
+        if (mayBegin && TYPOGRAPHIC_QUOTES.indexOf(c) >= 0) {
+          throw refused("has the typographic quote " + c, number, i + 1, "plain quotes, \" or '");
+        }
         quote = mayBegin && (c == '"' || c == '\'') ? c : 0;
       } else if (c == quote) {
         quote = 0;

@@ -16,15 +16,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "restore",
     description = {
-      "Keeps a backup in the data folder of a new node. Do it for every node with the same file,",
-      "then start all with 'server --bootstrap': they form a cluster with the id of the backup's,",
-      "which raises every counter by 2^32, knows no session, and grants nothing for the maximum"
-          + " TTL.",
-      "A cluster that has begun is never overwritten."
+      "Puts a backup into the data directory of a new node.",
+      "Do this for every node with the same file, then start all with 'server --bootstrap'.",
+      "The new cluster has the backup's id and no sessions, and raises every counter by 2^32.",
+      "It grants nothing for the maximum TTL. An existing cluster is never overwritten."
     },
     footer = "First make sure that no node of the old cluster runs any more.")
 public final class RestoreCommand implements Runnable {
-  @Parameters(index = "0", paramLabel = "FILE", description = "What 'incumbent backup' wrote.")
+  @Parameters(index = "0", paramLabel = "FILE", description = "What 'incumbent backup' wrote, or - for stdin.")
   private Path file = Path.of("");
 
   @Option(
@@ -42,7 +41,8 @@ public final class RestoreCommand implements Runnable {
 
   @Override
   public void run() {
-    Restore.Summary summary = Restore.prepare(file, data);
+    Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
+    Restore.Summary summary = Restore.prepare(source, data);
     options.output().answer(() -> text(summary), () -> object(summary));
     if (tokensLeft(summary) < FencingToken.FEW) {
       options.output().warn("in that cluster " + TokensLeft.warning(tokensLeft(summary)));

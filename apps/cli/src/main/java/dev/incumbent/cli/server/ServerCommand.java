@@ -1,5 +1,6 @@
 package dev.incumbent.cli.server;
 
+import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.GlobalOptions;
@@ -82,6 +83,11 @@ public final class ServerCommand implements Runnable {
   @Option(names = "--verbose", description = "Log details, and what the Raft library says.")
   private boolean verbose;
 
+  @Option(
+      names = "--check",
+      description = "Validate the settings and the data directory, and exit without starting a node.")
+  private boolean check;
+
   private final GlobalOptions options;
 
   public ServerCommand(GlobalOptions options) {
@@ -92,6 +98,10 @@ public final class ServerCommand implements Runnable {
   public void run() {
     ServerSettings settings = settings();
     NodeConfig asked = settings.toConfig();
+    if (check) {
+      check(asked);
+      return;
+    }
     if (settings.service().verbose().orElse(false)) {
       LogLevels.showDetails();
     }
@@ -107,6 +117,23 @@ public final class ServerCommand implements Runnable {
     } finally {
       serving.ifPresent(HttpPages::close);
     }
+  }
+
+  private void check(NodeConfig node) {
+    Output output = options.output();
+    Node.check(node).forEach(warning -> output.warn("warning: " + warning));
+    List<String> peerList = node.peers().stream().map(Address::toString).toList();
+    JsonObject object = new JsonObject();
+    object.addProperty("valid", true);
+    object.addProperty("listen", node.listen().toString());
+    object.addProperty("raft", node.raft().toString());
+    object.add("peers", new Gson().toJsonTree(peerList));
+    object.addProperty("data", node.data().toAbsolutePath().toString());
+    output.answer(
+        () ->
+            "the configuration is valid: listen %s, raft %s, peers %s, data %s"
+                .formatted(node.listen(), node.raft(), peerList, node.data().toAbsolutePath()),
+        () -> object);
   }
 
   /** Returns when the node was told to stop, and has. */
@@ -135,7 +162,7 @@ public final class ServerCommand implements Runnable {
         new ServerSettings(
             Optional.ofNullable(listen),
             Optional.ofNullable(raftPort),
-            peers,
+            ServerSettings.splitPeers(peers),
             Optional.ofNullable(data),
             given(bootstrap),
             given(insecureNetwork),

@@ -1,5 +1,10 @@
 package dev.incumbent.cli.server;
 
+import java.util.function.UnaryOperator;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import dev.incumbent.cli.http.AddressConverter;
+import dev.incumbent.cli.ProcessText;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cluster.folder.Address;
@@ -29,6 +34,8 @@ import picocli.CommandLine.TypeConversionException;
  * so that {@code True}, {@code yes} and {@code "true"} are the same.
  */
 final class ServerFile {
+  private static final System.Logger LOG = System.getLogger("dev.incumbent.node");
+
   private static final List<String> KEYS =
       List.of(
           "listen",
@@ -63,7 +70,7 @@ final class ServerFile {
    * @param environment where the variables are that it names
    */
   static ServerSettings read(Path file, Map<String, String> environment) {
-    return new ServerFile(file, new PlaceholderText(environment), load(file)).settings();
+    return new ServerFile(file, new PlaceholderText(environment), YamlSettings.read(file, KEYS)).settings();
   }
 
   private ServerSettings settings() {
@@ -71,7 +78,7 @@ final class ServerFile {
         text("listen"),
         number("raft-port"),
         peers(),
-        text("data").map(Path::of),
+        data(),
         yes("bootstrap"),
         yes("insecure-network"),
         new ServerSettings.Tuning(
@@ -79,55 +86,36 @@ final class ServerFile {
             number("history"),
             duration("election-timeout-min"),
             duration("election-timeout-max")),
-        new ServerSettings.Service(read("http", Address::parse), yes("verbose")));
+        new ServerSettings.Service(read("http", new AddressConverter()::convert), yes("verbose")));
   }
 
-  private static Map<String, Object> load(Path file) {
-    String text = ConfigText.read(file);
-    Object loaded;
-    try {
-      LoadSettings asText = LoadSettings.builder().setSchema(new FailsafeSchema()).build();
-      loaded = new Load(asText).loadFromString(text);
-    } catch (YamlEngineException e) {
-      throw CommandFailedException.badInput("file '" + file + "' is not YAML" + problem(e));
+  /** Earlier versions did not expand {@code $NAME}, and a node must keep the data that it has. */
+  private Optional<Path> data() {
+    if (values.get("data") instanceof String text && PlaceholderText.hasBareVariable(text)) {
+      Path literal = ProcessText.path(expanded("data", text, placeholders::expandBraced));
+      if (Files.isDirectory(literal)) {
+        LOG.log(
+            Level.WARNING,
+            "the existing data directory {0} is used without expanding the $ in its name. To"
+                + " change that, stop the node and move the directory to the expanded path",
+            literal.toAbsolutePath());
+        return Optional.of(literal);
+      }
     }
-    if (!(loaded instanceof Map<?, ?> map)) {
-      throw CommandFailedException.badInput(
-          "file '" + file + "' is refused: allowed a map of " + KEYS);
-    }
-    Map<String, Object> values = new TreeMap<>();
-    map.forEach((key, value) -> values.put(requireKey(file, key), value == null ? "" : value));
-    return values;
+    return read("data", ProcessText::path);
   }
 
-  /** In one line, with the place. */
-  private static String problem(YamlEngineException e) {
-    String message = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
-    if (e instanceof MarkedYamlEngineException marked && marked.getProblemMark().isPresent()) {
-      int line = marked.getProblemMark().get().getLine() + 1;
-      int column = marked.getProblemMark().get().getColumn() + 1;
-      message = marked.getProblem() + " at line " + line + ", column " + column;
-    }
-    return " (" + message + "): allowed a line 'name: value' for each setting";
-  }
-
-  private static String requireKey(Path file, @Nullable Object key) {
-    if (key instanceof String name && KEYS.contains(name)) {
-      return name;
-    }
-    throw CommandFailedException.badInput(
-        "'" + key + "' in file '" + file + "' is unknown: allowed " + KEYS);
+  /** What the value of a setting may be. */
+  static String form(String key) {
+    return key.equals("peers") ? "a list of host:port" : "one value";
   }
 
   /** A list, or all in one line with commas or spaces between. */
   private List<String> peers() {
     Object value = values.getOrDefault("peers", "");
     Stream<?> lines = value instanceof List<?> list ? list.stream() : Stream.of(value);
-    return lines
-        .map(line -> expanded("peers", line))
-        .flatMap(line -> Arrays.stream(line.split("[,\\s]+")))
-        .filter(peer -> !peer.isEmpty())
-        .toList();
+    return ServerSettings.splitPeers(
+        lines.map(line -> expanded("peers", line, placeholders::expand)).toList());
   }
 
   private Optional<Boolean> yes(String key) {
@@ -163,7 +151,7 @@ final class ServerFile {
 
   /** The value of a setting, empty if it is missing or YAML's null. */
   private <T> Optional<T> read(String key, Function<String, T> reader) {
-    String text = expanded(key, values.getOrDefault(key, ""));
+    String text = expanded(key, values.getOrDefault(key, ""), placeholders::expand);
     if (text.isEmpty() || text.equals("~") || text.equals("null")) {
       return Optional.empty();
     }
@@ -175,19 +163,19 @@ final class ServerFile {
     }
   }
 
-  private String expanded(String key, @Nullable Object value) {
+  private String expanded(String key, @Nullable Object value, UnaryOperator<String> expansion) {
     if (!(value instanceof String text)) {
-      throw refused(key, value, key.equals("peers") ? "a list of host:port" : "one value");
+      throw refused(key, "a list", form(key));
     }
     try {
-      return placeholders.expand(text.strip());
+      return expansion.apply(text.strip());
     } catch (IllegalArgumentException e) {
       throw CommandFailedException.badInput(
           "'" + key + "' in file '" + file + "': " + e.getMessage());
     }
   }
 
-  private CommandFailedException refused(String key, @Nullable Object value, String allowed) {
+  private CommandFailedException refused(String key, String value, String allowed) {
     return CommandFailedException.badInput(
         "'" + key + "' in file '" + file + "' is " + value + ": allowed " + allowed);
   }

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.server;
 
+import java.util.Arrays;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.node.NodeConfig;
@@ -52,6 +53,14 @@ record ServerSettings(
 
   private static final Duration DEFAULT_TIMEOUT_MIN = Duration.ofMillis(150);
   private static final Duration DEFAULT_TIMEOUT_MAX = Duration.ofMillis(300);
+
+  /** Splits lists of addresses at commas and spaces. */
+  static List<String> splitPeers(List<String> lists) {
+    return lists.stream()
+        .flatMap(list -> Arrays.stream(list.split("[,\\s]+")))
+        .filter(peer -> !peer.isEmpty())
+        .toList();
+  }
 
   /** These, and the others where these say nothing. */
   ServerSettings orElse(ServerSettings other) {

@@ -1,5 +1,7 @@
 package dev.incumbent.cli.supervisor;
 
+import java.io.File;
+import dev.incumbent.cli.ProcessText;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -39,9 +41,10 @@ record Perl(Path binary, List<String> options) {
               + " without a readable /proc/self/stat");
     }
     for (String folder : path.split(":", -1)) {
-      Path candidate = Path.of(folder, "perl");
-      if (!folder.isEmpty() && Files.isExecutable(candidate)) {
-        return new Perl(candidate, List.of());
+      // Unlike a Path, a File tolerates a directory whose name the locale cannot decode.
+      File candidate = new File(folder, "perl");
+      if (!folder.isEmpty() && candidate.canExecute()) {
+        return new Perl(candidate.toPath(), List.of());
       }
     }
     throw new SupervisorUnavailableException(
@@ -100,7 +103,7 @@ record Perl(Path binary, List<String> options) {
     line.addAll(options);
     line.add(script);
     line.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(line);
+    ProcessBuilder builder = ProcessText.inCallerLocale(new ProcessBuilder(line));
     Map<String, String> environment = builder.environment();
     ownSettings().keySet().forEach(environment::remove);
     // No complaint about a locale that is not installed; the companion removes this again.
@@ -110,7 +113,7 @@ record Perl(Path binary, List<String> options) {
 
   /** The variables of this process that steer Perl: for the command, not for the companion. */
   static Map<String, String> ownSettings() {
-    Map<String, String> settings = new TreeMap<>(System.getenv());
+    Map<String, String> settings = new TreeMap<>(ProcessText.environment());
     settings.keySet().removeIf(name -> !name.startsWith("PERL"));
     return settings;
   }

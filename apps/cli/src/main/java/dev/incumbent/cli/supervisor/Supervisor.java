@@ -1,5 +1,6 @@
 package dev.incumbent.cli.supervisor;
 
+import dev.incumbent.cli.ProcessText;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
@@ -196,12 +197,12 @@ public final class Supervisor implements AutoCloseable {
   private static List<String> startLines(SupervisorConfig config, CompanionCommands orders) {
     HexFormat hex = HexFormat.of();
     List<String> lines = new ArrayList<>();
-    for (byte[] argument : RawArguments.of(config.command())) {
-      lines.add("arg " + hex.formatHex(argument));
+    for (String argument : config.command()) {
+      lines.add("arg " + hex.formatHex(ProcessText.bytes(argument)));
     }
     for (Map.Entry<String, String> setting : Perl.ownSettings().entrySet()) {
       lines.add(
-          "env " + hex.formatHex(RawArguments.encode(setting.getKey() + "=" + setting.getValue())));
+          "env " + hex.formatHex(ProcessText.bytes(setting.getKey() + "=" + setting.getValue())));
     }
     config
         .environment()

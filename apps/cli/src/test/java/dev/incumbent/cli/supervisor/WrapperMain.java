@@ -1,5 +1,6 @@
 package dev.incumbent.cli.supervisor;
 
+import dev.incumbent.cli.ProcessText;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -18,7 +19,7 @@ final class WrapperMain {
 
   /** Arguments: LEAD_MILLIS GRACE_MILLIS COMMAND…. */
   public static void main(String[] args) throws Exception {
-    List<String> command = Arrays.asList(args).subList(2, args.length);
+    List<String> command = Arrays.asList(ProcessText.arguments(args)).subList(2, args.length);
     SupervisorConfig config =
         new SupervisorConfig(
             command,

@@ -32,9 +32,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "faults",
     description = {
-      "Starts a cluster and candidates, each in a network namespace of its own, lets real faults"
-          + " happen that the",
-      "seed draws, and judges what was recorded. Needs root on Linux. Exits with 1 at a violation."
+      "Injects real faults into a cluster and its candidates, and checks the history.",
+      "Each process has its own network namespace, and the seed chooses the faults.",
+      "Requires root on Linux. Exits with 1 at a violation."
     })
 public final class FaultsCommand implements Callable<Integer> {
   private static final Duration TTL = Duration.ofSeconds(2);

@@ -14,8 +14,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "simulate",
     description = {
-      "Runs the protocol's own code in virtual time, with the faults that each seed draws, and checks the",
-      "invariants after every event. Exits with 1 at a violation, or if a long soak left a fault out."
+      "Runs the protocol code in virtual time, with the faults that each seed chooses.",
+      "Checks the invariants after every event. Exits with 1 at a violation, or if a long soak missed a fault."
     })
 public final class SimulateCommand implements Callable<Integer> {
   private static final long MAX_SEEDS = 1_000_000_000;

@@ -21,8 +21,8 @@ import picocli.CommandLine.Option;
 @Command(
     name = "demo",
     description = {
-      "Elects among three processes on a cluster of three, kills and pauses leaders and nodes, and judges",
-      "what was recorded. Exits with 0 if no rule was broken, else with 1. Takes about a minute."
+      "Kills and pauses the leaders and nodes of a local cluster, and checks the history.",
+      "Exits with 0 if no rule was broken, else with 1. Takes about a minute."
     })
 public final class DemoCommand implements Callable<Integer> {
   @Option(

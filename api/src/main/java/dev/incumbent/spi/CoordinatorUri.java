@@ -1,0 +1,241 @@
+package dev.incumbent.spi;
+
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.net.URLDecoder;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import java.util.stream.Stream;
+
+/**
+ * A coordinator's URI as a user typed it, and the part of it that may be printed. It accepts any
+ * text, so that errors about a malformed URI can use it, too.
+ *
+ * <p>{@link #toString} has the scheme, hosts and path, and never the login or the settings. Where a
+ * malformed URI leaves it unclear what is a password, all that could be one is left out.
+ *
+ * <p>Not guaranteed: hiding a password that reads as a host name, a port or a path.
+ *
+ * <p>A value: immutable and safe for use by any thread.
+ */
+public final class CoordinatorUri {
+  private static final int MAX_LABEL = 200;
+
+  /** Shorter parts of a password are masked only in context: they are words of any message. */
+  private static final int MIN_SECRET = 3;
+
+  private static final Pattern SCHEME =
+      Pattern.compile("(?i)(?:(?:jdbc:)?[a-z][a-z0-9+.-]*:(?:[a-z]+:(?=//))?)?(?://)?");
+
+  private static final Pattern FILE = Pattern.compile("jdbc:(sqlite|h2):");
+
+  private static final Pattern SECRET_SETTING =
+      Pattern.compile("(?is)(pas+w\\w*|pass|pwd|secret|token) ?= ?(.*?)(?=[&;][\\w.-]+=|\\z)");
+
+  private static final Pattern SETTING = Pattern.compile("[?;][\\w.-]+=");
+
+  /** A colon that no port follows: a login whose '@' or host is missing. */
+  private static final Pattern NO_PORT =
+      Pattern.compile("(?i)\\[[\\p{XDigit}:.%]+]|%5B.*?%5D|:(?!\\d*(?:[,/]|\\z))([^,/]*)");
+
+  /** TLS settings of other MySQL clients. The JDBC drivers would ignore them, and not encrypt. */
+  private static final Pattern FOREIGN_TLS =
+      Pattern.compile("(?i)[?&](ssl[-_][a-z]+|sslaccept|tls|ssl)=");
+
+  private final String text;
+  private final boolean converted;
+  private final String prefix;
+  private final String userInfo;
+  private final String place;
+  private final String settings;
+
+  /** The user and password before the host, decoded. */
+  public record UserInfo(String user, Optional<String> password) {
+    /** The user only. */
+    @Override
+    public String toString() {
+      return user;
+    }
+  }
+
+  private CoordinatorUri(String typed) {
+    Matcher scheme = SCHEME.matcher(typed);
+    int from = scheme.lookingAt() ? scheme.end() : 0;
+    String typedPrefix = typed.substring(0, from).toLowerCase(Locale.ROOT);
+    prefix =
+        typedPrefix
+            .replaceFirst("^(jdbc:)?postgres(ql)?:", "jdbc:postgresql:")
+            .replaceFirst("^(mysql|mariadb):", "jdbc:$1:");
+    converted = !prefix.equals(typedPrefix);
+    String rest = typed.substring(from);
+    userInfo = isFile() ? "" : rest.substring(0, userInfoEnd(rest));
+    String afterUser = rest.substring(userInfo.length());
+    String typedPlace = afterUser.split(isFile() ? "[?;]" : "[?;#]", 2)[0];
+    settings = afterUser.substring(typedPlace.length());
+    String hosts = isFile() ? "" : typedPlace.split("/", 2)[0];
+    place = hosts.replaceAll(" *, *", ",") + typedPlace.substring(hosts.length());
+    text = prefix + userInfo + place + settings;
+  }
+
+  /**
+   * Reads any text. The scheme may be in upper case, a list of hosts may have spaces, and {@code
+   * postgres://}, {@code postgresql://}, {@code mysql://} and {@code mariadb://} mean their {@code
+   * jdbc:} forms.
+   */
+  public static CoordinatorUri of(String typed) {
+    return new CoordinatorUri(typed.strip());
+  }
+
+  /** Returns the index after the last '@' that is not in the value of a setting; 0 if none. */
+  private static int userInfoEnd(String rest) {
+    Matcher setting = SETTING.matcher(rest);
+    return rest.lastIndexOf('@', setting.find() ? setting.start() : rest.length()) + 1;
+  }
+
+  private boolean isFile() {
+    return FILE.matcher(prefix).matches();
+  }
+
+  /** The scheme in lower case, such as {@code jdbc}; empty if there is none. */
+  public String scheme() {
+    return prefix.substring(0, Math.max(0, prefix.indexOf(':')));
+  }
+
+  /** The whole URI in its standard form, <b>with its secrets</b>. */
+  public String text() {
+    return text;
+  }
+
+  /** Like {@link #text}, without the {@link #userInfo}. The settings may still hold secrets. */
+  public String withoutUserInfo() {
+    return prefix + place + settings;
+  }
+
+  /** The user and password before the host, if there is an '@'. */
+  public Optional<UserInfo> userInfo() {
+    if (userInfo.isEmpty()) {
+      return Optional.empty();
+    }
+    String[] parts = userInfo.substring(0, userInfo.length() - 1).split(":", 2);
+    Optional<String> password = Stream.of(parts).skip(1).map(CoordinatorUri::decode).findFirst();
+    return Optional.of(new UserInfo(decode(parts[0]), password));
+  }
+
+  /**
+   * Parses {@link #text}.
+   *
+   * @throws IllegalArgumentException if it is malformed; the exception holds no secret
+   */
+  public URI toUri() {
+    if (hasUnclearLogin()) {
+      throw rejected(
+          "its '@' does not follow a user and password. In these, write '/', '?', '#' and '@' as"
+              + " %2F, %3F, %23 and %40");
+    }
+    Matcher tls = FOREIGN_TLS.matcher(settings);
+    if (converted && !prefix.contains("postgresql") && tls.find()) {
+      throw rejected(
+          "the JDBC driver would ignore '%s' and not encrypt. Use its setting sslMode instead"
+              .formatted(tls.group(1)));
+    }
+    try {
+      // To java.net.URI a scheme alone is no URI, but "kubernetes:" needs no more.
+      return new URI(text.equals(scheme() + ":") ? text + "/" : text);
+    } catch (URISyntaxException e) {
+      // Without the cause, which repeats the input.
+      throw rejected(
+          e.getReason()
+              + " at index "
+              + e.getIndex()
+              + " (a space is written %20, and a percent sign %25)");
+    }
+  }
+
+  private IllegalArgumentException rejected(String why) {
+    return new IllegalArgumentException("coordinator '" + this + "' is malformed: " + why);
+  }
+
+  /** Whether the text after the last '@' may be the rest of a password, and not a host. */
+  private boolean hasUnclearLogin() {
+    return prefix.endsWith("//")
+        && (userInfo.matches("(?s).*[/?#].*") || SECRET_SETTING.matcher(userInfo).find());
+  }
+
+  /** Decodes the percent escapes of a part of a URI. A '+' stays, and so does an invalid escape. */
+  public static String decode(String part) {
+    String escaped = part.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
+    return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
+  }
+
+  /**
+   * Removes this URI's secrets from a message, such as a driver's, that repeats the URI or parts of
+   * it. Also applies {@link Secrets#mask}.
+   */
+  public String redact(String message) {
+    String redacted = message;
+    if (!place.isEmpty()) {
+      redacted = redacted.replace(userInfo + place + settings, shownPlace());
+    }
+    for (String secret : secrets()) {
+      String word = "(?i)(?<![\\p{L}\\p{N}])" + Pattern.quote(secret) + "(?![\\p{L}\\p{N}])";
+      redacted = redacted.replaceAll(word, Secrets.MASK);
+    }
+    return Secrets.mask(redacted);
+  }
+
+  /** Each secret and the parts into which a parser may split it, longest first. */
+  private List<String> secrets() {
+    List<String> whole = new ArrayList<>();
+    if (!userInfo.isEmpty()) {
+      whole.add(userInfo.substring(userInfo.indexOf(':') + 1, userInfo.length() - 1));
+      // A user name alone is no secret.
+      whole.removeIf(it -> it.equals(userInfo().orElseThrow().user()));
+    }
+    SECRET_SETTING.matcher(text).results().forEach(setting -> whole.add(setting.group(2)));
+    noPort().ifPresent(found -> whole.add(found.group(1)));
+    // To mask a word of the label, or "password" itself, would only reveal it.
+    List<String> known = List.of((this + " password").split("[^\\p{L}\\p{N}]+", -1));
+    return whole.stream()
+        .flatMap(secret -> Stream.of(secret, decode(secret)))
+        .flatMap(it -> Stream.concat(Stream.of(it), Stream.of(it.split("[/?#@:&;,=%\\s]"))))
+        .filter(secret -> secret.length() >= MIN_SECRET && !known.contains(secret))
+        .distinct()
+        .sorted(Comparator.comparingInt(String::length).reversed())
+        .toList();
+  }
+
+  private Optional<Matcher> noPort() {
+    Matcher colon = NO_PORT.matcher(isFile() ? "" : place.split("/", 2)[0]);
+    while (colon.find()) {
+      if (colon.group(1) != null) {
+        return Optional.of(colon);
+      }
+    }
+    return Optional.empty();
+  }
+
+  private String shownPlace() {
+    Optional<Matcher> noPort = noPort();
+    if (noPort.isPresent()) {
+      return place.substring(0, noPort.get().start(1)) + Secrets.MASK;
+    }
+    if (SECRET_SETTING.matcher(userInfo).find()) {
+      return "…";
+    }
+    Matcher setting = SECRET_SETTING.matcher(place);
+    return setting.find() ? place.substring(0, setting.start(2)) + Secrets.MASK : place;
+  }
+
+  /** What may be printed: the scheme, hosts and path, in at most about 200 characters. */
+  @Override
+  public String toString() {
+    String label = (prefix + shownPlace()).replaceAll("\\p{Cntrl}", " ");
+    return label.length() > MAX_LABEL ? label.substring(0, MAX_LABEL) + "…" : label;
+  }
+}

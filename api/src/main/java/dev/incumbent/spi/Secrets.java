@@ -1,0 +1,91 @@
+package dev.incumbent.spi;
+
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.Files;
+import java.nio.file.InvalidPathException;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.Map;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * Reads passwords from the environment or from files, and masks them in messages. For the secrets
+ * of a known URI, use {@link CoordinatorUri#redact}.
+ */
+public final class Secrets {
+  /** What is printed in place of a secret. */
+  public static final String MASK = "***";
+
+  private static final int MAX_FILE_BYTES = 4_096;
+
+  private static final Pattern SETTING =
+      Pattern.compile("(?i)(password\\d?|passwd|\\bpwd) ?= ?(?!…)[^;&\\s\"']+");
+
+  private static final Pattern LOGIN = Pattern.compile("://[\\w.%~-]*:[^\\s'\"]*@");
+
+  private Secrets() {}
+
+  /**
+   * Returns the content of the file that {@code variable + "_FILE"} names, without its final line
+   * break, or else the value of {@code variable}. An empty variable counts as unset.
+   *
+   * @throws IllegalArgumentException if the file is unreadable, empty or not one line of UTF-8, or
+   *     if the JVM could not decode the variable. The message names the variable, never its value
+   */
+  public static Optional<String> fromEnvironment(String variable, Map<String, String> environment) {
+    String file = environment.getOrDefault(variable + "_FILE", "");
+    if (!file.isEmpty()) {
+      return Optional.of(read(variable + "_FILE", file));
+    }
+    String value = environment.getOrDefault(variable, "");
+    if (isUndecoded(value)) {
+      throw new IllegalArgumentException(
+          "$%1$s has characters that this locale cannot decode. Set LC_ALL=C.UTF-8, or use $%1$s_FILE"
+              .formatted(variable));
+    }
+    return Optional.of(value).filter(it -> !it.isEmpty());
+  }
+
+  private static String read(String variable, String file) {
+    byte[] bytes;
+    try (InputStream in = Files.newInputStream(Path.of(file))) {
+      bytes = in.readNBytes(MAX_FILE_BYTES + 1);
+    } catch (NoSuchFileException e) {
+      throw unusable(variable, "does not exist");
+    } catch (AccessDeniedException e) {
+      throw unusable(variable, "is not readable by this user");
+    } catch (IOException | InvalidPathException e) {
+      // Without the cause: the variable may hold the password itself instead of a path.
+      throw unusable(variable, "cannot be read");
+    }
+    String secret =
+        new String(bytes, StandardCharsets.UTF_8).replaceAll("\\A\ufeff|[\\r\\n]+\\z", "");
+    if (secret.isEmpty()) {
+      throw unusable(variable, "is empty");
+    }
+    if (bytes.length > MAX_FILE_BYTES || secret.lines().count() > 1 || isUndecoded(secret)) {
+      throw unusable(variable, "is not one line of UTF-8 of at most " + MAX_FILE_BYTES + " bytes");
+    }
+    return secret;
+  }
+
+  private static boolean isUndecoded(String text) {
+    return text.indexOf('\ufffd') >= 0;
+  }
+
+  private static IllegalArgumentException unusable(String variable, String problem) {
+    return new IllegalArgumentException(
+        "the file that $%s names %s. Name a readable file that holds only the password"
+            .formatted(variable, problem));
+  }
+
+  /** Masks what looks like a password in any text: {@code password=…} and {@code //user:…@}. */
+  public static String mask(String text) {
+    String masked = SETTING.matcher(text).replaceAll("$1=" + MASK);
+    return LOGIN.matcher(masked).replaceAll("://" + MASK + "@");
+  }
+}

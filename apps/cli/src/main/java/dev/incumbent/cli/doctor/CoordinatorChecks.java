@@ -1,0 +1,137 @@
+package dev.incumbent.cli.doctor;
+
+import dev.incumbent.cli.Waiting;
+import dev.incumbent.cli.doctor.Finding.Check;
+import dev.incumbent.cli.doctor.Finding.Grade;
+import dev.incumbent.election.BackendReport;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.NodeReport;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StoreDeniedException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+import java.util.function.Consumer;
+
+/** Checks a coordinator through its public port, up to the first failure that blocks the rest. */
+final class CoordinatorChecks {
+  private static final String PRIVILEGES =
+      "Use the primary, and a user with the privileges listed in docs/coordinators.";
+
+  private final Coordinator coordinator;
+  private final TimingChecks timing;
+  private final Duration timeout;
+  private final Consumer<Finding> findings;
+  private Optional<Duration> clockAhead = Optional.empty();
+
+  CoordinatorChecks(
+      Coordinator coordinator, TimingChecks timing, Duration timeout, Consumer<Finding> findings) {
+    this.coordinator = coordinator;
+    this.timing = timing;
+    this.timeout = timeout;
+    this.findings = findings;
+  }
+
+  /** How far this host's clock is ahead of the coordinator's, if a check has learned it. */
+  Optional<Duration> clockAhead() {
+    return clockAhead;
+  }
+
+  void checkCluster() throws InterruptedException {
+    List<NodeReport> nodes = coordinator.nodes();
+    List<String> silent =
+        nodes.stream().filter(it -> it.view().isEmpty()).map(NodeReport::address).toList();
+    String answers =
+        "%d of %d nodes answer%s"
+            .formatted(
+                nodes.size() - silent.size(),
+                nodes.size(),
+                silent.isEmpty() ? "" : "; silent: " + String.join(", ", silent));
+    String remedy = "Check the addresses and the firewall, and start the missing nodes.";
+    if (silent.size() == nodes.size()) {
+      findings.accept(Finding.fail(Check.REACHABLE, coordinator.health().why(), remedy));
+      return;
+    }
+    if (nodes.stream().flatMap(it -> it.view().stream()).noneMatch(it -> it.quorum())) {
+      findings.accept(Finding.fail(Check.REACHABLE, "no quorum: " + answers, remedy));
+      return;
+    }
+    findings.accept(
+        silent.isEmpty()
+            ? Finding.ok(Check.REACHABLE, answers)
+            : Finding.warn(Check.REACHABLE, answers, remedy));
+    findings.accept(Finding.ok(Check.LOGIN, "the built-in cluster requires none"));
+    findings.accept(durability(coordinator.inspect()));
+    checkElection().ifPresent(won -> clockAhead = won.clockAhead());
+  }
+
+  void checkStore(String label) throws InterruptedException {
+    Instant before = Instant.now();
+    BackendReport report;
+    try {
+      report = coordinator.inspect();
+    } catch (StoreDeniedException e) {
+      findings.accept(Finding.ok(Check.REACHABLE, label));
+      findings.accept(
+          Finding.fail(Check.LOGIN, cause(e), "Check the user, and the password or token."));
+      return;
+    } catch (IncumbentException e) {
+      findings.accept(
+          Finding.fail(
+              Check.REACHABLE,
+              cause(e),
+              "Check the URI and the firewall, and that the server runs and accepts writes."));
+      return;
+    }
+    clockAhead = report.clock().map(at -> TimingChecks.offset(before, at, Instant.now()));
+    findings.accept(Finding.ok(Check.REACHABLE, label));
+    findings.accept(Finding.ok(Check.LOGIN, "accepted"));
+    findings.accept(durability(report));
+    var unused = checkElection();
+  }
+
+  private static Finding durability(BackendReport report) {
+    Grade grade =
+        switch (report.durability()) {
+          case DURABLE -> Grade.OK;
+          case AT_RISK -> Grade.WARN;
+          case UNKNOWN -> Grade.SKIP;
+        };
+    return new Finding(Check.DURABILITY, grade, report.detail(), report.remedy());
+  }
+
+  private Optional<ProbeElection.Won> checkElection() throws InterruptedException {
+    ProbeElection probe = new ProbeElection(coordinator);
+    Optional<ElectionView.Holder> other;
+    try {
+      Waiting.on(coordinator.elections().list("", "", 1, Freshness.LINEARIZABLE));
+      other = probe.holder();
+    } catch (CompletionException | IncumbentException e) {
+      findings.accept(Finding.fail(Check.READ, cause(e), PRIVILEGES));
+      return Optional.empty();
+    }
+    findings.accept(Finding.ok(Check.READ, "listed the elections"));
+    ProbeElection.Won won;
+    try {
+      won = probe.win(timeout.plusMillis(other.map(it -> 2 * it.ttlMillis()).orElse(0L)));
+    } catch (CompletionException | IncumbentException e) {
+      findings.accept(Finding.fail(Check.WRITE, cause(e), PRIVILEGES));
+      return Optional.empty();
+    }
+    probe.delete();
+    findings.accept(Finding.ok(Check.WRITE, "won and released '" + ProbeElection.NAME + "'"));
+    findings.accept(timing.roundTrip(won.writes()));
+    return Optional.of(won);
+  }
+
+  private static String cause(Throwable thrown) {
+    if (thrown instanceof CompletionException && thrown.getCause() != null) {
+      return cause(thrown.getCause());
+    }
+    return thrown instanceof IncumbentException known ? known.failure().message() : thrown.toString();
+  }
+}

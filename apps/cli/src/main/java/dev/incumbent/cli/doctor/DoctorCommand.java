@@ -1,0 +1,97 @@
+package dev.incumbent.cli.doctor;
+
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.DurationConverter;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.doctor.Finding.Check;
+import dev.incumbent.cli.doctor.Finding.Grade;
+import dev.incumbent.cli.output.Output;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
+import java.util.EnumMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.function.Consumer;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code doctor}: prints a line per check of the coordinator and of this host. */
+@Command(
+    name = "doctor",
+    description = {
+      "Checks whether the coordinator and this host can hold elections.",
+      "It briefly leads the election 'incumbent-doctor', and touches no other."
+    },
+    footer = "Exits with 1 if a check fails. Warnings do not change the exit code.")
+public final class DoctorCommand implements Callable<Integer> {
+  private static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(10);
+
+  /** Gives a store's calls their longest timeout, so that a slow link is measured, not cut off. */
+  private static final Duration PATIENT_TTL = Duration.ofSeconds(20);
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description = "The TTL that your candidates use. Default: 20s, as for 'run'.")
+  private Duration ttl = Duration.ofSeconds(20);
+
+  private final GlobalOptions options;
+
+  public DoctorCommand(GlobalOptions options) {
+    this.options = options;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    TimingChecks timing = new TimingChecks(LeaseTimings.ofTtl(ttl));
+    Map<Check, Finding> findings = new EnumMap<>(Check.class);
+    check(timing, finding -> findings.put(finding.check(), finding));
+    for (Check check : Check.values()) {
+      print(findings.getOrDefault(check, new Finding(check, Grade.SKIP, "not checked", "")));
+    }
+    boolean failed = findings.values().stream().anyMatch(it -> it.grade() == Grade.FAIL);
+    return failed ? ExitCode.NO : ExitCode.DONE;
+  }
+
+  private void check(TimingChecks timing, Consumer<Finding> findings) throws InterruptedException {
+    Duration timeout = options.givenTimeout().orElse(DEFAULT_TIMEOUT);
+    boolean cluster = options.isBuiltInCluster();
+    LeaseTimings timings = cluster ? timing.timings() : LeaseTimings.ofTtl(PATIENT_TTL);
+    try (Coordinator coordinator = options.connect(Optional.of(timeout), timings)) {
+      HostSampler sampler = HostSampler.start();
+      CoordinatorChecks checks = new CoordinatorChecks(coordinator, timing, timeout, findings);
+      if (cluster) {
+        checks.checkCluster();
+      } else {
+        checks.checkStore(options.coordinator().toString());
+      }
+      Duration least = coordinator.capabilities().smallestLease();
+      if (ttl.compareTo(least) < 0) {
+        findings.accept(
+            Finding.fail(
+                Check.ROUND_TRIP,
+                "this coordinator rejects a TTL of " + ttl.toMillis() + " ms",
+                "Use a TTL of at least " + least.toMillis() + " ms."));
+      }
+      HostSampler.Measured host = sampler.stop();
+      findings.accept(timing.pauses(host.longestPause(), host.watched()));
+      findings.accept(timing.clock(host.clockJump(), checks.clockAhead()));
+    }
+  }
+
+  private void print(Finding found) {
+    Output output = options.output();
+    Finding finding =
+        new Finding(found.check(), found.grade(), output.redact(found.detail()), found.remedy());
+    JsonObject object = new JsonObject();
+    object.addProperty("check", Output.word(finding.check()));
+    object.addProperty("result", Output.word(finding.grade()));
+    object.addProperty("detail", finding.detail());
+    object.addProperty("remedy", finding.remedy());
+    output.answer(finding::text, () -> object);
+  }
+}

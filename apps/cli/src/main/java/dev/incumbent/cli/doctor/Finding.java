@@ -1,0 +1,50 @@
+package dev.incumbent.cli.doctor;
+
+import dev.incumbent.cli.output.Output;
+import java.util.Locale;
+
+/**
+ * The result of one check.
+ *
+ * @param remedy empty if there is nothing to do, or if the detail includes it
+ */
+record Finding(Check check, Grade grade, String detail, String remedy) {
+  /** The checks, in the order in which they are printed. */
+  enum Check {
+    REACHABLE,
+    LOGIN,
+    READ,
+    WRITE,
+    DURABILITY,
+    ROUND_TRIP,
+    PAUSES,
+    CLOCK
+  }
+
+  /** Only {@code FAIL} would stop an election. */
+  enum Grade {
+    OK,
+    WARN,
+    FAIL,
+    /** Not checked, because an earlier check failed or a client cannot see it. */
+    SKIP
+  }
+
+  static Finding ok(Check check, String detail) {
+    return new Finding(check, Grade.OK, detail, "");
+  }
+
+  static Finding warn(Check check, String detail, String remedy) {
+    return new Finding(check, Grade.WARN, detail, remedy);
+  }
+
+  static Finding fail(Check check, String detail, String remedy) {
+    return new Finding(check, Grade.FAIL, detail, remedy);
+  }
+
+  String text() {
+    String word = grade == Grade.FAIL || grade == Grade.WARN ? grade.name() : Output.word(grade);
+    String line = String.format(Locale.ROOT, "%-4s  %-10s  %s", word, Output.word(check), detail);
+    return remedy.isEmpty() ? line : line + "\n" + " ".repeat(18) + "Remedy: " + remedy;
+  }
+}

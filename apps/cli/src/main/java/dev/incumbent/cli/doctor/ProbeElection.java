@@ -1,0 +1,108 @@
+package dev.incumbent.cli.doctor;
+
+import java.util.concurrent.CountDownLatch;
+import dev.incumbent.cli.ProcessLabel;
+import dev.incumbent.cli.Waiting;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * Wins an election of its own, times some writes in it, and deletes it. The name is fixed, so the
+ * next probe cleans up after one that was killed, and a store keeps at most one record.
+ */
+final class ProbeElection {
+  static final ElectionName NAME = new ElectionName("incumbent-doctor");
+
+  private static final int WRITES = 5;
+
+  private final Coordinator coordinator;
+  private final CountDownLatch granted = new CountDownLatch(1);
+  private final CompletableFuture<Won> won = new CompletableFuture<>();
+
+  /**
+   * What a successful probe measured.
+   *
+   * @param clockAhead how far this host's clock is ahead of the one that dated the grant
+   */
+  record Won(List<Duration> writes, Optional<Duration> clockAhead) {}
+
+  ProbeElection(Coordinator coordinator) {
+    this.coordinator = coordinator;
+  }
+
+  /** Reads the election's holder: another probe, which may have been killed. */
+  Optional<ElectionView.Holder> holder() {
+    return Waiting.on(coordinator.elections().find(NAME, Freshness.LINEARIZABLE))
+        .value()
+        .flatMap(listed -> listed.view().holder());
+  }
+
+  /** Runs the probe; throws why it was not granted within {@code patience}, or could not write. */
+  Won win(Duration patience) throws InterruptedException {
+    Instant start = Instant.now();
+    CampaignConfig campaign =
+        CampaignConfig.of(NAME, new CandidateName(ProcessLabel.ofThisProcess()))
+            .finishAfterLoss()
+            .build();
+    try (Candidacy candidacy = coordinator.campaign(campaign, leadership -> lead(leadership, start))) {
+      var unused =
+          candidacy
+              .finished()
+              .whenComplete(
+                  (reason, thrown) -> {
+                    won.completeExceptionally(thrown == null ? stopped("it ended early") : thrown);
+                    granted.countDown();
+                  });
+      if (!granted.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+        throw stopped("it was not granted within " + patience.toMillis() + " ms");
+      }
+      return Waiting.on(won);
+    }
+  }
+
+  private RuntimeException stopped(String otherwise) {
+    String why = coordinator.health().why();
+    return Failure.of(
+            FailureCode.UNAVAILABLE,
+            why.isEmpty() ? "election '" + NAME + "' failed: " + otherwise : why)
+        .toException();
+  }
+
+  private void lead(Leadership leadership, Instant start) {
+    granted.countDown();
+    Instant now = Instant.now();
+    List<Duration> writes = new ArrayList<>();
+    for (int i = 0; i < WRITES; i++) {
+      long startNanos = System.nanoTime();
+      Waiting.on(coordinator.elections().recordRun(leadership, now.plusMillis(i)));
+      writes.add(Duration.ofNanos(System.nanoTime() - startNanos));
+    }
+    Optional<Instant> grant = holder().map(it -> Instant.ofEpochMilli(it.grantedAtMillis()));
+    won.complete(new Won(writes, grant.map(at -> TimingChecks.offset(start, at, now))));
+  }
+
+  /** Deletes the election, unless another probe is in it: then that one does. */
+  void delete() {
+    try {
+      Waiting.on(coordinator.elections().remove(NAME));
+    } catch (CompletionException e) {
+      // The next probe reuses and deletes it.
+    }
+  }
+}

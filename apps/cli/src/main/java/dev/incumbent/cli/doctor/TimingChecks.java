@@ -1,0 +1,95 @@
+package dev.incumbent.cli.doctor;
+
+import dev.incumbent.cli.doctor.Finding.Check;
+import dev.incumbent.client.store.StoreCoordinators;
+import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.spi.ClientConfig;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+
+/** Judges measured times against the timings of a lease. */
+record TimingChecks(LeaseTimings timings) {
+  /** A clock that is further off shifts the periods of scheduled jobs noticeably. */
+  private static final Duration MAX_OFFSET = Duration.ofSeconds(1);
+
+  /**
+   * Returns how far this host's clock is ahead at least, given a remote time that was read between
+   * two local ones; negative if it is behind.
+   */
+  static Duration offset(Instant before, Instant remote, Instant after) {
+    if (remote.isBefore(before)) {
+      return Duration.between(remote, before);
+    }
+    return remote.isAfter(after) ? Duration.between(remote, after) : Duration.ZERO;
+  }
+
+  /** Judges durations of writes by the median; a single slow one is only a warning. */
+  Finding roundTrip(List<Duration> writes) {
+    List<Duration> sorted = writes.stream().sorted().toList();
+    Duration median = sorted.get(sorted.size() / 2);
+    Duration slowest = sorted.get(sorted.size() - 1);
+    Duration limit =
+        StoreCoordinators.callTimeout(new ClientConfig(timings, "doctor", Optional.empty()));
+    String detail =
+        "a write takes %d ms (slowest of %d: %d ms); a TTL of %d ms allows %d ms"
+            .formatted(
+                median.toMillis(),
+                sorted.size(),
+                slowest.toMillis(),
+                timings.ttl().toMillis(),
+                limit.toMillis());
+    String remedy =
+        "Use a TTL of at least %d s, or a closer or less loaded coordinator."
+            .formatted(slowest.multipliedBy(8).toSeconds() + 1);
+    if (median.compareTo(limit) >= 0) {
+      return Finding.fail(Check.ROUND_TRIP, detail, remedy);
+    }
+    return slowest.multipliedBy(2).compareTo(limit) > 0
+        ? Finding.warn(Check.ROUND_TRIP, detail, remedy)
+        : Finding.ok(Check.ROUND_TRIP, detail);
+  }
+
+  /** A pause that begins just before a renewal must end before the lease's deadline. */
+  Finding pauses(Duration longest, Duration watched) {
+    Duration limit = Duration.ofNanos(timings.deadlineNanos(0)).minus(timings.renewal());
+    String detail =
+        "this process stalled for at most %d ms in %d ms; a leader survives %d ms"
+            .formatted(longest.toMillis(), watched.toMillis(), limit.toMillis());
+    String remedy = "Check this host's load, CPU limit and swapping, or use a longer TTL.";
+    if (longest.compareTo(limit) >= 0) {
+      return Finding.fail(Check.PAUSES, detail, remedy);
+    }
+    return longest.multipliedBy(4).compareTo(limit) > 0
+        ? Finding.warn(Check.PAUSES, detail, remedy)
+        : Finding.ok(Check.PAUSES, detail);
+  }
+
+  /**
+   * Judges this host's wall clock. No election depends on it, but a jump can end a leadership
+   * (S-7), and scheduled jobs compare it across hosts.
+   *
+   * @param jump how far it moved against the monotonic clock
+   * @param ahead of the coordinator's clock, if that is known
+   */
+  Finding clock(Duration jump, Optional<Duration> ahead) {
+    if (jump.abs().compareTo(timings.margin()) > 0) {
+      return Finding.warn(
+          Check.CLOCK,
+          "the wall clock jumped by " + jump.toMillis() + " ms, and a jump can end a leadership",
+          "Let NTP slew the clock instead of stepping it.");
+    }
+    if (ahead.isEmpty()) {
+      return Finding.ok(Check.CLOCK, "steady; the coordinator reports no time to compare with");
+    }
+    if (ahead.get().abs().compareTo(MAX_OFFSET) <= 0) {
+      return Finding.ok(Check.CLOCK, "steady, and within 1 s of the coordinator's");
+    }
+    return Finding.warn(
+        Check.CLOCK,
+        "this host's clock is %d ms %s the coordinator's, so scheduled jobs can run twice or late"
+            .formatted(ahead.get().abs().toMillis(), ahead.get().isNegative() ? "behind" : "ahead of"),
+        "Synchronize both hosts with NTP.");
+  }
+}
