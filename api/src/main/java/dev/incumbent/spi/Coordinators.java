@@ -1,5 +1,7 @@
 package dev.incumbent.spi;
 
+import dev.incumbent.election.ElectionName;
+import java.time.Duration;
 import java.util.regex.Pattern;
 import java.util.regex.Matcher;
 import java.util.function.BiFunction;
@@ -42,6 +44,27 @@ public final class Coordinators {
    */
   public static List<String> schema(String uri) {
     return withProvider(uri, CoordinatorProvider::schema);
+  }
+
+  /**
+   * The time to live that suits the coordinator of {@code uri}: 15 s on Kubernetes, 5 s elsewhere.
+   * Pass it to {@link ClientConfig#withTtl}.
+   *
+   * @throws IllegalArgumentException if no provider serves its scheme
+   */
+  public static Duration defaultTtl(String uri) {
+    return provider(CoordinatorUri.of(uri)).defaultTtl();
+  }
+
+  /**
+   * Reads whether another library's elector holds the election's lock; see {@link
+   * CoordinatorProvider#foreignHolder}.
+   *
+   * @throws IllegalArgumentException as {@link #connect} throws it
+   */
+  public static Optional<ForeignHolder> foreignHolder(
+      String uri, ElectionName election, Duration timeout) {
+    return withProvider(uri, (provider, parsed) -> provider.foreignHolder(parsed, election, timeout));
   }
 
   /** No provider has to be careful about what its errors repeat of the URI. */
