@@ -74,7 +74,10 @@ public final class CoordinatorUri {
             .replaceFirst("^(mysql|mariadb):", "jdbc:$1:");
     converted = !prefix.equals(typedPrefix);
     String rest = typed.substring(from);
-    userInfo = isFile() ? "" : rest.substring(0, userInfoEnd(rest));
+    String beforeAt = rest.substring(0, userInfoEnd(rest));
+    // The name of a database may have an '@'.
+    boolean isPath = prefix.matches("jdbc:.*//") && beforeAt.matches("[\\w.-]+(/[^:=]*)@");
+    userInfo = isFile() || isPath || prefix.startsWith("jdbc:h2:") ? "" : beforeAt;
     String afterUser = rest.substring(userInfo.length());
     String typedPlace = afterUser.split(isFile() ? "[?;]" : "[?;#]", 2)[0];
     settings = afterUser.substring(typedPlace.length());

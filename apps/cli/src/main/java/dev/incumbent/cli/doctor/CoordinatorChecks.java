@@ -77,7 +77,7 @@ final class CoordinatorChecks {
     } catch (StoreDeniedException e) {
       findings.accept(Finding.ok(Check.REACHABLE, label));
       findings.accept(
-          Finding.fail(Check.LOGIN, cause(e), "Check the user, and the password or token."));
+          Finding.fail(Check.LOGIN, cause(e), "Check the user, its password or token, and its privileges."));
       return;
     } catch (IncumbentException e) {
       findings.accept(

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.fence;
 
+import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.cli.MariadbDriver;
 import java.io.PrintWriter;
 import java.sql.Connection;
@@ -44,7 +45,7 @@ public class DriverDataSource implements DataSource {
     if (!hasDriver(this.url)) {
       throw new IllegalArgumentException(
           "database URL '"
-              + url.split("[?;]", 2)[0]
+              + CoordinatorUri.of(url)
               + "' has no driver: allowed jdbc:postgresql:, jdbc:h2:, jdbc:sqlite:, and with "
               + MariadbDriver.JAR
               + " beside incumbent.jar jdbc:mariadb: and jdbc:mysql:");

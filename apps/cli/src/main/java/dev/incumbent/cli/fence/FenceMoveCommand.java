@@ -1,5 +1,7 @@
 package dev.incumbent.cli.fence;
 
+import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.CoordinatorUri;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
@@ -26,7 +28,7 @@ import picocli.CommandLine.Option;
       "Moves a fence in a SQL database to another election or coordinator.",
       "Its scope then accepts only that election's tokens, above a floor higher than all earlier ones."
     },
-    footer = "The password, if there is one, is taken from $" + FenceMoveCommand.PASSWORD + ".")
+    footer = "The password, if there is one, is taken from $" + FenceMoveCommand.PASSWORD + "[_FILE].")
 public final class FenceMoveCommand implements Runnable {
   static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 
@@ -72,9 +74,7 @@ public final class FenceMoveCommand implements Runnable {
   public void run() {
     ElectionName name = new ElectionName(election);
     OptionalLong wanted = floor == null ? OptionalLong.empty() : OptionalLong.of(floor);
-    String password = options.surroundings().environment().getOrDefault(PASSWORD, "");
-    DriverDataSource database =
-        new DriverDataSource(url, Objects.requireNonNullElse(user, ""), password);
+    DriverDataSource database = database();
     TokenSpace to = cluster == null ? spaceOf(name) : new TokenSpace(cluster, name);
     Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
     try {
@@ -83,6 +83,22 @@ public final class FenceMoveCommand implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
+  }
+
+  private DriverDataSource database() {
+    CoordinatorUri uri = CoordinatorUri.of(url);
+    Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
+    if (login.isPresent()) {
+      // Rejects a password whose unescaped characters would make it read as a host.
+      var unused = uri.toUri();
+    }
+    return new DriverDataSource(
+        uri.withoutUserInfo(),
+        user == null ? login.map(CoordinatorUri.UserInfo::user).orElse("") : user,
+        login
+            .flatMap(CoordinatorUri.UserInfo::password)
+            .or(() -> Secrets.fromEnvironment(PASSWORD, options.surroundings().environment()))
+            .orElse(""));
   }
 
   /** That of the coordinator, and the name under which it has or will have the election. */

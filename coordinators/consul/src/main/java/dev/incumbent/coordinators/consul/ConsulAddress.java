@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.consul;
 
+import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -50,7 +51,7 @@ record ConsulAddress(
    * @throws IllegalArgumentException naming what is wrong, and what is allowed
    */
   static ConsulAddress of(URI uri, Map<String, String> environment) {
-    String place = place(uri);
+    String place = CoordinatorUri.of(uri.toString()).toString();
     if (uri.getRawUserInfo() != null) {
       throw refused(place, "a token is not written before the host, but as a setting");
     }
@@ -85,13 +86,6 @@ record ConsulAddress(
     return Optional.ofNullable(environment.get(name)).filter(it -> !it.isEmpty());
   }
 
-  /** Up to the settings, without {@code TOKEN@}. */
-  private static String place(URI uri) {
-    return uri.isOpaque()
-        ? uri.getScheme() + ":…"
-        : uri.toString().split("[?#]", 2)[0].replaceFirst("//[^/]*@", "//");
-  }
-
   private static String prefix(URI uri, String place) {
     String path = uri.getRawPath().replaceFirst("^/", "").replaceFirst("/$", "");
     if (path.isEmpty()) {
@@ -119,7 +113,7 @@ record ConsulAddress(
       if (parts.length < 2 || !SETTINGS.contains(parts[0])) {
         throw refused(place, "it has a setting that is none of token=…, tls=…, ca=…");
       }
-      String value = URLDecoder.decode(parts[1].replace("+", "%2B"), StandardCharsets.UTF_8);
+      String value = CoordinatorUri.decode(parts[1]);
       if (settings.put(parts[0], value) != null) {
         throw refused(place, "setting '" + parts[0] + "' is there twice");
       }

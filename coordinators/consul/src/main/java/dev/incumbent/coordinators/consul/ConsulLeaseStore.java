@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.consul;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.coordinators.consul.ConsulAgent.Reply;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
@@ -79,6 +80,12 @@ final class ConsulLeaseStore implements LeaseStore {
   @Override
   public StoreCapabilities capabilities() {
     return CAPABILITIES;
+  }
+
+  @Override
+  public BackendReport inspect() {
+    var unused = clusterId();
+    return BackendReport.unknown("Make sure that the Consul servers do not run with -dev, which keeps nothing on disk.");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -39,7 +40,6 @@ record EtcdAddress(
   /** No colon: keys have one behind the prefix, so that no prefix reaches into another's keys. */
   private static final Pattern PREFIX = Pattern.compile("(/[A-Za-z0-9._-]+)+");
 
-  private static final int MAX_LABEL = 200;
 
   /** Who asks. */
   record Login(String user, String password) {
@@ -63,9 +63,9 @@ record EtcdAddress(
       throw refused(SCHEME + ":…", "it names no host");
     }
     int at = authority.lastIndexOf('@');
-    String hosts = decode(authority.substring(at + 1));
+    String hosts = CoordinatorUri.decode(authority.substring(at + 1));
     String path = uri.getPath() == null ? "" : uri.getPath();
-    String label = shortened(SCHEME + "://" + hosts + path);
+    String label = CoordinatorUri.of(SCHEME + "://" + hosts + path).toString();
     List<String> endpoints = endpoints(hosts, label);
     if (uri.getRawFragment() != null) {
       throw refused(label, "it has a fragment (a # in a password is written %23)");
@@ -83,7 +83,7 @@ record EtcdAddress(
     for (String one : hosts.split(",", -1)) {
       Matcher parts = ENDPOINT.matcher(one);
       if (!parts.matches()) {
-        throw refused(label, "'" + shortened(one) + "' is no HOST:PORT");
+        throw refused(label, "'" + CoordinatorUri.of("//" + one).toString().substring(2) + "' is no HOST:PORT");
       }
       int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
       if (port < 1 || port > MAX_PORT) {
@@ -110,8 +110,8 @@ record EtcdAddress(
 
   private static Login login(String userInfo, Optional<String> password, String label) {
     String[] parts = userInfo.split(":", 2);
-    String user = decode(parts[0]);
-    String secret = parts.length == 2 ? decode(parts[1]) : password.orElse("");
+    String user = CoordinatorUri.decode(parts[0]);
+    String secret = parts.length == 2 ? CoordinatorUri.decode(parts[1]) : password.orElse("");
     if (user.isEmpty() || secret.isEmpty()) {
       throw refused(
           label,
@@ -123,15 +123,6 @@ record EtcdAddress(
                   + EtcdProvider.PASSWORD);
     }
     return new Login(user, secret);
-  }
-
-  /** Of a part of a URI, in which a plus sign is one. */
-  static String decode(String part) {
-    return URLDecoder.decode(part.replace("+", "%2B"), StandardCharsets.UTF_8);
-  }
-
-  private static String shortened(String text) {
-    return text.length() <= MAX_LABEL ? text : text.substring(0, MAX_LABEL) + "…";
   }
 
   static IllegalArgumentException refused(String label, String why) {

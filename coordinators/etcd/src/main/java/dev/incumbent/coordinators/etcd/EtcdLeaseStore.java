@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -96,6 +97,12 @@ final class EtcdLeaseStore implements LeaseStore {
   @Override
   public StoreCapabilities capabilities() {
     return capabilities;
+  }
+
+  @Override
+  public BackendReport inspect() {
+    var unused = clusterId();
+    return BackendReport.unknown("Make sure that no etcd member runs with --unsafe-no-fsync.");
   }
 
   @Override

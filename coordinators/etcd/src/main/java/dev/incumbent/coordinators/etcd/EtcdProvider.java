@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
@@ -15,7 +16,7 @@ import java.util.Optional;
  * <p>Threads: safe for use by any thread.
  */
 public final class EtcdProvider implements CoordinatorProvider {
-  /** Where a password may be that is not in the URI. */
+  /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_ETCD_PASSWORD";
 
   @Override
@@ -25,7 +26,7 @@ public final class EtcdProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    EtcdAddress address = EtcdAddress.of(uri, Optional.ofNullable(System.getenv(PASSWORD)));
+    EtcdAddress address = EtcdAddress.of(uri, Secrets.fromEnvironment(PASSWORD, System.getenv()));
     EtcdLeaseStore store =
         new EtcdLeaseStore(
             address, StoreCoordinators.callTimeout(config), EtcdLeaseStore.CAPABILITIES);

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.spi.CoordinatorUri;
 import io.grpc.netty.GrpcSslContexts;
 import io.netty.handler.ssl.SslContext;
 import io.netty.handler.ssl.SslContextBuilder;
@@ -60,7 +61,7 @@ record EtcdTls(Optional<File> ca, Optional<Identity> own) {
       if (!SETTINGS.contains(parts[0]) || parts.length < 2 || parts[1].isEmpty()) {
         throw EtcdAddress.refused(label, "it has a setting that is unknown or has no value");
       }
-      if (settings.put(parts[0], EtcdAddress.decode(parts[1])) != null) {
+      if (settings.put(parts[0], CoordinatorUri.decode(parts[1])) != null) {
         throw EtcdAddress.refused(label, "it has " + parts[0] + " twice");
       }
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -125,6 +126,25 @@ final class H2StoreDialect implements StoreDialect {
     }
     makeDurable(statement.getConnection());
     return true;
+  }
+
+  @Override
+  public BackendReport inspect(Connection connection) throws SQLException {
+    if (connection.getMetaData().getURL().matches("jdbc:h2:((tcp|ssl)://[^/]+/)?mem:.*")) {
+      return BackendReport.atRisk(
+          "the database is in memory, and is lost with its process", "Use a database in a file.");
+    }
+    try (Statement statement = connection.createStatement()) {
+      statement.execute("CHECKPOINT SYNC");
+      return BackendReport.durable("every write is followed by CHECKPOINT SYNC");
+    } catch (SQLException e) {
+      if (e.getErrorCode() != ADMIN_RIGHTS_REQUIRED) {
+        throw e;
+      }
+      return BackendReport.atRisk(
+          "this user may not run CHECKPOINT SYNC: a crash can lose committed writes",
+          "Run ALTER USER … ADMIN TRUE.");
+    }
   }
 
   /** H2 writes a commit to disk up to {@code WRITE_DELAY}, half a second, after it answered. */

@@ -1,5 +1,10 @@
 package dev.incumbent.coordinators.jdbc;
 
+import java.util.regex.Pattern;
+import java.nio.charset.StandardCharsets;
+import java.net.URLEncoder;
+import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
@@ -45,10 +50,10 @@ record JdbcAddress(
           H2StoreDialect.INSTANCE,
           SqliteStoreDialect.INSTANCE);
 
-  /** What a driver might repeat of a URL, in its errors. */
-  private static final String CREDENTIAL = "(?i)\\b(\\w*password\\d?|pwd)\\s*=\\s*[^;&\\s\"']+";
+  /** The driver would log any other URL with a host, password included. */
+  private static final Pattern POSTGRES_PLACE =
+      Pattern.compile("jdbc:postgresql:(?:(?!//).*|//|//[^/*]*/[^/*]*)");
 
-  private static final int MAX_LABEL = 200;
   private static final int MAX_CAUSES = 20;
 
   /**
@@ -56,13 +61,20 @@ record JdbcAddress(
    *
    * @throws IllegalArgumentException naming what is wrong, and what is allowed
    */
-  static JdbcAddress of(URI uri, Optional<String> password) {
+  static JdbcAddress of(URI uri, Optional<String> fallbackPassword) {
     StoreDialect dialect = dialectOf(uri);
-    String url = dialect == SqliteStoreDialect.INSTANCE ? SqliteFile.url(uri) : uri.toString();
+    CoordinatorUri typed = CoordinatorUri.of(uri.toString());
+    Optional<String> password =
+        typed.userInfo().flatMap(CoordinatorUri.UserInfo::password).or(() -> fallbackPassword);
+    String url =
+        dialect == SqliteStoreDialect.INSTANCE ? SqliteFile.url(uri) : driverUrl(typed, dialect);
     String label = label(url);
     if (dialect == H2StoreDialect.INSTANCE) {
       H2Url.require(url, label);
     } else if (dialect instanceof PostgresStoreDialect) {
+      if (!POSTGRES_PLACE.matcher(label).matches() || url.split("\\?", 2)[0].contains(";")) {
+        throw refused(label, "its port, its database or the '?' before its settings is malformed");
+      }
       requirePrimary(url, label);
     } else if (dialect instanceof MysqlStoreDialect) {
       MysqlUrl.require(url, label);
@@ -74,6 +86,25 @@ record JdbcAddress(
       SqliteStoreDialect.INSTANCE.require(address);
     }
     return address;
+  }
+
+  /**
+   * Translates a URL as hosting providers print it. The drivers take the user as a setting, and get
+   * the password as a property, because MariaDB's does not decode percent escapes.
+   */
+  private static String driverUrl(CoordinatorUri uri, StoreDialect dialect) {
+    boolean postgres = dialect instanceof PostgresStoreDialect;
+    String url = uri.withoutUserInfo();
+    if (postgres) {
+      url = url.replaceFirst("^(jdbc:postgresql://[^/?]+)(\\?|$)", "$1/$2");
+      url = url.replaceFirst("([?&])channel_binding=", "$1channelBinding=");
+    }
+    String user = uri.userInfo().map(CoordinatorUri.UserInfo::user).orElse("");
+    if (user.isEmpty()) {
+      return url;
+    }
+    String value = postgres ? URLEncoder.encode(user, StandardCharsets.UTF_8) : user;
+    return url + (url.contains("?") ? "&" : "?") + "user=" + value;
   }
 
   /**
@@ -139,7 +170,7 @@ record JdbcAddress(
     for (int depth = 0; first.getCause() != null && depth < MAX_CAUSES; depth++) {
       first = first.getCause();
     }
-    String why = String.valueOf(first.getMessage()).replaceAll(CREDENTIAL, "$1=***");
+    String why = Secrets.mask(String.valueOf(first.getMessage()));
     return new UnavailableException(
         Failure.of(
             FailureCode.UNAVAILABLE,
@@ -190,11 +221,8 @@ record JdbcAddress(
     return parts[0] + ":" + parts[1] + ":…";
   }
 
-  /** Up to the settings, without {@code user:password@}. */
   private static String label(String url) {
-    String place = url.split("[?;]", 2)[0].replaceFirst("//[^/]*@", "//");
-    place = place.replaceAll(CREDENTIAL, "$1=***");
-    return place.length() > MAX_LABEL ? place.substring(0, MAX_LABEL) + "…" : place;
+    return CoordinatorUri.of(url).toString();
   }
 
   /**
@@ -320,8 +348,7 @@ record JdbcAddress(
   }
 
   private String firstLine(SQLException failure) {
-    String message = String.valueOf(failure.getMessage()).replace(url, label);
-    message = message.replaceAll(CREDENTIAL, "$1=***");
+    String message = CoordinatorUri.of(url).redact(String.valueOf(failure.getMessage()));
     if (password.isPresent() && !password.get().isEmpty()) {
       message = message.replace("=" + password.get(), "=***");
     }

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
 import dev.incumbent.election.ElectionName;
@@ -114,6 +115,23 @@ final class JdbcLeaseStore implements LeaseStore {
     return known.isPresent()
         ? known.get()
         : reading(session -> cluster.orElseThrow(), "the elections");
+  }
+
+  /** Uses a connection of its own and no table, so that only the login can be denied. */
+  @Override
+  public BackendReport inspect() {
+    try {
+      Connection connection = address.connect(timeouts);
+      try {
+        return dialect.inspect(connection);
+      } finally {
+        ConnectionPool.end(connection);
+      }
+    } catch (SQLException e) {
+      throw dialect.isDenied(e)
+          ? new StoreDeniedException(address.explain(e), e)
+          : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, address.explain(e)), e);
+    }
   }
 
   @Override

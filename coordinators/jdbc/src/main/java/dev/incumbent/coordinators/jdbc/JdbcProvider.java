@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
@@ -21,7 +22,7 @@ import javax.sql.DataSource;
  * <p>Threads: safe for use by any thread.
  */
 public final class JdbcProvider implements CoordinatorProvider {
-  /** Where a password may be that is not in the URI. */
+  /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 
   @Override
@@ -31,7 +32,7 @@ public final class JdbcProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    Optional<String> password = Optional.ofNullable(System.getenv(PASSWORD));
+    Optional<String> password = Secrets.fromEnvironment(PASSWORD, System.getenv());
     return connect(JdbcAddress.of(uri, password), config);
   }
 

@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
+import java.time.Instant;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -217,6 +219,25 @@ final class MysqlStoreDialect implements StoreDialect {
 
   private static boolean isOn(Map<String, String> settings, String name) {
     return !settings.getOrDefault(name, "OFF").equals("OFF");
+  }
+
+  @Override
+  public BackendReport inspect(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      String lossy = lossySettings(settings(statement));
+      BackendReport report =
+          lossy.isEmpty()
+              ? BackendReport.durable("every commit is flushed to disk; replicas are not checked")
+              : BackendReport.atRisk(
+                  lossy + ": a crash of the server's host can lose committed writes",
+                  "Set innodb_flush_log_at_trx_commit = 1 and sync_binlog = 1.");
+      try (ResultSet rows =
+          statement.executeQuery(
+              "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000")) {
+        rows.next();
+        return report.at(Instant.ofEpochMilli(rows.getLong(1)));
+      }
+    }
   }
 
   private void warnOfDurability(Map<String, String> settings) {

@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
+import java.time.Instant;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -66,6 +68,12 @@ final class PostgresStoreDialect implements StoreDialect {
   static final String SERVER =
       "CASE WHEN NOT pg_is_in_recovery() THEN"
           + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text END";
+
+  private static final String DURABILITY =
+      "SELECT current_setting('fsync') = 'on',"
+          + " current_setting('synchronous_standby_names') = ''"
+          + " AND EXISTS (SELECT FROM pg_stat_replication),"
+          + " (extract(epoch FROM clock_timestamp()) * 1000)::bigint";
 
   /** Takes the server that must answer, or empty for any. */
   private static final String THERE = " AND CAST(? AS text) IN ('', " + SERVER + ")";
@@ -157,6 +165,28 @@ final class PostgresStoreDialect implements StoreDialect {
                 + " answered.");
       }
     }
+  }
+
+  @Override
+  public BackendReport inspect(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(DURABILITY)) {
+      rows.next();
+      return durability(rows.getBoolean(1), rows.getBoolean(2))
+          .at(Instant.ofEpochMilli(rows.getLong(3)));
+    }
+  }
+
+  private static BackendReport durability(boolean fsync, boolean asynchronousReplicas) {
+    if (!fsync) {
+      return BackendReport.atRisk(
+          "fsync = off: a crash of the server's host can lose committed writes", "Set fsync = on.");
+    }
+    return asynchronousReplicas
+        ? BackendReport.atRisk(
+            "the replicas are asynchronous: promoting one can lose committed writes",
+            "Set synchronous_standby_names, and promote only a synchronous standby.")
+        : BackendReport.durable("fsync = on, and every write sets synchronous_commit");
   }
 
   @Override
@@ -264,6 +294,10 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String hint(SQLException failure) {
+    // The driver has no code of its own for this; the setting's name is in every translation.
+    if (String.valueOf(failure.getMessage()).contains("targetServerType")) {
+      return "it is a standby or read-only, and elections need the primary";
+    }
     return isReadOnly(failure) ? "elections need the primary, and transactions that may write" : "";
   }
 }

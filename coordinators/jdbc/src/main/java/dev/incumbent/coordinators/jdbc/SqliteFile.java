@@ -49,7 +49,7 @@ final class SqliteFile {
     try {
       path = Path.of(file).toAbsolutePath();
     } catch (InvalidPathException e) {
-      throw JdbcAddress.refused(place, "it is no path");
+      throw JdbcAddress.refused(place, "it is not a path in the character set of this locale");
     }
     Path folder = path.getParent();
     if (folder == null || !Files.isDirectory(folder)) {

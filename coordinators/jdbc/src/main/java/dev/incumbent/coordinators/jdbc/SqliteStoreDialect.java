@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -142,6 +143,12 @@ final class SqliteStoreDialect implements StoreDialect {
       }
       // Somebody has locked it for a moment.
     }
+  }
+
+  /** {@link #prepare} has set it. */
+  @Override
+  public BackendReport inspect(Connection connection) {
+    return BackendReport.durable("write-ahead log with synchronous = EXTRA");
   }
 
   @Override

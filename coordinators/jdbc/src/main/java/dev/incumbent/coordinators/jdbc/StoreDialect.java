@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import java.sql.Connection;
@@ -27,6 +28,9 @@ interface StoreDialect {
 
   /** Logs what is suspicious about the tables; called once, after they were found. */
   default void inspectTables(Connection connection, String label) throws SQLException {}
+
+  /** Reads the settings that decide whether a commit survives a crash. */
+  BackendReport inspect(Connection connection) throws SQLException;
 
   /** How it is told of changes, or polled. */
   StoreCapabilities capabilities();

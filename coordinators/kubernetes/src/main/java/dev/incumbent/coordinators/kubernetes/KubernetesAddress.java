@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import dev.incumbent.spi.CoordinatorUri;
 import io.fabric8.kubernetes.client.Config;
 import java.io.File;
 import java.net.URI;
@@ -41,7 +42,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
    * @throws IllegalArgumentException naming what is wrong, and what is allowed
    */
   static KubernetesAddress of(URI uri) {
-    String label = shown(uri);
+    String label = CoordinatorUri.of(uri.toString()).toString();
     Matcher parts = URI_FORM.matcher(uri.toString());
     if (!parts.matches()) {
       throw refused(label, "it has another form");
@@ -56,10 +57,6 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
         Optional.ofNullable(settings.get(POD_NAME)).map(it -> require(label, POD_NAME, it, POD)));
   }
 
-  private static String shown(URI uri) {
-    return uri.toString().split("[?#]", 2)[0].replaceFirst("//.*@", "//");
-  }
-
   private static TreeMap<String, String> settings(String label, String text) {
     TreeMap<String, String> settings = new TreeMap<>();
     for (String one : text == null || text.isEmpty() ? new String[0] : text.split("&", -1)) {
@@ -67,7 +64,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
       if (pair.length < 2 || pair[1].isEmpty() || !SETTINGS.contains(pair[0])) {
         throw refused(label, "'" + pair[0] + "' is no setting with a value");
       }
-      String value = URLDecoder.decode(pair[1].replace("+", "%2B"), StandardCharsets.UTF_8);
+      String value = CoordinatorUri.decode(pair[1]);
       if (settings.put(pair[0], value) != null) {
         throw refused(label, "the setting '" + pair[0] + "' is there twice");
       }

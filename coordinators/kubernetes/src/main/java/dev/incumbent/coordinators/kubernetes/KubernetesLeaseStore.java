@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.kubernetes.SeenLeases.SeenLease;
 import dev.incumbent.election.ElectionName;
@@ -90,6 +91,12 @@ final class KubernetesLeaseStore implements LeaseStore {
   @Override
   public StoreCapabilities capabilities() {
     return CAPABILITIES;
+  }
+
+  @Override
+  public BackendReport inspect() {
+    var unused = clusterId();
+    return BackendReport.unknown("Make sure that the API server's etcd does not run with --unsafe-no-fsync.");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
@@ -40,12 +41,13 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
    * @throws IllegalArgumentException naming what is wrong, and what is allowed
    */
   static ZooKeeperAddress of(URI uri, Optional<String> password) {
-    requireNoLostSecret(uri);
+    // Rejects a password whose unescaped '/' would make it read as a path.
+    var unused = CoordinatorUri.of(uri.toString()).toUri();
     String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
     int at = authority.lastIndexOf('@');
     String hosts = authority.substring(at + 1);
     String root = uri.getPath() == null ? "" : uri.getPath();
-    String label = label(hosts, root);
+    String label = CoordinatorUri.of(uri.toString()).toString();
     if (hosts.isEmpty()) {
       throw refused(label, "it names no server");
     }
@@ -61,19 +63,6 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
         at < 0 ? Optional.empty() : Optional.of(login(authority.substring(0, at), password, label));
     return new ZooKeeperAddress(
         String.join(",", servers), root, login, isEncrypted(uri.getRawQuery(), label));
-  }
-
-  /** A password with a '/' ends the authority too early: then no part of it may be shown. */
-  private static void requireNoLostSecret(URI uri) {
-    String all = uri.toString();
-    int authority = SCHEME.length() + "://".length();
-    int end = authority + (uri.getRawAuthority() == null ? 0 : uri.getRawAuthority().length());
-    if (all.indexOf('@', Math.min(end, all.length())) >= 0) {
-      throw refused(
-          SCHEME + ":…",
-          "an '@' is not where it ends a user and password: in these '/', '?', '#' and '@' are"
-              + " written %2F, %3F, %23 and %40");
-    }
   }
 
   private static String server(String given, String label) {
@@ -107,7 +96,7 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
 
   private static String login(String given, Optional<String> password, String label) {
     int colon = given.indexOf(':');
-    String user = decoded(colon < 0 ? given : given.substring(0, colon));
+    String user = CoordinatorUri.decode(colon < 0 ? given : given.substring(0, colon));
     if (user.isEmpty() || user.contains(":")) {
       throw refused(label, "its user is empty or has a colon");
     }
@@ -116,7 +105,7 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
           label,
           "user '" + user + "' has no password, in the URI or in $" + ZooKeeperProvider.PASSWORD);
     }
-    return user + ":" + (colon < 0 ? password.orElseThrow() : decoded(given.substring(colon + 1)));
+    return user + ":" + (colon < 0 ? password.orElseThrow() : CoordinatorUri.decode(given.substring(colon + 1)));
   }
 
   private static boolean isEncrypted(String query, String label) {
@@ -130,17 +119,9 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
     return true;
   }
 
-  private static String decoded(String text) {
-    return URLDecoder.decode(text.replace("+", "%2B"), StandardCharsets.UTF_8);
-  }
-
   private static IllegalArgumentException refused(String label, String why) {
     return new IllegalArgumentException(
         "coordinator '" + label + "' is refused: " + why + ": " + FORM);
-  }
-
-  private static String label(String servers, String root) {
-    return SCHEME + "://" + servers + root;
   }
 
   /** Who may use the nodes that are made: the user alone, or everybody if there is none. */
@@ -150,7 +131,7 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
 
   /** What people may see: no user, no password. */
   String label() {
-    return label(servers, root);
+    return SCHEME + "://" + servers + root;
   }
 
   /** The label only: the rest is secret. */

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -106,6 +107,12 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   @Override
   public StoreCapabilities capabilities() {
     return capabilities;
+  }
+
+  @Override
+  public BackendReport inspect() {
+    var unused = clusterId();
+    return BackendReport.unknown("Make sure that no ZooKeeper server runs with forceSync=no.");
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.spi.Secrets;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
@@ -16,7 +17,7 @@ import java.util.Optional;
  * <p>Threads: safe for use by any thread.
  */
 public final class ZooKeeperProvider implements CoordinatorProvider {
-  /** Where a password may be that is not in the URI. */
+  /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_ZOOKEEPER_PASSWORD";
 
   @Override
@@ -26,7 +27,7 @@ public final class ZooKeeperProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    Optional<String> password = Optional.ofNullable(System.getenv(PASSWORD));
+    Optional<String> password = Secrets.fromEnvironment(PASSWORD, System.getenv());
     ZooKeeperAddress address = ZooKeeperAddress.of(uri, password);
     ZooKeeperLeaseStore store =
         new ZooKeeperLeaseStore(address, StoreCoordinators.callTimeout(config));
