@@ -57,7 +57,7 @@ public interface Candidacy extends AutoCloseable {
   /**
    * Sets the stop signal, waits for the work to return, and releases; leaves the queue if it only
    * waited. Idempotent. Waits at most for the drain bound, then abandons the leadership and
-   * returns.
+   * returns. The leadership ends as {@link EndReason#RESIGNED}.
    */
   @Override
   void close();

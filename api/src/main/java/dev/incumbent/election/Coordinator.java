@@ -1,5 +1,6 @@
 package dev.incumbent.election;
 
+import java.util.Optional;
 import java.util.List;
 import java.util.function.Consumer;
 
@@ -35,6 +36,14 @@ public interface Coordinator extends AutoCloseable {
 
   /** What the coordinator can do for this client now. Never blocks. */
   CoordinatorHealth health();
+
+  /**
+   * Shows in this client's {@link #health} that the job of an election is overdue. It stores nothing
+   * in the coordinator. Never blocks.
+   *
+   * @param why one sentence that names the job; empty when it is no longer overdue
+   */
+  default void reportOverdue(ElectionName election, Optional<String> why) {}
 
   /**
    * Tells {@code observer} what the coordinator can do: at once, and whenever that changes, {@code

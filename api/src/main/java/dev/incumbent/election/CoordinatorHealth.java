@@ -26,11 +26,29 @@ import java.time.Duration;
  *
  * @param since how long it has been in that state, as of when it was asked
  * @param why for people; while it is available, what else keeps a candidate of this client from
- *     leading, such as a fence whose scope is missing, and empty if nothing does
+ *     leading, such as a fence whose scope is missing, or else which of its jobs is overdue; empty
+ *     if all is well
+ * @param problem what kind of problem {@code why} describes
  */
-public record CoordinatorHealth(State state, Duration since, String why) {
+public record CoordinatorHealth(State state, Duration since, String why, Problem problem) {
   /** Why it is unreachable at first, before each node was tried. */
   public static final String NOT_TRIED = "no node is connected yet";
+
+  /** A health whose problem, if it has one, is of no particular kind. */
+  public CoordinatorHealth(State state, Duration since, String why) {
+    this(state, since, why, why.isEmpty() ? Problem.NONE : Problem.OTHER);
+  }
+
+  /** The kinds of problem that programs treat differently. */
+  public enum Problem {
+    NONE,
+    /** The store rejects this client's login, or keeps rejecting its calls. */
+    DENIED,
+    /** This client can lead, but a scheduled job in which it takes part is overdue. */
+    OVERDUE,
+    /** An outage, or something else that keeps a candidate from leading. */
+    OTHER
+  }
 
   /** What it can do. */
   public enum State {

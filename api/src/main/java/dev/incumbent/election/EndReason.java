@@ -2,11 +2,17 @@ package dev.incumbent.election;
 
 /** Why a leadership ended, as the coordinator's history and the holder's callback tell it. */
 public enum EndReason {
-  /** The holder gave it back after its work had returned. */
+  /**
+   * The holder released it after its work had returned: by itself, at its maximum tenure, or because
+   * the candidacy or the client was closed.
+   */
   RESIGNED(1, true),
   /** The holder gave it back for a named successor, after its work had returned. */
   HANDED_OVER(2, true),
-  /** The holder closed its session, after its work had returned. */
+  /**
+   * The work stated that its process is shutting down ({@link Leadership#endsAs}), or the session
+   * was closed before the release arrived.
+   */
   CLOSED(3, true),
   /**
    * The holder gave it back unused: its fences could not be claimed, or its deadline had passed.

@@ -67,6 +67,14 @@ public interface Leadership {
   default void endsAs(EndReason reason, String why) {}
 
   /**
+   * Appends a note to the detail of this leadership's end, without changing the reason. The last
+   * note before the work returns is kept, provided that the holder itself releases the election.
+   *
+   * @param note one line; the detail has 255 bytes, and the rest of it is shortened to fit the note
+   */
+  default void annotateEnd(String note) {}
+
+  /**
    * Runs {@code work} under this leadership, on the calling thread. The election is not released
    * before it has returned (S-5).
    *

@@ -1,5 +1,8 @@
 package dev.incumbent.client;
 
+import java.util.TreeMap;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.CoordinatorHealth.Problem;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Observation;
@@ -30,12 +33,14 @@ final class HealthNotifier {
    * A state, and since when.
    *
    * @param obstacle what keeps a candidate from leading even so
+   * @param overdue why the first overdue job is overdue
    */
   private record Known(
-      CoordinatorHealth.State state, long sinceNanos, String why, Optional<String> obstacle) {}
+      ClientAction.Availability availability, long sinceNanos, Optional<String> obstacle, Optional<String> overdue) {}
 
   private final ConcurrentSkipListMap<Long, LatestValueNotifier<Optional<Known>>> observers =
       new ConcurrentSkipListMap<>();
+  private final TreeMap<String, String> overdueJobs = new TreeMap<>();
   private final AtomicLong last = new AtomicLong();
   private final TaskExecutor threads = new TaskExecutor();
   private final Clocks clocks;
@@ -52,9 +57,9 @@ final class HealthNotifier {
     this.slow = slow;
     known =
         new Known(
-            CoordinatorHealth.State.UNREACHABLE,
+            new ClientAction.Availability(CoordinatorHealth.State.UNREACHABLE, CoordinatorHealth.NOT_TRIED, false),
             clocks.nanos(),
-            CoordinatorHealth.NOT_TRIED,
+            Optional.empty(),
             Optional.empty());
   }
 
@@ -63,9 +68,9 @@ final class HealthNotifier {
   }
 
   synchronized void changed(ClientAction.Availability action) {
-    boolean isSame = action.state() == known.state();
+    boolean isSame = action.state() == known.availability().state();
     long since = isSame ? known.sinceNanos() : clocks.nanos();
-    tell(new Known(action.state(), since, action.why(), known.obstacle()));
+    tell(new Known(action, since, known.obstacle(), known.overdue()));
   }
 
   /**
@@ -73,7 +78,18 @@ final class HealthNotifier {
    */
   synchronized void obstructed(Optional<String> why) {
     if (!why.equals(known.obstacle())) {
-      tell(new Known(known.state(), known.sinceNanos(), known.why(), why));
+      tell(new Known(known.availability(), known.sinceNanos(), why, known.overdue()));
+    }
+  }
+
+  /**
+   * @param why empty if the election's job is not overdue
+   */
+  synchronized void overdue(ElectionName election, Optional<String> why) {
+    why.ifPresentOrElse(it -> overdueJobs.put(election.value(), it), () -> overdueJobs.remove(election.value()));
+    Optional<String> first = overdueJobs.values().stream().findFirst();
+    if (!first.equals(known.overdue())) {
+      tell(new Known(known.availability(), known.sinceNanos(), known.obstacle(), first));
     }
   }
 
@@ -122,18 +138,28 @@ final class HealthNotifier {
 
   private CoordinatorHealth health(Known it) {
     long since = Math.max(0, clocks.nanos() - it.sinceNanos());
-    return new CoordinatorHealth(it.state(), Duration.ofNanos(since), why(it));
+    return new CoordinatorHealth(it.availability().state(), Duration.ofNanos(since), why(it), problem(it));
+  }
+
+  private static Problem problem(Known it) {
+    if (it.availability().state() != CoordinatorHealth.State.AVAILABLE) {
+      return it.availability().denied() ? Problem.DENIED : Problem.OTHER;
+    }
+    if (it.obstacle().isPresent()) {
+      return Problem.OTHER;
+    }
+    return it.overdue().isPresent() ? Problem.OVERDUE : Problem.NONE;
   }
 
   private String why(Known it) {
-    return switch (it.state()) {
-      case AVAILABLE -> it.obstacle().orElse("");
+    return switch (it.availability().state()) {
+      case AVAILABLE -> it.obstacle().or(it::overdue).orElse("");
       case DEGRADED ->
-          Stream.of(it.why(), trouble.get())
+          Stream.of(it.availability().why(), trouble.get())
               .filter(text -> !text.isEmpty())
               .distinct()
               .collect(Collectors.joining(": "));
-      case UNREACHABLE, CLOSED -> it.why();
+      case UNREACHABLE, CLOSED -> it.availability().why();
     };
   }
 }

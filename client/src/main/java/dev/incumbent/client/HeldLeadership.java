@@ -1,5 +1,6 @@
 package dev.incumbent.client;
 
+import java.util.Objects;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.CandidateName;
@@ -34,6 +35,7 @@ final class HeldLeadership implements Leadership {
   private final CallCounter calls = new CallCounter();
   private volatile SharedLease lease;
   private volatile Optional<ClientEvent.StatedEnd> statedEnd = Optional.empty();
+  private volatile String note = "";
 
   HeldLeadership(ClientAction.Grant granted, SharedLease lease, Clocks clocks, Executor callbacks) {
     this.granted = granted;
@@ -68,7 +70,12 @@ final class HeldLeadership implements Leadership {
 
   /** Why its work ended, if the work said so. */
   Optional<ClientEvent.StatedEnd> statedEnd() {
-    return statedEnd;
+    String last = note;
+    if (last.isEmpty()) {
+      return statedEnd;
+    }
+    ClientEvent.StatedEnd end = statedEnd.orElse(new ClientEvent.StatedEnd(EndReason.RESIGNED, ""));
+    return Optional.of(new ClientEvent.StatedEnd(end.reason(), end.why(), last));
   }
 
   /** Whether it was told to stop, without looking at the clock. */
@@ -147,6 +154,11 @@ final class HeldLeadership implements Leadership {
           "end reason '" + reason + "' is not the work's to state: allowed LOST, CLOSED");
     }
     statedEnd = Optional.of(new ClientEvent.StatedEnd(reason, why));
+  }
+
+  @Override
+  public void annotateEnd(String text) {
+    note = Objects.requireNonNull(text, "note");
   }
 
   @Override

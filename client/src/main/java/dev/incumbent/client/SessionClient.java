@@ -149,6 +149,10 @@ public final class SessionClient implements AutoCloseable {
     return health.now();
   }
 
+  void reportOverdue(ElectionName election, Optional<String> why) {
+    health.overdue(election, why);
+  }
+
   /** As {@link dev.incumbent.election.Coordinator#observeHealth} says. */
   public Observation observeHealth(Consumer<CoordinatorHealth> observer) {
     return health.observe(observer);

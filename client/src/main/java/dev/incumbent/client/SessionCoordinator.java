@@ -113,6 +113,11 @@ public final class SessionCoordinator implements Coordinator {
   }
 
   @Override
+  public void reportOverdue(ElectionName election, Optional<String> why) {
+    client.reportOverdue(Objects.requireNonNull(election, "election"), Objects.requireNonNull(why, "why"));
+  }
+
+  @Override
   public Observation observeHealth(Consumer<CoordinatorHealth> observer) {
     return client.observeHealth(Objects.requireNonNull(observer, "observer"));
   }

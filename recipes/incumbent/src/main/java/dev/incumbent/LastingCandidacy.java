@@ -1,5 +1,7 @@
 package dev.incumbent;
 
+import dev.incumbent.client.job.OverdueWatch;
+import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
@@ -45,6 +47,7 @@ final class LastingCandidacy implements Candidacy {
   private final CampaignConfig config;
   private final LeaderTask work;
   private final Optional<Duration> pause;
+  private final Optional<OverdueWatch> overdue;
   private final LeadershipListeners listeners;
   private final ScheduledExecutorService timer;
   private final BackOff backOff = new BackOff();
@@ -53,6 +56,7 @@ final class LastingCandidacy implements Candidacy {
   private Optional<EndReason> lastEnd = Optional.empty();
   private Optional<Bytes> metadata = Optional.empty();
   private boolean closed;
+  private volatile boolean rejoins;
 
   LastingCandidacy(
       Coordinator coordinator,
@@ -65,12 +69,21 @@ final class LastingCandidacy implements Candidacy {
     this.config = config;
     this.work =
         options
-            .period()
-            .<LeaderTask>map(it -> new PeriodicWork(coordinator.elections(), it, work))
+            .job()
+            .<LeaderTask>map(
+                it -> new PeriodicWork(coordinator, it, work, new Job(), timer, System::currentTimeMillis))
             .orElse(work);
+    this.overdue =
+        options
+            .job()
+            .map(
+                it ->
+                    new OverdueWatch(
+                        coordinator, config.election(), it.schedule(), timer, why -> LOG.log(Level.WARNING, why)));
     this.pause = options.pause();
     this.listeners = listeners;
     this.timer = timer;
+    var unused = finished.thenRun(() -> overdue.ifPresent(OverdueWatch::close));
   }
 
   /**
@@ -82,6 +95,7 @@ final class LastingCandidacy implements Candidacy {
     if (isClosed()) {
       return;
     }
+    rejoins = false;
     Attempt attempt = new Attempt();
     LeaderTask task =
         work instanceof AsyncLeaderTask async
@@ -98,10 +112,11 @@ final class LastingCandidacy implements Candidacy {
       standing = Optional.of(begun);
     }
     metadata().ifPresent(begun::updateMetadata);
+    overdue.ifPresent(OverdueWatch::check);
     var unused =
         begun
             .finished()
-            .thenAccept(end -> over(end, attempt.retry.or(() -> pause)))
+            .thenAccept(end -> over(end, rejoins ? Optional.of(Duration.ZERO) : attempt.retry.or(() -> pause)))
             .exceptionally(this::refused);
   }
 
@@ -250,6 +265,30 @@ final class LastingCandidacy implements Candidacy {
 
   private static String text(Duration time) {
     return time.toMillis() + " ms";
+  }
+
+  private final class Job implements PeriodicWork.JobHost {
+    @Override
+    public boolean publish(Bytes outcomes) {
+      boolean free = metadata().isEmpty() && JobRecord.strip(config.metadata().toUtf8()).isEmpty();
+      CompletionStage<Void> stored =
+          standing()
+              .filter(it -> free)
+              .map(it -> it.updateMetadata(outcomes))
+              .orElseGet(() -> CompletableFuture.completedStage(null));
+      var unused = stored.whenComplete((done, failure) -> overdue.ifPresent(OverdueWatch::check));
+      return free;
+    }
+
+    @Override
+    public void rejoin() {
+      rejoins = true;
+    }
+
+    @Override
+    public int priority() {
+      return config.priority();
+    }
   }
 
   /** What came of one candidacy of the coordinator's. */

@@ -1,5 +1,8 @@
 package dev.incumbent;
 
+import java.time.ZoneId;
+import java.time.LocalTime;
+import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
@@ -28,17 +31,17 @@ public final class LeadOptions {
 
   private final Optional<CandidateName> candidate;
   private final Optional<Duration> pause;
-  private final Optional<Duration> period;
+  private final Optional<JobOptions> job;
   private final UnaryOperator<CampaignConfig.Builder> campaign;
 
   private LeadOptions(
       Optional<CandidateName> candidate,
       Optional<Duration> pause,
-      Optional<Duration> period,
+      Optional<JobOptions> job,
       UnaryOperator<CampaignConfig.Builder> campaign) {
     this.candidate = candidate;
     this.pause = pause;
-    this.period = period;
+    this.job = job;
     this.campaign = campaign;
   }
 
@@ -54,20 +57,88 @@ public final class LeadOptions {
    * The work runs once in each period, in whichever replica leads then, however often they are
    * started again; a run that threw is tried again. The first one begins at once.
    *
-   * <p>The next one is due a period after the last one began, by the replicas' wall clocks.
+   * <p>The next one is due a period after the last one began, by the replicas' wall clocks; {@link
+   * #at} fixes the time of day instead. A run that returns counts as completed, also after its stop
+   * signal: throw an exception if it stops early.
    *
    * @param period 1 s to 365 days
    */
   public static LeadOptions every(Duration period) {
     require("period", period, MIN_PERIOD);
     return new LeadOptions(
-        Optional.empty(), Optional.empty(), Optional.of(period), campaign -> campaign);
+        Optional.empty(), Optional.empty(), Optional.of(JobOptions.every(period)), campaign -> campaign);
+  }
+
+  /**
+   * Starts the periods at this time of day, and every period before and after it, however late or
+   * early the last run was. A period without a completed run is caught up immediately; that includes
+   * the first. A time that daylight saving time skips occurs at the change, and a repeated one occurs
+   * once.
+   *
+   * <pre>{@code
+   * LeadOptions.every(Duration.ofDays(1)).at(LocalTime.of(2, 0), ZoneId.of("Europe/Berlin"))
+   * }</pre>
+   *
+   * @throws IllegalArgumentException if the period does not divide a day
+   * @throws IllegalStateException if these options were not created by {@link #every}
+   */
+  public LeadOptions at(LocalTime time, ZoneId zone) {
+    Objects.requireNonNull(time, "time");
+    Objects.requireNonNull(zone, "zone");
+    return job("at", it -> it.with(it.schedule().at(time, zone)));
+  }
+
+  /**
+   * Limits the duration of a run. At the limit the run counts as failed, its stop signal is set and
+   * its thread is interrupted. No replica retries before it has returned. Default: no limit.
+   *
+   * @param limit 1 ms to 365 days
+   * @throws IllegalStateException if these options were not created by {@link #every}
+   */
+  public LeadOptions maxRuntime(Duration limit) {
+    require("run time limit", limit, Duration.ofMillis(1));
+    return job("maxRuntime", it -> new JobOptions(it.schedule(), Optional.of(limit), it.maxAttempts()));
+  }
+
+  /**
+   * Limits how many runs may fail in one period, on all replicas together. The job then waits for
+   * the next period. Default: no limit.
+   *
+   * @param attempts at least 1
+   * @throws IllegalStateException if these options were not created by {@link #every}
+   */
+  public LeadOptions maxAttempts(int attempts) {
+    if (attempts < 1) {
+      throw new IllegalArgumentException("attempts " + attempts + " is out of range: allowed 1 or more");
+    }
+    return job("maxAttempts", it -> new JobOptions(it.schedule(), it.maxRuntime(), attempts));
+  }
+
+  /**
+   * Sets how long after it became due a run must have succeeded. After that the job is overdue,
+   * which is logged and shown in {@link dev.incumbent.election.Coordinator#health}. Default: a tenth
+   * of the period (at least 10 s) plus twice the last success's duration, and at most one period.
+   *
+   * @param late 0 to 365 days
+   * @throws IllegalStateException if these options were not created by {@link #every}
+   */
+  public LeadOptions overdueAfter(Duration late) {
+    require("overdue time", late, Duration.ZERO);
+    return job("overdueAfter", it -> it.with(it.schedule().overdueAfter(late)));
+  }
+
+  private LeadOptions job(String option, UnaryOperator<JobOptions> change) {
+    if (job.isEmpty()) {
+      throw new IllegalStateException(
+          option + "() applies to periodic work only. Start with LeadOptions.every(period).");
+    }
+    return new LeadOptions(candidate, pause, job.map(change), campaign);
   }
 
   /** Names the candidate, which people and other replicas see; by default {@code HOST/PROCESS}. */
   public LeadOptions candidate(String name) {
     Objects.requireNonNull(name, "name");
-    return new LeadOptions(Optional.of(new CandidateName(name)), pause, period, campaign);
+    return new LeadOptions(Optional.of(new CandidateName(name)), pause, job, campaign);
   }
 
   /**
@@ -77,7 +148,7 @@ public final class LeadOptions {
    */
   public LeadOptions again(Duration after) {
     require("pause", after, Duration.ZERO);
-    return new LeadOptions(candidate, Optional.of(after), period, campaign);
+    return new LeadOptions(candidate, Optional.of(after), job, campaign);
   }
 
   /**
@@ -105,12 +176,20 @@ public final class LeadOptions {
    */
   public LeadOptions campaign(UnaryOperator<CampaignConfig.Builder> more) {
     Objects.requireNonNull(more, "more");
-    return new LeadOptions(candidate, pause, period, it -> more.apply(campaign.apply(it)));
+    return new LeadOptions(candidate, pause, job, it -> more.apply(campaign.apply(it)));
   }
 
   CampaignConfig campaign(String election) {
     CandidateName name = candidate.orElseGet(() -> new CandidateName(ThisHost.process()));
-    return campaign.apply(CampaignConfig.of(new ElectionName(election), name)).build();
+    CampaignConfig.Builder builder = campaign.apply(CampaignConfig.of(new ElectionName(election), name));
+    if (job.isPresent() && builder.build().metadata().length() == 0) {
+      builder = builder.metadata(JobRecord.metadata(job.get().schedule()));
+    }
+    return builder.build();
+  }
+
+  Optional<JobOptions> job() {
+    return job;
   }
 
   /** How long after a return it stands again; empty if it does not. */
@@ -120,7 +199,7 @@ public final class LeadOptions {
 
   /** The period given to {@link #every}; empty if the work runs whenever a replica leads. */
   public Optional<Duration> period() {
-    return period;
+    return job.map(it -> it.schedule().period());
   }
 
   private static void require(String what, Duration value, Duration least) {

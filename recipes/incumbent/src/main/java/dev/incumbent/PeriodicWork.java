@@ -1,5 +1,21 @@
 package dev.incumbent;
 
+import java.util.function.Function;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.Future;
+import java.util.OptionalInt;
+import dev.incumbent.time.WallClock;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.client.job.JobStatus.FailedRuns;
+import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
@@ -17,7 +33,10 @@ import java.util.concurrent.CompletionException;
 
 /**
  * Work that runs once in each period, whoever leads: the coordinator remembers when the last
- * completed run began. A leader waits for the next one and goes on leading.
+ * completed run began. A leader waits for the next one and continues to lead.
+ *
+ * <p>The outcome of each run is published in the candidate's metadata while it leads, and in the
+ * detail of the leadership's end afterwards.
  */
 final class PeriodicWork implements LeaderTask {
   private static final Logger LOG = System.getLogger(Incumbent.class.getName());
@@ -25,74 +44,208 @@ final class PeriodicWork implements LeaderTask {
   /** Between two attempts to reach the coordinator. */
   private static final Duration RETRY = Duration.ofSeconds(1);
 
+  /** How often a wait for a time of day looks at the wall clock, which can be set. */
+  private static final Duration CLOCK_CHECK = Duration.ofMinutes(1);
+
+  /** What the work needs from its candidate. */
+  interface JobHost {
+    /** Publishes the outcomes so far; false if the application uses the metadata itself. */
+    boolean publish(Bytes metadata);
+
+    /** Campaigns again immediately after the work has returned. */
+    void rejoin();
+
+    int priority();
+  }
+
+  private final Coordinator coordinator;
   private final Elections elections;
-  private final Duration period;
+  private final JobOptions options;
+  private final JobSchedule schedule;
   private final LeaderTask work;
+  private final JobHost host;
+  private final ScheduledExecutorService timer;
+  private final WallClock clock;
 
   /** When the last run began that could not be recorded: it counts here, and nowhere else. */
   private volatile Optional<Instant> unrecorded = Optional.empty();
 
-  PeriodicWork(Elections elections, Duration period, LeaderTask work) {
-    this.elections = elections;
-    this.period = period;
+  private volatile Optional<TimeLimitedRun> limited = Optional.empty();
+  private volatile JobStatus inherited = JobStatus.NONE;
+  private volatile JobStatus status = JobStatus.NONE;
+  private volatile boolean published;
+  private volatile boolean releasedOnce;
+
+  PeriodicWork(
+      Coordinator coordinator,
+      JobOptions options,
+      LeaderTask work,
+      JobHost host,
+      ScheduledExecutorService timer,
+      WallClock clock) {
+    this.coordinator = coordinator;
+    this.elections = coordinator.elections();
+    this.options = options;
+    this.schedule = options.schedule();
     this.work = work;
+    this.host = host;
+    this.timer = timer;
+    this.clock = clock;
   }
 
   @Override
   public void lead(Leadership leadership) throws Exception {
-    while (awaitDue(leadership)) {
-      Instant began = Instant.now();
-      work.lead(leadership);
-      if (!record(leadership, began)) {
+    var unused =
+        leadership.stopSignal().asStage().thenAccept(why -> limited.ifPresent(it -> it.stop(why)));
+    Optional<ElectionView> view = read(leadership);
+    if (view.isEmpty()) {
+      return;
+    }
+    inherited = JobStatus.of(view.get());
+    status = inherited.scheduled(schedule, now());
+    leadership.annotateEnd(JobRecord.detail(status, inherited));
+    while (view.isPresent() && awaitDue(leadership, view.get())) {
+      JobRun run = run(leadership);
+      boolean recorded = record(leadership, run.start());
+      report(leadership, run);
+      view = recorded ? read(leadership) : Optional.empty();
+      if (view.filter(this::needsRelease).isPresent()) {
+        releasedOnce = true;
+        host.rejoin();
         return;
       }
     }
   }
 
-  /** Returns false if the leadership was told to stop before a run is due. */
-  private boolean awaitDue(Leadership leadership) throws InterruptedException {
-    while (true) {
-      Optional<Duration> wait = untilDue(leadership);
-      if (leadership.stopSignal().await(wait.orElse(RETRY))) {
-        return false;
+  /**
+   * Only a release stores the schedule permanently. Until then it is in the metadata, which the
+   * built-in cluster drops when the holder dies, so the job would never become overdue. The first
+   * leader therefore releases once, unless that would pass the election to a lower priority.
+   */
+  private boolean needsRelease(ElectionView view) {
+    return !releasedOnce
+        && unrecorded.isEmpty()
+        && (!published || coordinator.capabilities().suspects())
+        && view.queue().stream().allMatch(it -> it.priority() >= host.priority())
+        && view.history().stream()
+            .flatMap(past -> JobRecord.read(past).flatMap(JobStatus::schedule).stream())
+            .noneMatch(schedule::equals);
+  }
+
+  /** Runs the work once. A run that fails is reported here, and its exception is rethrown. */
+  private JobRun run(Leadership leadership) throws Exception {
+    Instant start = now();
+    long startNanos = System.nanoTime();
+    Function<Result, JobRun> outcome =
+        result ->
+            new JobRun(
+                leadership.candidate().value(),
+                start,
+                Optional.of(Duration.ofMillis((System.nanoTime() - startNanos) / 1_000_000)),
+                result,
+                OptionalInt.empty());
+    try {
+      if (options.maxRuntime().isPresent()) {
+        runLimited(leadership, () -> report(leadership, outcome.apply(Result.TIMED_OUT)));
+      } else {
+        work.lead(leadership);
       }
-      if (wait.isPresent()) {
-        return true;
+      return outcome.apply(Result.SUCCEEDED);
+    } catch (Throwable t) {
+      if (limited.filter(TimeLimitedRun::isExpired).isEmpty()) {
+        boolean stopped = leadership.stopSignal().cause().isPresent();
+        report(leadership, outcome.apply(stopped ? Result.CUT_SHORT : Result.FAILED));
       }
+      throw t;
+    } finally {
+      limited = Optional.empty();
     }
   }
 
-  /** Empty if the coordinator cannot tell now. */
-  private Optional<Duration> untilDue(Leadership leadership) {
+  private void runLimited(Leadership leadership, Runnable timedOut) throws Exception {
+    Duration limit = options.maxRuntime().orElseThrow();
+    String message =
+        "job '" + leadership.election() + "' exceeded its run time limit of " + JobSchedule.text(limit);
+    TimeLimitedRun run = new TimeLimitedRun(leadership);
+    limited = Optional.of(run);
+    leadership.stopSignal().cause().ifPresent(run::stop);
+    Runnable report =
+        () -> {
+          LOG.log(Level.WARNING, message + " and is interrupted; no replica retries before it returns");
+          timedOut.run();
+        };
+    Future<?> expiry =
+        timer.schedule(() -> run.expire(report), limit.toNanos(), TimeUnit.NANOSECONDS);
     try {
-      return Optional.of(
-          elections
-              .find(leadership.election(), Freshness.LINEARIZABLE)
-              .join()
-              .value()
-              .flatMap(it -> it.view().lastRun())
-              .map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
-              .filter(run -> unrecorded.filter(run::isBefore).isEmpty())
-              .or(() -> unrecorded)
-              .map(this::untilDue)
-              .orElse(Duration.ZERO));
-    } catch (CompletionException | IncumbentException e) {
-      LOG.log(Level.DEBUG, "when " + leadership.election() + " ran last is asked again", e);
-      return Optional.empty();
+      run.run(work);
+    } catch (Exception e) {
+      throw run.isExpired() ? (Exception) new TimeoutException(message).initCause(e) : e;
+    } finally {
+      expiry.cancel(false);
     }
+    if (run.isExpired()) {
+      throw new TimeoutException(message);
+    }
+  }
+
+  private void report(Leadership leadership, JobRun run) {
+    status = status.after(run, run.start());
+    leadership.annotateEnd(JobRecord.detail(status, inherited));
+    published = host.publish(JobRecord.metadata(status, inherited, leadership.token()));
+  }
+
+  /** The election; empty if the leadership was told to stop before the coordinator answered. */
+  private Optional<ElectionView> read(Leadership leadership) throws InterruptedException {
+    do {
+      try {
+        Optional<Elections.Listed> listed =
+            elections.find(leadership.election(), Freshness.LINEARIZABLE).join().value();
+        if (listed.isPresent()) {
+          return listed.map(Elections.Listed::view);
+        }
+      } catch (CompletionException | IncumbentException e) {
+        LOG.log(Level.DEBUG, "when " + leadership.election() + " ran last is asked again", e);
+      }
+    } while (!leadership.stopSignal().await(RETRY));
+    return Optional.empty();
+  }
+
+  /** Returns false if the leadership was told to stop before a run is due. */
+  private boolean awaitDue(Leadership leadership, ElectionView view) throws InterruptedException {
+    Optional<Instant> last =
+        view.lastRun()
+            .map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
+            .filter(run -> unrecorded.filter(run::isBefore).isEmpty())
+            .or(() -> unrecorded);
+    Optional<FailedRuns> exhausted =
+        status.failuresAt(now()).filter(it -> it.count() >= options.maxAttempts());
+    Instant due = exhausted.map(FailedRuns::first).or(() -> last).map(schedule::nextStart).orElseGet(this::now);
+    exhausted.ifPresent(
+        it ->
+            LOG.log(
+                Level.WARNING,
+                "job '%s' has failed %d times in this period, which is its limit; the next run is at %s"
+                    .formatted(view.election(), it.count(), JobStatus.text(due))));
+    Duration left = until(due);
+    while (schedule.anchor().isPresent() && left.compareTo(CLOCK_CHECK) > 0) {
+      if (leadership.stopSignal().await(CLOCK_CHECK)) {
+        return false;
+      }
+      left = until(due);
+    }
+    return !leadership.stopSignal().await(left);
   }
 
   /** A clock that was set back makes nobody wait for longer than a period. */
-  private Duration untilDue(Instant lastBegan) {
-    Duration left = period.minus(since(lastBegan));
-    if (left.isNegative()) {
-      return Duration.ZERO;
-    }
-    return left.compareTo(period) > 0 ? period : left;
+  private Duration until(Instant due) {
+    Instant now = now();
+    Instant latest = schedule.nextStart(now);
+    Duration left = Duration.between(now, due.isAfter(latest) ? latest : due);
+    return left.isNegative() ? Duration.ZERO : left;
   }
 
-  private static Duration since(Instant began) {
-    return Duration.between(began, Instant.now());
+  private Instant now() {
+    return Instant.ofEpochMilli(clock.epochMillis());
   }
 
   /** Returns false if it was told to stop before the run was recorded. */

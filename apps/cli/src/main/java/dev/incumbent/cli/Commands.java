@@ -1,5 +1,6 @@
 package dev.incumbent.cli;
 
+import dev.incumbent.cli.monitor.ExporterCommand;
 import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.command.BackupCommand;
 import dev.incumbent.cli.command.CompletionCommand;
@@ -45,6 +46,7 @@ final class Commands {
           ShowCommand.class,
           ObserveCommand.class,
           WaitCommand.class,
+          ExporterCommand.class,
           HandoverCommand.class,
           RevokeCommand.class,
           PauseCommand.class,

@@ -42,7 +42,7 @@ final class AvailabilityTracker {
       told = state;
       toldDenial = denial;
       explained = true;
-      step.act(new ClientAction.Availability(state, why(state)));
+      step.act(new ClientAction.Availability(state, why(state), denial.isPresent()));
     }
   }
 

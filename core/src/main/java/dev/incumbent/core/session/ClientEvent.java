@@ -226,10 +226,15 @@ public sealed interface ClientEvent {
   /**
    * Why work ended by its own account.
    *
-   * @param reason {@code LOST} or {@code CLOSED}
+   * @param reason {@code LOST} or {@code CLOSED}; {@code RESIGNED} if there is only a note
    * @param why for people; empty if the reason says it all
+   * @param note appended to the end's detail; may be empty
    */
-  record StatedEnd(EndReason reason, String why) {}
+  record StatedEnd(EndReason reason, String why, String note) {
+    public StatedEnd(EndReason reason, String why) {
+      this(reason, why, "");
+    }
+  }
 
   /**
    * A candidate's health check has returned.

@@ -59,6 +59,9 @@ final class EndReasonRules {
   void stated(ClientEvent.StatedEnd end) {
     stated = Optional.of(end.reason());
     detail(end.why());
+    if (!end.note().isEmpty()) {
+      detail = EndDetail.withNote(detail, end.note());
+    }
   }
 
   /** Says why, for people; the first that is said counts. */
@@ -174,19 +177,31 @@ final class EndReasonRules {
   static final class EndDetail {
     private static final int MAX_BYTES = 255;
     private static final String CUT = "…";
+    private static final String SEPARATOR = " ";
 
     private EndDetail() {}
 
     /** So much of a text as the coordinator takes. */
     static String of(String text) {
+      return of(text, MAX_BYTES);
+    }
+
+    /** The note, after as much of the detail as fits. */
+    static String withNote(String detail, String note) {
+      String kept = of(note);
+      int room = MAX_BYTES - bytes(kept) - bytes(SEPARATOR);
+      return detail.isEmpty() || room <= bytes(CUT) ? kept : of(detail, room) + SEPARATOR + kept;
+    }
+
+    private static String of(String text, int maxBytes) {
       StringBuilder line = new StringBuilder();
       text.codePoints().map(c -> isShown(c) ? c : ' ').forEach(line::appendCodePoint);
       String whole = line.toString();
-      if (bytes(whole) <= MAX_BYTES) {
+      if (bytes(whole) <= maxBytes) {
         return whole;
       }
-      int end = Math.min(whole.length(), MAX_BYTES);
-      while (bytes(whole.substring(0, end)) > MAX_BYTES - bytes(CUT)) {
+      int end = Math.min(whole.length(), maxBytes);
+      while (bytes(whole.substring(0, end)) > maxBytes - bytes(CUT)) {
         end = whole.offsetByCodePoints(end, -1);
       }
       return whole.substring(0, end) + CUT;

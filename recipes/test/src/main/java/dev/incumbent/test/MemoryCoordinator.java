@@ -97,6 +97,11 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   @Override
+  public void reportOverdue(ElectionName election, Optional<String> why) {
+    client.reportOverdue(election, why);
+  }
+
+  @Override
   public Observation observeHealth(Consumer<CoordinatorHealth> observer) {
     return client.observeHealth(observer);
   }

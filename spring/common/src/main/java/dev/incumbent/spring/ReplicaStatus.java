@@ -48,7 +48,12 @@ public final class ReplicaStatus {
    * such as a fence whose table is missing.
    */
   public boolean isFit() {
-    return isConnected() && incumbent.coordinator().health().why().isEmpty();
+    return isConnected() && canLead(incumbent.coordinator().health());
+  }
+
+  /** An overdue job shows in the details only: it would take all replicas out of service at once. */
+  private static boolean canLead(CoordinatorHealth health) {
+    return health.why().isEmpty() || health.problem() == CoordinatorHealth.Problem.OVERDUE;
   }
 
   /**
@@ -58,7 +63,7 @@ public final class ReplicaStatus {
   public String healthStatus() {
     CoordinatorHealth health = incumbent.coordinator().health();
     if (health.state() == CoordinatorHealth.State.AVAILABLE) {
-      return health.why().isEmpty() ? "UP" : "DOWN";
+      return canLead(health) ? "UP" : "DOWN";
     }
     return properties.isInDataSource() || properties.downOnOutage() ? "DOWN" : "UNKNOWN";
   }

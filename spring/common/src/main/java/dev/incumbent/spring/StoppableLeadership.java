@@ -114,6 +114,11 @@ final class StoppableLeadership implements Leadership {
   }
 
   @Override
+  public void annotateEnd(String note) {
+    granted.annotateEnd(note);
+  }
+
+  @Override
   public String toString() {
     return granted.toString();
   }

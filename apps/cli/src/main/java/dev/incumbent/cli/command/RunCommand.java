@@ -1,5 +1,7 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
@@ -37,8 +39,8 @@ import picocli.CommandLine.Parameters;
       "The command finds INCUMBENT_TOKEN, _GRANT, _ELECTION, _CANDIDATE and _COORDINATOR in its environment."
     },
     footer = {
-      "Exits with the command's code (128+n for a signal). Its own: 124 leadership lost with --on-loss exit,",
-      "125 Incumbent failed, 126 cannot execute, 127 not found; 1 not granted within --wait, 3 if for want of a coordinator.",
+      "Exits with the command's code (128+n for a signal). Its own: 124 --max-runtime, or lost with --on-loss exit,",
+      "125 Incumbent failed, 126 cannot execute, 127 not found; 1 --wait or --max-attempts, 3 no coordinator or login rejected.",
       "Everything about it: docs/run.md"
     })
 public final class RunCommand implements Callable<Integer> {
@@ -46,12 +48,6 @@ public final class RunCommand implements Callable<Integer> {
   enum OnLoss {
     CAMPAIGN,
     EXIT
-  }
-
-  /** What to do when a run was cut short, so that nobody knows whether it did its work. */
-  enum OnUnknown {
-    RUN,
-    SKIP
   }
 
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
@@ -72,7 +68,7 @@ public final class RunCommand implements Callable<Integer> {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "Wait at most D for its turn, then exit with 1, or 3 without a coordinator; without bound unless given.")
+          "Wait at most D for another holder, then exit with 1, or with 3 without a coordinator. Default: one period with --every, else no limit.")
   private @Nullable Duration wait;
 
   @Option(
@@ -99,30 +95,13 @@ public final class RunCommand implements Callable<Integer> {
   private Duration ttl = Duration.ofSeconds(20);
 
   @Option(
-      names = "--once",
-      description =
-          "Run nothing, and exit with 0, if another completed the command (exit code 0) while this one waited.")
-  private boolean once;
-
-  @Option(
-      names = "--every",
+      names = "--max-runtime",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = {
-        "Run at most once in D, however many hosts start it: nothing, and exit with 0, if a run that",
-        "completed (exit code 0) began less than nine tenths of D ago. Waits at most D unless --wait is given."
-      })
-  private @Nullable Duration every;
+      description = "Stop the command after D, count the run as failed, and exit with 124. Default: no limit.")
+  private @Nullable Duration maxRuntime;
 
-  @Option(
-      names = "--on-unknown",
-      paramLabel = "run|skip",
-      description = {
-        "With --every, if the last run was cut short (a host that died, say), so that nobody knows whether",
-        "it did its work: run again (default), or skip the period."
-      })
-  private OnUnknown onUnknown = OnUnknown.RUN;
-
+  @Mixin private final ScheduleOptions schedule = new ScheduleOptions();
   @Mixin private final CandidateOptions candidate = new CandidateOptions();
   @Mixin private final HttpOptions http = new HttpOptions();
 
@@ -158,6 +137,10 @@ public final class RunCommand implements Callable<Integer> {
             new ElectionName(election),
             new CandidateName(as == null ? ProcessLabel.ofThisProcess() : as));
     candidate.applyTo(campaign);
+    RunConfig.Repetition repetition = schedule.repetition();
+    if (campaign.build().metadata().length() == 0) {
+      repetition.schedule().map(JobRecord::metadata).ifPresent(campaign::metadata);
+    }
     if (onLoss == OnLoss.EXIT) {
       campaign.finishAfterLoss();
     }
@@ -167,9 +150,10 @@ public final class RunCommand implements Callable<Integer> {
         LeaseTimings.ofTtl(ttl),
         grace,
         new RunConfig.Patience(
-            Optional.ofNullable(wait == null ? every : wait), options.givenTimeout()),
+            Optional.ofNullable(wait).or(() -> repetition.schedule().map(JobSchedule::period)), options.givenTimeout()),
         onLoss == OnLoss.EXIT,
-        new RunConfig.Repetition(once, Optional.ofNullable(every), onUnknown == OnUnknown.SKIP));
+        repetition,
+        Optional.ofNullable(maxRuntime));
   }
 
   private static void requireSupervisor() {

@@ -58,7 +58,7 @@ final class CandidatePages implements Coordinator {
             new TreeMap<>(
                 Map.of(
                     "/health",
-                    () -> HttpPage.verdict(true, "this process runs"),
+                    shown::alive,
                     "/ready",
                     shown::ready,
                     "/leader",
@@ -72,6 +72,13 @@ final class CandidatePages implements Coordinator {
           pages.close();
         };
     return shown;
+  }
+
+  /** Always 200: restarting this process would not help an overdue job. */
+  private HttpPage alive() {
+    CoordinatorHealth health = coordinator.health();
+    boolean overdue = health.problem() == CoordinatorHealth.Problem.OVERDUE;
+    return HttpPage.verdict(true, "this process runs" + (overdue ? "; " + health.why() : ""));
   }
 
   private HttpPage ready() {
@@ -202,6 +209,11 @@ final class CandidatePages implements Coordinator {
   @Override
   public CoordinatorHealth health() {
     return coordinator.health();
+  }
+
+  @Override
+  public void reportOverdue(ElectionName election, Optional<String> why) {
+    coordinator.reportOverdue(election, why);
   }
 
   @Override

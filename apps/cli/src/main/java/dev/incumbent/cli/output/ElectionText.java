@@ -1,5 +1,7 @@
 package dev.incumbent.cli.output;
 
+import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;
@@ -36,13 +38,15 @@ public final class ElectionText {
         + ", "
         + view.queue().size()
         + " waiting"
-        + (kept.isEmpty() ? "" : ", " + kept);
+        + (kept.isEmpty() ? "" : ", " + kept)
+        + JobOutput.brief(JobStatus.of(view), Instant.now());
   }
 
   /** An election in full. */
   public static String full(Elections.Listed listed) {
     ElectionView view = listed.view();
     StringBuilder text = new StringBuilder("election   ").append(view.election()).append('\n');
+    text.append(JobOutput.full(JobStatus.of(view), Instant.now()));
     view.holder()
         .ifPresentOrElse(
             h -> appendHolder(text, h, listed), () -> text.append("holder     none\n"));
@@ -68,7 +72,7 @@ public final class ElectionText {
     text.append("  session ").append(holder.session()).append('\n');
     text.append("token      ").append(holder.token()).append("  grant ").append(holder.grant());
     text.append('\n');
-    if (holder.metadata().length() > 0) {
+    if (!shown(holder.metadata()).isEmpty()) {
       text.append("shown     ").append(shown(holder.metadata())).append('\n');
     }
     text.append("since      ").append(time(holder.grantedAtMillis())).append(leaseLeft(listed));
@@ -90,7 +94,9 @@ public final class ElectionText {
     text.append("  ").append(time(past.grantedAtMillis()));
     text.append(" to ").append(time(past.endedAtMillis()));
     text.append("  ").append(Output.word(past.reason()));
-    text.append(past.detail().isEmpty() ? "" : ": " + past.detail());
+    String detail = JobRecord.strip(past.detail());
+    text.append(detail.isEmpty() ? "" : ": " + detail);
+    JobRecord.runOf(past).ifPresent(run -> text.append("  (").append(run.outcome()).append(')'));
   }
 
   private static String leaseLeft(Elections.Listed listed) {
@@ -135,10 +141,10 @@ public final class ElectionText {
 
   /** A candidate's metadata, as far as it is a short text; empty if there is none. */
   private static String shown(Bytes metadata) {
-    if (metadata.length() == 0) {
+    String text = metadata.toUtf8();
+    if (JobRecord.strip(text).isEmpty()) {
       return "";
     }
-    String text = metadata.toUtf8();
     boolean plain =
         metadata.length() <= MAX_SHOWN_BYTES
             && text.codePoints().noneMatch(c -> Character.isISOControl(c) || c == REPLACEMENT);

@@ -1,5 +1,8 @@
 package dev.incumbent.cli.output;
 
+import java.time.Instant;
+import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.JobRecord;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
@@ -52,6 +55,7 @@ public final class Json {
     object.add("history", history);
     ConditionsJson.addTo(object, view.conditions());
     object.add("lastRun", view.lastRun().<JsonElement>map(Json::run).orElse(JsonNull.INSTANCE));
+    JobOutput.addTo(object, JobStatus.of(view), Instant.now());
     addFreshness(object, read);
     return object;
   }
@@ -76,7 +80,7 @@ public final class Json {
     object.addProperty("candidate", holder.candidate().value());
     object.addProperty("session", holder.session().toString());
     object.addProperty("incarnation", holder.incarnation());
-    addBytes(object, "metadata", holder.metadata());
+    addMetadata(object, holder.metadata());
     object.addProperty("token", holder.token().value());
     object.addProperty("grant", holder.grant().toString());
     object.addProperty("revocation", Output.word(holder.revocation()));
@@ -105,7 +109,7 @@ public final class Json {
     object.addProperty("candidate", waiting.candidate().value());
     object.addProperty("session", waiting.session().toString());
     object.addProperty("incarnation", waiting.incarnation());
-    addBytes(object, "metadata", waiting.metadata());
+    addMetadata(object, waiting.metadata());
     object.addProperty("priority", waiting.priority());
     return object;
   }
@@ -119,7 +123,8 @@ public final class Json {
     object.addProperty("reason", Output.word(past.reason()));
     object.addProperty("grantedAtMillis", past.grantedAtMillis());
     object.addProperty("endedAtMillis", past.endedAtMillis());
-    object.addProperty("detail", past.detail());
+    object.addProperty("detail", JobRecord.strip(past.detail()));
+    object.add("run", JobRecord.runOf(past).map(JobOutput::json).orElse(null));
     return object;
   }
 
@@ -135,7 +140,7 @@ public final class Json {
     object.addProperty("token", event.token().map(t -> t.value()).orElse(null));
     object.addProperty("grant", event.grant().map(Object::toString).orElse(null));
     object.addProperty("reason", event.reason().map(Output::word).orElse(null));
-    addBytes(object, "metadata", event.metadata());
+    addMetadata(object, event.metadata());
     return object;
   }
 
@@ -196,6 +201,11 @@ public final class Json {
 
   private static com.google.gson.JsonElement number(OptionalLong value) {
     return value.isPresent() ? new JsonPrimitive(value.getAsLong()) : JsonNull.INSTANCE;
+  }
+
+  /** A job's record is not the candidate's own metadata, and has fields of its own. */
+  private static void addMetadata(JsonObject object, Bytes metadata) {
+    addBytes(object, "metadata", JobRecord.strip(metadata.toUtf8()).isEmpty() ? Bytes.EMPTY : metadata);
   }
 
   /**

@@ -1,5 +1,11 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.JobRecord;
+import static dev.incumbent.client.job.JobStatus.text;
+
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
@@ -15,9 +21,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
-import java.time.Duration;
 import java.time.Instant;
-import java.time.temporal.ChronoUnit;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -69,8 +73,8 @@ final class CompletedRuns {
         last.map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
             .filter(
                 began ->
-                    repetition.every().map(Instant.now()::plus).filter(began::isAfter).isPresent());
-    if (ahead.isPresent()) {
+                    repetition.schedule().map(it -> Instant.now().plus(it.period())).filter(began::isAfter).isPresent());
+    if (ahead.isPresent() && !repetition.force()) {
       throw new CommandFailedException(
           ExitCode.NO,
           Failure.of(
@@ -110,11 +114,19 @@ final class CompletedRuns {
    * Why there is nothing to run.
    *
    * @param completed whether a run was completed, as who waits for one expects
+   * @param exitCode 0, unless the period's attempts are used up
    */
-  record Settled(String why, boolean completed) {}
+  record Settled(String why, boolean completed, int exitCode) {
+    Settled(String why, boolean completed) {
+      this(why, completed, ExitCode.DONE);
+    }
+  }
 
   /** Why there is nothing to run; empty if a run is due. */
   Optional<Settled> findSettled(Optional<ElectionView> view) {
+    if (repetition.force()) {
+      return Optional.empty();
+    }
     Optional<ElectionView.Run> last = view.flatMap(ElectionView::lastRun);
     if (repetition.once() && last.filter(r -> r.token().value() > tokenAtStart).isPresent()) {
       String why = "another has completed '" + election + "' meanwhile: nothing to run";
@@ -126,7 +138,44 @@ final class CompletedRuns {
     }
     return view.filter(it -> repetition.skipsUnknown())
         .flatMap(this::findUnknown)
-        .map(why -> new Settled(why, false));
+        .map(why -> new Settled(why, false))
+        .or(() -> view.flatMap(this::findExhausted));
+  }
+
+  private Optional<Settled> findExhausted(ElectionView view) {
+    JobStatus status = scheduled(JobStatus.of(view));
+    return status
+        .failuresAt(askedAt())
+        .filter(failed -> failed.count() >= repetition.maxAttempts().orElse(Integer.MAX_VALUE))
+        .map(
+            failed ->
+                "'%s' is not run: %d of %d attempts have failed in this period (the last one %s). The next period starts at %s; --force runs it now"
+                    .formatted(
+                        election,
+                        failed.count(),
+                        repetition.maxAttempts().orElseThrow(),
+                        status.lastFailure().map(JobRun::outcome).orElse("is unknown"),
+                        text(repetition.schedule().orElseThrow().nextStart(failed.first()))))
+        .map(why -> new Settled(why, false, ExitCode.NO));
+  }
+
+  /** The status with this caller's schedule, if it has one. */
+  private JobStatus scheduled(JobStatus status) {
+    return repetition.schedule().map(it -> status.scheduled(it, askedAt())).orElse(status);
+  }
+
+  /**
+   * Adds the job's status to the end of a leadership.
+   *
+   * @param view the election when the leadership started, if it could be read
+   * @param run the leadership's run, if it had one
+   */
+  void annotate(Leadership leadership, Optional<ElectionView> view, Optional<JobRun> run) {
+    JobStatus before = view.map(JobStatus::of).orElse(JobStatus.NONE);
+    JobStatus status = run.map(it -> scheduled(before).after(it, askedAt())).orElse(scheduled(before));
+    if (!status.equals(JobStatus.NONE)) {
+      leadership.annotateEnd(JobRecord.detail(status, before));
+    }
   }
 
   /** A run that began within the period, and of which nobody said how it went. */
@@ -134,7 +183,7 @@ final class CompletedRuns {
     long completed = view.lastRun().map(run -> run.token().value()).orElse(0L);
     return view.history().stream()
         .filter(past -> past.token().value() > completed && !own.contains(past.token()))
-        .filter(past -> isRecent(past.grantedAtMillis()) && isCutShort(past.reason()))
+        .filter(past -> isRecent(past.grantedAtMillis()) && isCutShort(past))
         .findFirst()
         .map(
             past ->
@@ -188,33 +237,27 @@ final class CompletedRuns {
 
   private boolean isRecent(long beganAtMillis) {
     return repetition
-        .every()
-        .filter(every -> dueAt(beganAtMillis, every).isAfter(askedAt()))
+        .schedule()
+        .filter(it -> it.isSamePeriod(Instant.ofEpochMilli(beganAtMillis), askedAt()))
         .isPresent();
   }
 
-  /** A schedule starts no run exactly a period after the one before. */
-  private static Instant dueAt(long beganAtMillis, Duration every) {
-    return Instant.ofEpochMilli(beganAtMillis).plus(every.multipliedBy(9).dividedBy(10));
-  }
-
   private String at(long beganAtMillis, FencingToken token) {
+    JobSchedule schedule = repetition.schedule().orElseThrow();
+    Instant began = Instant.ofEpochMilli(beganAtMillis);
     return "at "
-        + text(Instant.ofEpochMilli(beganAtMillis))
+        + text(began)
         + " with token "
         + token
         + ", the next is due at "
-        + text(dueAt(beganAtMillis, repetition.every().orElseThrow()));
+        + text(schedule.anchor().isPresent() ? schedule.nextStart(began) : schedule.dueAt(began));
   }
 
-  private static String text(Instant time) {
-    return time.truncatedTo(ChronoUnit.SECONDS).toString();
-  }
-
-  private static boolean isCutShort(EndReason reason) {
-    return switch (reason) {
-      case EXPIRED, CRASHED, SILENT, REVOKED, ABANDONED, LOST, RESTORED, CONFIRMED_DEAD -> true;
-      case RESIGNED, HANDED_OVER, CLOSED, PROMOTION_FAILED, UNHEALTHY -> false;
-    };
+  /** A hand-over or a failed health check passes the run on, so it is never skipped. */
+  private static boolean isCutShort(ElectionView.Past past) {
+    boolean stopped =
+        JobRecord.runOf(past).filter(run -> run.result() == JobRun.Result.CUT_SHORT).isPresent();
+    return JobStatus.isCutShort(past.reason())
+        || (stopped && (past.reason() == EndReason.CLOSED || past.reason() == EndReason.RESIGNED));
   }
 }

@@ -1,5 +1,11 @@
 package dev.incumbent.cli.run;
 
+import java.util.OptionalInt;
+import java.time.temporal.ChronoUnit;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.JobRun;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.supervisor.CommandEnd;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
@@ -41,6 +47,9 @@ final class LeaderCommand implements LeaderTask {
   /** How often the deadline is passed on. It only ever moves by renewals, a TTL/5 apart. */
   private static final long POLL_MILLIS = 20;
 
+  /** How long a release waits for the status that its record repeats. */
+  private static final long READ_MILLIS = 500;
+
   /**
    * After so many runs in a row that lost the lease, {@code --once} and {@code --every} give up.
    */
@@ -57,7 +66,8 @@ final class LeaderCommand implements LeaderTask {
   private volatile Optional<Supervisor> running = Optional.empty();
   private volatile Optional<Outcome> outcome = Optional.empty();
   private volatile Optional<ForwardedSignal> forwarded = Optional.empty();
-  private volatile Optional<Instant> unrecorded = Optional.empty();
+  private volatile Optional<Completion> unrecorded = Optional.empty();
+  private volatile Optional<CommandEnd> handedOver = Optional.empty();
   private volatile boolean announced;
   private volatile int lostRuns;
 
@@ -79,6 +89,9 @@ final class LeaderCommand implements LeaderTask {
     static final Outcome NOTHING_TO_RUN = new Outcome(0, false, true, false);
     static final Outcome LOST_BEFORE = new Outcome(CommandEnd.LEADERSHIP_LOST, true, true, false);
   }
+
+  /** A completed run, and the time that is recorded as its beginning. */
+  private record Completion(JobRun run, Instant began) {}
 
   /**
    * @param settled is told why there is nothing to run
@@ -134,7 +147,7 @@ final class LeaderCommand implements LeaderTask {
       Optional<Supervisor> supervisor = running;
       supervisor.ifPresent(
           it -> {
-            forwarded = Optional.of(signal);
+            forwarded = forwarded.filter(first -> signal == ForwardedSignal.HUP).or(() -> Optional.of(signal));
             it.forward(signal);
           });
       return supervisor.isPresent();
@@ -148,10 +161,14 @@ final class LeaderCommand implements LeaderTask {
     }
     runs.leads(leadership);
     try {
-      Optional<ElectionView> view =
-          config.repetition().isLimited() ? runs.look(leadership) : Optional.empty();
+      // A service starts without waiting for the read: it is needed only to record the outcome.
+      CompletableFuture<Optional<ElectionView>> read =
+          config.repetition().isLimited()
+              ? CompletableFuture.completedFuture(runs.look(leadership))
+              : runs.look().exceptionally(failure -> Optional.empty());
+      Optional<ElectionView> view = config.repetition().isLimited() ? read.join() : Optional.empty();
+      runs.annotate(leadership, view, Optional.empty());
       if (isSettled(leadership, view)) {
-        outcome = Optional.of(Outcome.NOTHING_TO_RUN);
         return;
       }
       output.note(
@@ -163,7 +180,7 @@ final class LeaderCommand implements LeaderTask {
               + leadership.token());
       announced = true;
       Instant began = runs.beginning(view);
-      conclude(supervise(leadership), leadership, began);
+      conclude(supervise(leadership), leadership, began, read);
     } catch (LeadershipLostException e) {
       leadership.endsAs(EndReason.LOST, "it was over before the command could start");
       outcome = Optional.of(Outcome.LOST_BEFORE);
@@ -173,21 +190,28 @@ final class LeaderCommand implements LeaderTask {
   /** Whether the command was completed: by another, or by this process, which could not say so. */
   private boolean isSettled(Leadership leadership, Optional<ElectionView> view)
       throws InterruptedException {
-    if (unrecorded.isPresent() && isRecorded(leadership, unrecorded.get())) {
+    Optional<Completion> earlier = unrecorded;
+    if (earlier.isPresent() && isRecorded(leadership, earlier.get())) {
+      runs.annotate(leadership, view, earlier.map(Completion::run));
+      outcome = Optional.of(Outcome.NOTHING_TO_RUN);
       return true;
     }
     Optional<CompletedRuns.Settled> why = runs.findSettled(view);
-    why.ifPresent(settled);
     if (why.isEmpty()) {
       view.flatMap(runs::findUnknown).ifPresent(unknown -> output.note(unknown + ": runs again"));
+      return false;
     }
-    return why.isPresent();
+    settled.accept(why.get());
+    outcome = Optional.of(new Outcome(why.get().exitCode(), false, true, false));
+    return true;
   }
 
-  private boolean isRecorded(Leadership leadership, Instant began) throws InterruptedException {
+  private boolean isRecorded(Leadership leadership, Completion completion)
+      throws InterruptedException {
     try {
-      boolean recorded = runs.record(leadership, began);
-      unrecorded = recorded ? Optional.empty() : Optional.of(began);
+      boolean recorded =
+          !config.repetition().recordsCompletion() || runs.record(leadership, completion.began());
+      unrecorded = recorded ? Optional.empty() : Optional.of(completion);
       return recorded;
     } catch (IncumbentException refused) {
       output.warn(
@@ -197,36 +221,76 @@ final class LeaderCommand implements LeaderTask {
     }
   }
 
-  private void conclude(Watched watched, Leadership leadership, Instant began)
+  private void conclude(
+      Watched watched,
+      Leadership leadership,
+      Instant began,
+      CompletableFuture<Optional<ElectionView>> read)
       throws InterruptedException {
     CommandEnd end = watched.end();
+    boolean bySignal = isEndedBySignal(end);
+    boolean isJob = config.repetition().isLimited();
+    JobRun run = watched.run(config.candidate(), bySignal);
     // Once the command has done its work, the leadership's end matters to the record only.
-    boolean completed =
-        config.repetition().isLimited()
-            && end.exitCode() == 0
-            && end.stopCause().filter(it -> it != StopCause.LEFTOVER).isEmpty();
+    boolean completed = isJob && run.result() == Result.SUCCEEDED;
+    Optional<StopSignal.Cause> cause = leadership.stopSignal().cause();
     boolean lost =
         !completed
-            && (end.leadershipLost()
-                || leadership.stopSignal().cause().isPresent()
-                || leadership.remaining().isZero());
+            && !watched.timedOut()
+            && (end.leadershipLost() || cause.isPresent() || leadership.remaining().isZero());
     String why = lost ? StopWords.of(end, leadership, config.timings(), watched.clocks()) : "";
     if (completed) {
-      lost = !isRecorded(leadership, began);
+      lost = !isRecorded(leadership, new Completion(run, began));
       why = lost ? "the command is complete, which could not be recorded in time" : "";
     }
-    boolean bySignal = isEndedBySignal(end);
-    outcome = Optional.of(new Outcome(end.exitCode(), lost, end.groupEmpty(), bySignal));
-    report(end, lost, why);
+    // It is no failure of a service to be stopped.
+    boolean counts = !(end instanceof CommandEnd.NotStarted) && (isJob || run.result() != Result.CUT_SHORT);
+    runs.annotate(leadership, awaitRead(read), Optional.of(run).filter(it -> counts));
+    outcome = Optional.of(new Outcome(exitCode(watched, isJob && bySignal), lost, end.groupEmpty(), bySignal));
+    boolean planned = lost && !completed && !end.leadershipLost() && end.groupEmpty() && cause.equals(Optional.of(StopSignal.Cause.HANDOVER));
+    handedOver = Optional.of(end).filter(it -> planned);
+    if (!planned) {
+      report(end, lost ? why : stopNotice(watched, isJob && bySignal));
+    }
     if (!end.groupEmpty()) {
       over.complete(end.exitCode());
       new CountDownLatch(1).await();
     }
     if (bySignal) {
       leadership.endsAs(EndReason.CLOSED, "'run' got SIG" + forwarded.orElseThrow());
-    } else if (lost) {
+    } else if (lost && !planned) {
       leadership.endsAs(EndReason.LOST, why);
     }
+  }
+
+  private static Optional<ElectionView> awaitRead(CompletableFuture<Optional<ElectionView>> read)
+      throws InterruptedException {
+    try {
+      return read.get(READ_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** A job that was stopped has not succeeded, whatever it exits with. */
+  private int exitCode(Watched watched, boolean interrupted) {
+    int code = watched.end().exitCode();
+    if (watched.timedOut() && watched.end().groupEmpty()) {
+      return CommandEnd.LEADERSHIP_LOST;
+    }
+    return interrupted && code == 0 ? forwarded.orElseThrow().exitCode() : code;
+  }
+
+  /** Why a command that kept its leadership has not succeeded; empty if it ended by itself. */
+  private String stopNotice(Watched watched, boolean interrupted) {
+    if (watched.timedOut()) {
+      return "stopped since it exceeded --max-runtime "
+          + JobSchedule.text(config.maxRuntime().orElseThrow())
+          + ", which counts as a failure";
+    }
+    return interrupted
+        ? "the run was cut short by SIG" + forwarded.orElseThrow() + " and does not count as completed"
+        : "";
   }
 
   /** To many programs HUP is but the word to read their configuration again. */
@@ -239,6 +303,9 @@ final class LeaderCommand implements LeaderTask {
   @Override
   public void ended(Leadership leadership, EndReason reason) {
     Optional<Outcome> last = outcome;
+    // Only the reason tells the end of a tenure from a hand-over: both are the same stop signal.
+    handedOver.ifPresent(end -> report(end, StopWords.planned(reason, config.campaign())));
+    handedOver = Optional.empty();
     if (announced) {
       output.note(
           "token "
@@ -250,6 +317,12 @@ final class LeaderCommand implements LeaderTask {
       giveUpIfAlwaysLost(last, reason);
     }
     announced = false;
+    boolean passedOn = reason == EndReason.HANDED_OVER || reason == EndReason.UNHEALTHY;
+    if (config.exitOnLoss() && !passedOn && last.filter(it -> it.lost() && !it.bySignal()).isPresent()) {
+      // The candidacy finishes only when the coordinator answers the release, which may be never.
+      turn.set(Turn.CALLED_OFF);
+      over.complete(CommandEnd.LEADERSHIP_LOST);
+    }
     turn.compareAndSet(Turn.TAKEN, Turn.AWAITED);
     last.filter(Outcome::bySignal).ifPresent(it -> over.complete(it.exitCode()));
   }
@@ -276,8 +349,22 @@ final class LeaderCommand implements LeaderTask {
    * A command that has ended.
    *
    * @param clocks read before it was told to stop, if it was
+   * @param timedOut it was stopped at the run time limit
    */
-  private record Watched(CommandEnd end, TimeReading clocks) {}
+  private record Watched(
+      CommandEnd end, TimeReading clocks, Instant start, Duration duration, boolean timedOut) {
+    JobRun run(CandidateName host, boolean bySignal) {
+      boolean stopped =
+          bySignal || end.stopCause().filter(it -> it != StopCause.LEFTOVER).isPresent();
+      Result exited = end.exitCode() == 0 ? Result.SUCCEEDED : Result.FAILED;
+      return new JobRun(
+          host.value(),
+          start,
+          Optional.of(duration),
+          timedOut ? Result.TIMED_OUT : stopped ? Result.CUT_SHORT : exited,
+          OptionalInt.of(end.exitCode()));
+    }
+  }
 
   private Watched supervise(Leadership leadership) throws IOException, InterruptedException {
     // Read first: a wall clock that jumped before it is the leadership's to see, later ones the
@@ -309,8 +396,12 @@ final class LeaderCommand implements LeaderTask {
     }
   }
 
-  private static Watched watch(Supervisor supervisor, Leadership leadership)
+  private Watched watch(Supervisor supervisor, Leadership leadership)
       throws InterruptedException {
+    Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
+    long startNanos = System.nanoTime();
+    long limitNanos = config.maxRuntime().map(Duration::toNanos).orElse(Long.MAX_VALUE);
+    boolean overLimit = false;
     TimeReading clocks = TimeReading.take(System::nanoTime);
     while (true) {
       TimeReading before = TimeReading.take(System::nanoTime);
@@ -321,9 +412,16 @@ final class LeaderCommand implements LeaderTask {
       } else {
         clocks = before;
         supervisor.extend(deadlineNanos(leadership));
+        if (System.nanoTime() - startNanos > limitNanos) {
+          overLimit = true;
+          supervisor.stop();
+        }
       }
       try {
-        return new Watched(supervisor.ended().get(POLL_MILLIS, TimeUnit.MILLISECONDS), clocks);
+        CommandEnd end = supervisor.ended().get(POLL_MILLIS, TimeUnit.MILLISECONDS);
+        Duration duration = Duration.ofMillis((System.nanoTime() - startNanos) / 1_000_000);
+        boolean timedOut = overLimit && end.stopCause().equals(Optional.of(StopCause.REQUESTED));
+        return new Watched(end, clocks, start, duration, timedOut);
       } catch (TimeoutException e) {
         // Still running: look at the leadership again.
       } catch (ExecutionException e) {
@@ -352,7 +450,10 @@ final class LeaderCommand implements LeaderTask {
     return variables;
   }
 
-  private void report(CommandEnd end, boolean lost, String why) {
+  /**
+   * @param why it was stopped; empty if it ended by itself
+   */
+  private void report(CommandEnd end, String why) {
     String words =
         end.match(
             exited -> "the command exited with " + exited.code(),
@@ -362,9 +463,11 @@ final class LeaderCommand implements LeaderTask {
             stuck ->
                 "processes " + stuck.pids() + " survived SIGKILL: the lease is left to run out",
             unsupervised -> "the companion process failed: " + unsupervised.reason());
-    if (lost) {
+    boolean notRun = end.exitCode() >= CommandEnd.FAILED && end.exitCode() <= CommandEnd.NOT_FOUND;
+    if (!why.isEmpty()) {
       output.warn(words + "; " + why);
-    } else if (end.exitCode() >= CommandEnd.FAILED && end.exitCode() <= CommandEnd.NOT_FOUND) {
+    } else if (notRun || (end.exitCode() != 0 && config.repetition().isLimited())) {
+      // Cron mails output, not exit codes.
       output.warn(words);
     } else {
       output.note(words);

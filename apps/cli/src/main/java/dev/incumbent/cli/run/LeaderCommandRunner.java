@@ -1,5 +1,8 @@
 package dev.incumbent.cli.run;
 
+import java.util.concurrent.ScheduledExecutorService;
+import dev.incumbent.client.Daemon;
+import dev.incumbent.client.job.OverdueWatch;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
@@ -21,7 +24,6 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
-import java.util.function.BooleanSupplier;
 
 /**
  * Runs a command only while leading: campaigns, waits for its turn, and turns what happened into an
@@ -32,14 +34,15 @@ import java.util.function.BooleanSupplier;
  */
 public final class LeaderCommandRunner {
   private static final long RETRY_MILLIS = 200;
+  private static final long LIMIT_MILLIS = 50;
 
   private final RunConfig config;
   private final Coordinator coordinator;
   private final CompletedRuns runs;
   private final LeaderCommand job;
   private final WaitNotices notices;
-  private final StalledElection stalled;
-  private final long startNanos = System.nanoTime();
+  private final TurnLimit limit;
+  private final Output output;
 
   /** The exit code: whoever completes it first ends the wait. */
   private final CompletableFuture<Integer> end = new CompletableFuture<>();
@@ -52,7 +55,8 @@ public final class LeaderCommandRunner {
     this.runs = new CompletedRuns(coordinator.elections(), config.election(), repetition);
     this.job = new LeaderCommand(config, coordinatorUri, runs, output, this::settled);
     this.notices = new WaitNotices(config, coordinator, job, output, new Noticed());
-    this.stalled = new StalledElection(config, coordinator, output);
+    this.limit = new TurnLimit(config, coordinator, output);
+    this.output = output;
   }
 
   /**
@@ -77,20 +81,21 @@ public final class LeaderCommandRunner {
   private Optional<Integer> look() throws InterruptedException {
     while (true) {
       CompletableFuture<Optional<ElectionView>> view = runs.look();
-      await(CompletableFuture.anyOf(view.exceptionally(failure -> Optional.empty()), end), false);
+      await(CompletableFuture.anyOf(view.exceptionally(failure -> Optional.empty()), end));
       if (end.isDone()) {
-        return Optional.of(await(end, false));
+        return Optional.of(await(end));
       }
       try {
         runs.begin(view.join());
         Optional<CompletedRuns.Settled> why = runs.findSettled(view.join());
         why.ifPresent(notices::settled);
-        return why.map(known -> ExitCode.DONE);
+        return why.map(CompletedRuns.Settled::exitCode);
       } catch (CompletionException e) {
         if (e.getCause() instanceof IncumbentException refused
             && refused.code() == FailureCode.REJECTED) {
           throw refused;
         }
+        requirePatience(end);
         TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
       }
     }
@@ -98,6 +103,10 @@ public final class LeaderCommandRunner {
 
   private int campaign() throws InterruptedException {
     Candidacy candidacy = coordinator.campaign(config.campaign(), job);
+    ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-overdue", task));
+    Optional<OverdueWatch> overdue =
+        config.repetition().schedule().map(it -> new OverdueWatch(coordinator, config.election(), it, timer, output::warn));
+    overdue.ifPresent(OverdueWatch::check);
     Observation watching = coordinator.elections().observe(List.of(config.election()), notices);
     try {
       var unused =
@@ -113,8 +122,10 @@ public final class LeaderCommandRunner {
                     }
                   });
       var unusedToo = job.over().thenAccept(code -> end.complete(code));
-      return await(end, true);
+      return await(end);
     } finally {
+      overdue.ifPresent(OverdueWatch::close);
+      timer.shutdownNow();
       if (!mustNotRelease()) {
         candidacy.close();
       }
@@ -130,30 +141,29 @@ public final class LeaderCommandRunner {
     return job.outcome().map(o -> !o.groupEmpty()).orElse(false);
   }
 
-  /**
-   * Waits, but for its first turn no longer than the user wants to.
-   *
-   * @param campaigns whether it is a candidate, which waits longer for a stalled election
-   */
-  private <T> T await(CompletableFuture<T> awaited, boolean campaigns) throws InterruptedException {
+  /** Waits, but for its first turn no longer than the user wants to. */
+  private <T> T await(CompletableFuture<T> awaited) throws InterruptedException {
     try {
-      Optional<Duration> patience = config.patience().turn();
-      if (patience.isEmpty()) {
-        return awaited.get();
+      while (config.patience().turn().isPresent() && !job.hasTurn() && job.outcome().isEmpty()) {
+        try {
+          return awaited.get(LIMIT_MILLIS, TimeUnit.MILLISECONDS);
+        } catch (TimeoutException e) {
+          requirePatience(awaited);
+        }
       }
-      long left = patience.get().toNanos() - (System.nanoTime() - startNanos);
-      return awaited.get(Math.max(left, 0), TimeUnit.NANOSECONDS);
-    } catch (TimeoutException e) {
-      BooleanSupplier over = () -> awaited.isDone() || job.hasTurn() || job.outcome().isPresent();
-      if (campaigns && !over.getAsBoolean()) {
-        stalled.outwait(over);
-      }
-      if (!awaited.isDone() && job.outcome().isEmpty() && job.callOff()) {
-        throw CommandFailedException.of(waitedInVain(config.patience().turn().orElseThrow()));
-      }
-      return awaited.join();
+      return awaited.get();
     } catch (ExecutionException e) {
       throw new CompletionException(e.getCause());
+    }
+  }
+
+  private void requirePatience(CompletableFuture<?> awaited) throws InterruptedException {
+    if (config.patience().turn().isPresent()
+        && limit.isReached()
+        && !awaited.isDone()
+        && job.outcome().isEmpty()
+        && job.callOff()) {
+      throw CommandFailedException.of(waitedInVain(config.patience().turn().orElseThrow()));
     }
   }
 
@@ -196,7 +206,7 @@ public final class LeaderCommandRunner {
       boolean ran = job.outcome().filter(it -> !it.lost()).isPresent();
       if (why.isPresent() && !ran && job.callOff()) {
         notices.settled(why.get());
-        end.complete(ExitCode.DONE);
+        end.complete(why.get().exitCode());
       }
     }
 

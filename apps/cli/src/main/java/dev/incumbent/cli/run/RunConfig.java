@@ -1,5 +1,7 @@
 package dev.incumbent.cli.run;
 
+import java.util.OptionalInt;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
@@ -15,6 +17,7 @@ import java.util.Optional;
  * @param patience how long to wait
  * @param exitOnLoss exit with 124 when the leadership is lost, instead of campaigning again
  * @param repetition when a run is left out because of another
+ * @param maxRuntime after which the command is stopped and has failed
  */
 public record RunConfig(
     CampaignConfig campaign,
@@ -23,10 +26,14 @@ public record RunConfig(
     Duration grace,
     Patience patience,
     boolean exitOnLoss,
-    Repetition repetition) {
+    Repetition repetition,
+    Optional<Duration> maxRuntime) {
   public RunConfig {
     command = List.copyOf(command);
     timings.requireGrace(grace);
+    if (maxRuntime.filter(Duration::isZero).isPresent()) {
+      throw new IllegalArgumentException("--max-runtime '0' is refused: allowed 1ms to 365d");
+    }
   }
 
   ElectionName election() {
@@ -49,31 +56,36 @@ public record RunConfig(
    * When a run is left out because of another.
    *
    * @param once if another completed the command while this one waited
-   * @param every if one that completed began less than nine tenths of this before
-   * @param skipsUnknown also if one began that recently of which nobody knows whether it completed
+   * @param schedule if one has completed in this period
+   * @param skipsUnknown also if one began in this period of which nobody knows whether it completed
+   * @param maxAttempts also if so many have failed in this period
+   * @param force never, whatever the rest says
    */
-  public record Repetition(boolean once, Optional<Duration> every, boolean skipsUnknown) {
-    private static final Duration SHORTEST = Duration.ofSeconds(1);
-
+  public record Repetition(
+      boolean once,
+      Optional<JobSchedule> schedule,
+      boolean skipsUnknown,
+      OptionalInt maxAttempts,
+      boolean force) {
     public Repetition {
-      every
-          .filter(period -> period.compareTo(SHORTEST) < 0)
-          .ifPresent(
-              period -> {
-                throw new IllegalArgumentException(
-                    "period of --every '"
-                        + period.toMillis()
-                        + "ms' is refused: allowed 1s to 8760h");
-              });
-      if (skipsUnknown && every.isEmpty()) {
+      if (skipsUnknown && schedule.isEmpty()) {
         throw new IllegalArgumentException(
             "--on-unknown 'skip' is refused without --every: allowed with a period");
       }
+      if (maxAttempts.isPresent() && (schedule.isEmpty() || maxAttempts.getAsInt() < 1)) {
+        throw new IllegalArgumentException(
+            "--max-attempts '" + maxAttempts.getAsInt() + "' is refused: allowed 1 or more, with --every");
+      }
+    }
+
+    /** Whether a completed run starts a period: an extra one must not move the next scheduled one. */
+    boolean recordsCompletion() {
+      return !force || schedule.filter(it -> it.anchor().isEmpty()).isEmpty();
     }
 
     /** Whether it matters what was completed before. */
     boolean isLimited() {
-      return once || every.isPresent();
+      return once || schedule.isPresent();
     }
   }
 }

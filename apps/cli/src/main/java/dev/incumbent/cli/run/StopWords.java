@@ -1,5 +1,8 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.cli.supervisor.CommandEnd;
 import dev.incumbent.cli.supervisor.StopCause;
 import dev.incumbent.cli.supervisor.TimeReading;
@@ -36,6 +39,15 @@ final class StopWords {
         .filter(it -> end.stopCause().filter(why -> why == StopCause.DEADLINE).isEmpty())
         .map(StopWords::of)
         .orElseGet(() -> outage(leadership, timings));
+  }
+
+  /** The words for a command that was asked to stop in good order, and ended for that reason. */
+  static String planned(EndReason reason, CampaignConfig campaign) {
+    return campaign
+        .maxTenure()
+        .filter(it -> reason == EndReason.RESIGNED || reason == EndReason.CLOSED)
+        .map(it -> "stopped since its maximum tenure of " + JobSchedule.text(it) + " is over")
+        .orElseGet(() -> of(StopSignal.Cause.HANDOVER));
   }
 
   private static String of(StopSignal.Cause cause) {

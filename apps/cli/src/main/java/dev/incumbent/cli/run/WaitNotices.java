@@ -35,6 +35,11 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
   /** The same before the first answer: a process on a busy machine is slow to begin. */
   private static final Duration NOTABLE_SILENCE = Duration.ofSeconds(30);
 
+  private static final Duration DENIED_LOGIN = Duration.ofSeconds(1);
+
+  /** Longer than for a login: during a failover a database is read-only for a moment. */
+  private static final Duration DENIED_CALLS = Duration.ofSeconds(20);
+
   private static final Duration REPEATED = Duration.ofMinutes(1);
 
   /** A leader of this candidate's name may be this process, which is about to be told. */
@@ -50,8 +55,10 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
   private Optional<Leader> leader = Optional.empty();
   private int looks;
   private boolean saidLeader;
+  private boolean saidExhausted;
 
   private boolean served;
+  private long deniedMillis;
   private long outageNanos = System.nanoTime();
   private long waitsNanos = outageNanos;
   private OptionalLong saidOutageNanos = OptionalLong.empty();
@@ -92,7 +99,12 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
 
   /** There is nothing to run: said unless this process has said that it waits for just that. */
   synchronized void settled(CompletedRuns.Settled settled) {
-    if (!saidLeader || !settled.completed()) {
+    if (settled.exitCode() != 0) {
+      if (!saidExhausted) {
+        output.warn(settled.why());
+      }
+      saidExhausted = true;
+    } else if (!saidLeader || !settled.completed()) {
       saidLeader = true;
       output.note(settled.why());
     }
@@ -135,6 +147,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
       while (true) {
         TimeUnit.MILLISECONDS.sleep(LOOK_MILLIS);
         CoordinatorHealth health = coordinator.health();
+        lookForDenial(health);
         lookForCoordinator(health, System.nanoTime());
         if (health.state() == CoordinatorHealth.State.AVAILABLE) {
           // In an outage the last known leader may be this process, which has stopped.
@@ -161,6 +174,22 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
                 + "': "
                 + it
                 + (config.repetition().isLimited() ? "; nothing to run if it completes" : ""));
+      }
+    }
+  }
+
+  /** A job ends, so that its scheduler reports it. A service keeps trying. */
+  private void lookForDenial(CoordinatorHealth health) {
+    if (job.hasTurn()) {
+      deniedMillis = 0;
+    } else if (health.problem() == CoordinatorHealth.Problem.DENIED) {
+      deniedMillis += LOOK_MILLIS;
+      boolean login = health.state() == CoordinatorHealth.State.UNREACHABLE;
+      boolean isJob = config.repetition().isLimited() || config.patience().turn().isPresent();
+      if (isJob && deniedMillis >= (login ? DENIED_LOGIN : DENIED_CALLS).toMillis()) {
+        listener.gaveUp(
+            CommandFailedException.of(
+                Failure.of(FailureCode.UNAVAILABLE, "'" + config.election() + "' is not run: " + health.why())));
       }
     }
   }

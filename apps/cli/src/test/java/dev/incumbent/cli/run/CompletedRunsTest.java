@@ -1,5 +1,7 @@
 package dev.incumbent.cli.run;
 
+import java.util.OptionalInt;
+import dev.incumbent.client.job.JobSchedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -35,9 +37,9 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CompletedRunsTest {
   private static final ElectionName ELECTION = new ElectionName("backup");
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Repetition HOURLY = new Repetition(false, Optional.of(HOUR), false);
-  private static final Repetition SKIPPING = new Repetition(false, Optional.of(HOUR), true);
-  private static final Repetition ONCE = new Repetition(true, Optional.empty(), false);
+  private static final Repetition HOURLY = new Repetition(false, Optional.of(JobSchedule.every(HOUR)), false, OptionalInt.empty(), false);
+  private static final Repetition SKIPPING = new Repetition(false, Optional.of(JobSchedule.every(HOUR)), true, OptionalInt.empty(), false);
+  private static final Repetition ONCE = new Repetition(true, Optional.empty(), false, OptionalInt.empty(), false);
 
   @TempDir Path folder;
   private Coordinator coordinator;
@@ -110,7 +112,7 @@ class CompletedRunsTest {
   /** Else a late takeover would take the next period's run away, and a long run be repeated. */
   @Test
   void aRunCountsFromWhenItsProcessWasStarted() throws Exception {
-    CompletedRuns waits = runs(new Repetition(false, Optional.of(Duration.ofSeconds(2)), false));
+    CompletedRuns waits = runs(new Repetition(false, Optional.of(JobSchedule.every(Duration.ofSeconds(2))), false, OptionalInt.empty(), false));
     Instant started = Instant.now();
     ElectionView.Run run = new ElectionView.Run(new FencingToken(3), started.toEpochMilli());
     TimeUnit.SECONDS.sleep(2);

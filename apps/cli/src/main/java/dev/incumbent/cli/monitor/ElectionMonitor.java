@@ -1,0 +1,93 @@
+package dev.incumbent.cli.monitor;
+
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+
+/**
+ * The latest state of a coordinator's elections. It only reads, and never presents an outdated
+ * state as current.
+ *
+ * <p>Threads: one thread calls {@link #refresh}; any may call {@link #overview}, which never blocks.
+ */
+public final class ElectionMonitor {
+  private static final int PAGE = 1_000;
+
+  /**
+   * The elections, or why they are not known.
+   *
+   * @param elections in order of name; none if there is a problem
+   * @param readAt when the last complete read started
+   */
+  public record Overview(
+      List<ElectionSummary> elections, Optional<String> problem, Optional<Instant> readAt) {
+    public Overview {
+      elections = List.copyOf(elections);
+    }
+  }
+
+  private record Refreshed(Overview overview, long atNanos) {}
+
+  private final Coordinator coordinator;
+  private final String prefix;
+  private final Duration maxAge;
+  private volatile Refreshed latest =
+      new Refreshed(
+          new Overview(List.of(), Optional.of("the elections have not been read yet"), Optional.empty()), 0);
+
+  /**
+   * @param maxAge after which a state is outdated, because the next refresh has not finished
+   */
+  public ElectionMonitor(Coordinator coordinator, String prefix, Duration maxAge) {
+    this.coordinator = coordinator;
+    this.prefix = prefix;
+    this.maxAge = maxAge;
+  }
+
+  /** Reads all elections; blocks until that has succeeded or failed. */
+  public void refresh() throws InterruptedException {
+    Instant start = Instant.now();
+    Overview overview;
+    try {
+      overview = new Overview(readAll(), Optional.empty(), Optional.of(start));
+    } catch (ExecutionException e) {
+      overview = unknown(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
+    }
+    latest = new Refreshed(overview, System.nanoTime());
+  }
+
+  private List<ElectionSummary> readAll() throws InterruptedException, ExecutionException {
+    List<ElectionSummary> all = new ArrayList<>();
+    Elections.Page page;
+    do {
+      String after = all.isEmpty() ? "" : all.get(all.size() - 1).election().value();
+      page = coordinator.elections().list(prefix, after, PAGE, Freshness.LINEARIZABLE).get().value();
+      page.elections().forEach(listed -> all.add(ElectionSummary.of(listed)));
+    } while (page.more() && !page.elections().isEmpty());
+    return all;
+  }
+
+  /** The result of the last refresh, unless it is outdated or the coordinator has failed since. */
+  public Overview overview() {
+    Refreshed last = latest;
+    CoordinatorHealth health = coordinator.health();
+    if (health.state() != CoordinatorHealth.State.AVAILABLE) {
+      return unknown(health.why());
+    }
+    boolean outdated = System.nanoTime() - last.atNanos() > maxAge.toNanos();
+    return outdated && last.overview().problem().isEmpty()
+        ? unknown("reading the elections takes too long")
+        : last.overview();
+  }
+
+  private Overview unknown(String problem) {
+    return new Overview(List.of(), Optional.of(problem), latest.overview().readAt());
+  }
+}

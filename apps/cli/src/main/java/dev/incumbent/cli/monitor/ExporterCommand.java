@@ -1,0 +1,99 @@
+package dev.incumbent.cli.monitor;
+
+import dev.incumbent.cli.DurationConverter;
+import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.http.AddressConverter;
+import dev.incumbent.cli.http.HttpPage;
+import dev.incumbent.cli.http.HttpPages;
+import dev.incumbent.cli.output.Output;
+import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.election.Coordinator;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.concurrent.Callable;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
+
+/** {@code exporter}: serves Prometheus metrics of all elections until it is stopped. */
+@Command(
+    name = "exporter",
+    description = "Serves Prometheus metrics for each election and scheduled job.",
+    footer = "Metrics and alert rules: docs/monitoring.md")
+public final class ExporterCommand implements Callable<Integer> {
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+
+  /** How much longer than the interval a refresh may take before its predecessor is outdated. */
+  private static final Duration SLOW_READ = Duration.ofSeconds(30);
+
+  @Option(
+      names = "--http",
+      required = true,
+      paramLabel = "HOST:PORT",
+      converter = AddressConverter.class,
+      description = "Serve /metrics, /health and /ready at this address.")
+  private @Nullable Address http;
+
+  @Option(names = "--prefix", paramLabel = "P", description = "Only elections whose names start with P.")
+  private String prefix = "";
+
+  @Option(
+      names = "--interval",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description = "The pause between two reads of all elections. Default: 5s.")
+  private Duration interval = Duration.ofSeconds(5);
+
+  private final GlobalOptions options;
+
+  public ExporterCommand(GlobalOptions options) {
+    this.options = options;
+  }
+
+  @Override
+  public Integer call() throws InterruptedException {
+    if (interval.compareTo(MIN_INTERVAL) < 0) {
+      throw new IllegalArgumentException(
+          "--interval '" + interval.toMillis() + "ms' is refused: allowed 100ms or more");
+    }
+    Address address = Objects.requireNonNull(http);
+    Output output = options.output();
+    try (Coordinator coordinator = options.connect()) {
+      ElectionMonitor monitor = new ElectionMonitor(coordinator, prefix, interval.plus(SLOW_READ));
+      HttpPages pages = HttpPages.serve(address, routes(monitor));
+      try (pages) {
+        output.note("serving http://" + address + "/metrics");
+        boolean failing = false;
+        while (true) {
+          monitor.refresh();
+          Optional<String> problem = monitor.overview().problem();
+          if (problem.isPresent() != failing) {
+            failing = problem.isPresent();
+            output.warn(
+                problem.map(why -> "cannot read the elections: " + why).orElse("the coordinator answers again"));
+          }
+          TimeUnit.NANOSECONDS.sleep(interval.toNanos());
+        }
+      }
+    }
+  }
+
+  private static SortedMap<String, Supplier<HttpPage>> routes(ElectionMonitor monitor) {
+    SortedMap<String, Supplier<HttpPage>> routes = new TreeMap<>();
+    routes.put("/metrics", () -> HttpPage.metrics(ElectionMetrics.of(monitor.overview(), Instant.now())));
+    routes.put("/health", () -> HttpPage.verdict(true, "this process runs"));
+    routes.put(
+        "/ready",
+        () -> {
+          Optional<String> problem = monitor.overview().problem();
+          return HttpPage.verdict(problem.isEmpty(), problem.orElse("the elections are up to date"));
+        });
+    return routes;
+  }
+}

@@ -1,0 +1,122 @@
+package dev.incumbent.cli.run;
+
+import dev.incumbent.cli.output.Output;
+import dev.incumbent.election.Conditions;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.fencing.Incarnation;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+
+/**
+ * Decides when {@code --wait} is over. The limit bounds the wait for another holder, so connecting
+ * and being granted a free election get extra time.
+ *
+ * <p>So does an election that dead processes block. Over a store, only a candidate that watches a
+ * full lease can end it, so callers that all give up sooner would never run the command again (L-1).
+ *
+ * <p>Threads: for the one that waits; {@link #isReached} can block for a read.
+ */
+final class TurnLimit {
+  /** For connecting, and again for the grant of a free election. */
+  private static final Duration EXTRA = Duration.ofSeconds(10);
+
+  /** More than the longest lease and two turns over a store; a lock delay comes on top. */
+  private static final Duration STALLED = Duration.ofMinutes(2);
+
+  private static final Duration READ_EVERY = Duration.ofMillis(200);
+  private static final long READ_SECONDS = 5;
+
+  private final RunConfig config;
+  private final Coordinator coordinator;
+  private final Output output;
+  private final long startNanos = System.nanoTime();
+  private Optional<Duration> connected = Optional.empty();
+  private Optional<Duration> free = Optional.empty();
+  private Duration nextRead = Duration.ZERO;
+  private boolean saidStalled;
+
+  TurnLimit(RunConfig config, Coordinator coordinator, Output output) {
+    this.config = config;
+    this.coordinator = coordinator;
+    this.output = output;
+  }
+
+  /** Whether to give up waiting for the first turn. */
+  boolean isReached() throws InterruptedException {
+    Duration limit = config.patience().turn().orElseThrow();
+    Duration now = Duration.ofNanos(System.nanoTime() - startNanos);
+    CoordinatorHealth health = coordinator.health();
+    if (health.state() != CoordinatorHealth.State.AVAILABLE) {
+      boolean refused =
+          health.state() != CoordinatorHealth.State.DEGRADED
+              && !health.why().equals(CoordinatorHealth.NOT_TRIED);
+      return now.compareTo(limit) >= 0 && (refused || now.compareTo(EXTRA) >= 0);
+    }
+    connected = connected.or(() -> Optional.of(now.compareTo(EXTRA) < 0 ? now : EXTRA));
+    Duration beyond = now.minus(connected.orElseThrow()).minus(limit);
+    if (beyond.isNegative() || now.compareTo(nextRead) < 0) {
+      return false;
+    }
+    nextRead = now.plus(READ_EVERY);
+    Optional<Elections.Listed> listed = find();
+    if (listed.filter(Elections.Listed::stalled).isPresent()) {
+      free = Optional.empty();
+      return !outwaits(listed.get().view(), beyond);
+    }
+    if (listed.map(Elections.Listed::view).filter(TurnLimit::isTaken).isPresent()) {
+      return true;
+    }
+    free = free.or(() -> Optional.of(now));
+    return now.minus(free.orElseThrow()).compareTo(EXTRA) >= 0;
+  }
+
+  private boolean outwaits(ElectionView view, Duration beyond) {
+    // A vacant election also looks stalled for the moment in which this process takes it.
+    if (!saidStalled && (isTaken(view) || beyond.toSeconds() >= 2)) {
+      saidStalled = true;
+      output.note(
+          "'"
+              + config.election()
+              + "' seems blocked by a dead process: waiting beyond the limit to take over");
+    }
+    long delayMillis = view.conditions().lockDelay().map(Conditions.LockDelay::millis).orElse(0L);
+    return beyond.compareTo(STALLED.plusMillis(delayMillis)) < 0;
+  }
+
+  private static boolean isTaken(ElectionView view) {
+    Conditions conditions = view.conditions();
+    return view.holder()
+        .map(holder -> !isThisProcess(holder))
+        .orElse(conditions.paused() || conditions.heldOff() || conditions.lockDelay().isPresent());
+  }
+
+  /** Not by its name, which all hosts may share. */
+  private static boolean isThisProcess(ElectionView.Holder holder) {
+    ProcessHandle process = ProcessHandle.current();
+    long startMillis = process.info().startInstant().orElse(Instant.EPOCH).toEpochMilli();
+    return Incarnation.find(holder.incarnation())
+        .filter(it -> it.pid() == process.pid() && it.startMillis() == startMillis)
+        .isPresent();
+  }
+
+  /** The election; empty if it does not exist or cannot be read. */
+  private Optional<Elections.Listed> find() throws InterruptedException {
+    try {
+      return coordinator
+          .elections()
+          .find(config.election(), Freshness.LINEARIZABLE)
+          .get(READ_SECONDS, TimeUnit.SECONDS)
+          .value();
+    } catch (ExecutionException | TimeoutException e) {
+      return Optional.empty();
+    }
+  }
+}

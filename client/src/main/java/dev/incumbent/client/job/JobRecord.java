@@ -1,0 +1,208 @@
+package dev.incumbent.client.job;
+
+import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.JobStatus.FailedRuns;
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.fencing.FencingToken;
+import java.nio.charset.StandardCharsets;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * A {@link JobStatus} as one line of text, which earlier versions preserve and show without
+ * understanding it. It is stored at the end of a leadership's detail, and in the metadata of a
+ * candidate that has none of its own.
+ *
+ * <pre>
+ * [job every=86400000 at=02:00,Europe/Berlin ok=1767232800412,5210,0,db1/811
+ *      bad=1767319200377,95,77,FAILED, tries=1,1767319200101]
+ * </pre>
+ *
+ * <p>Times and durations are milliseconds. A run is its start, duration, exit code, result (in
+ * {@code bad} only) and host. An empty host means the leadership that wrote the record, and {@code
+ * ?} an unknown one. Unknown fields are ignored, and so is a malformed record.
+ */
+public final class JobRecord {
+  /** Of the 255 bytes of a detail, the rest is left to the reason for the end. */
+  private static final int MAX_BYTES = 220;
+
+  private static final int MAX_HOST_BYTES = 64;
+  private static final String UNKNOWN_HOST = "?";
+  private static final Pattern RECORD = Pattern.compile("(?:^| )\\[job ([^\\[\\]]*)\\]$");
+
+  private JobRecord() {}
+
+  /**
+   * The record for the end of a leadership.
+   *
+   * @param before the status when the leadership started: any other run is its own
+   */
+  public static String detail(JobStatus status, JobStatus before) {
+    String text = write(status, before, MAX_HOST_BYTES, "");
+    for (int hostBytes = MAX_HOST_BYTES; length(text) > MAX_BYTES && hostBytes > 4; ) {
+      hostBytes -= 4;
+      text = write(status, before, hostBytes, "");
+    }
+    return text;
+  }
+
+  /** Metadata that names a candidate's schedule. */
+  public static Bytes metadata(JobSchedule schedule) {
+    return Bytes.utf8("[job" + fields(schedule) + "]");
+  }
+
+  /** Metadata with the runs of a leadership that continues after them. */
+  public static Bytes metadata(JobStatus status, JobStatus before, FencingToken token) {
+    return Bytes.utf8(write(status, before, MAX_HOST_BYTES, " token=" + token.value()));
+  }
+
+  /** A detail or metadata without its record. */
+  public static String strip(String text) {
+    return RECORD.matcher(text).replaceFirst("");
+  }
+
+  /** The last run of that leadership, if it recorded one. */
+  public static Optional<JobRun> runOf(ElectionView.Past past) {
+    String own = "\0";
+    return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty())
+        .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
+        .filter(run -> run.host().equals(own))
+        .map(
+            run ->
+                new JobRun(
+                    past.candidate().value(), run.start(), run.duration(), run.result(), run.exitCode()));
+  }
+
+  /** The status that a leadership recorded at its end. */
+  public static Optional<JobStatus> read(ElectionView.Past past) {
+    return parse(past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty());
+  }
+
+  static Optional<JobStatus> read(ElectionView.Holder holder) {
+    return parse(
+        holder.metadata().toUtf8(),
+        holder.candidate().value(),
+        holder.grantedAtMillis(),
+        Optional.of(holder.token()));
+  }
+
+  private static String write(JobStatus status, JobStatus before, int hostBytes, String more) {
+    StringBuilder text = new StringBuilder("[job");
+    status.schedule().ifPresent(it -> text.append(fields(it)));
+    if (status.lastSuccess().isEmpty()) {
+      status.since().ifPresent(it -> text.append(" since=").append(it.toEpochMilli()));
+    }
+    status
+        .lastSuccess()
+        .ifPresent(it -> text.append(" ok=").append(run(it, before.lastSuccess(), hostBytes)));
+    status
+        .lastFailure()
+        .ifPresent(it -> text.append(" bad=").append(run(it, before.lastFailure(), hostBytes)));
+    status
+        .failures()
+        .ifPresent(it -> text.append(" tries=" + it.count() + "," + it.first().toEpochMilli()));
+    return text.append(more).append(']').toString();
+  }
+
+  private static String fields(JobSchedule schedule) {
+    return " every="
+        + schedule.period().toMillis()
+        + schedule.anchor().map(it -> " at=" + it.time() + "," + it.zone()).orElse("")
+        + schedule.overdueAfter().map(it -> " late=" + it.toMillis()).orElse("");
+  }
+
+  private static String run(JobRun run, Optional<JobRun> earlier, int hostBytes) {
+    return run.start().toEpochMilli()
+        + ","
+        + run.duration().map(it -> Long.toString(it.toMillis())).orElse("")
+        + ","
+        + (run.exitCode().isPresent() ? Integer.toString(run.exitCode().getAsInt()) : "")
+        + ","
+        + (run.result() == Result.SUCCEEDED ? "" : run.result() + ",")
+        + (earlier.equals(Optional.of(run)) ? host(run.host(), hostBytes) : "");
+  }
+
+  private static String host(String name, int maxBytes) {
+    String host = name.replaceAll("[ \\[\\]]", "_");
+    while (length(host) > maxBytes) {
+      host = host.substring(0, host.offsetByCodePoints(host.length(), -1));
+    }
+    return host.isEmpty() ? UNKNOWN_HOST : host;
+  }
+
+  private static int length(String text) {
+    return text.getBytes(StandardCharsets.UTF_8).length;
+  }
+
+  /**
+   * @param token for metadata, the holder's: runs in it may be left from an earlier leadership
+   */
+  private static Optional<JobStatus> parse(
+      String text, String writer, long grantedAtMillis, Optional<FencingToken> token) {
+    Matcher found = RECORD.matcher(text);
+    if (!found.find()) {
+      return Optional.empty();
+    }
+    Map<String, String[]> fields = new HashMap<>();
+    for (String field : found.group(1).split(" ", -1)) {
+      int equals = field.indexOf('=');
+      String name = field.substring(0, Math.max(equals, 0));
+      fields.put(name, field.substring(equals + 1).split(",", name.equals("bad") ? 5 : 4));
+    }
+    try {
+      Optional<JobSchedule> schedule = field(fields, "every").map(it -> schedule(it[0], fields));
+      Instant granted = Instant.ofEpochMilli(grantedAtMillis);
+      JobStatus status =
+          new JobStatus(
+              schedule,
+              schedule.map(any -> field(fields, "since").map(it -> time(it[0])).orElse(granted)),
+              field(fields, "ok").map(it -> run(it, Result.SUCCEEDED, writer)),
+              field(fields, "bad").map(it -> run(it, Result.valueOf(it[3]), writer)),
+              field(fields, "tries").map(it -> new FailedRuns(Integer.parseInt(it[0]), time(it[1]))));
+      Optional<String> writtenBy = field(fields, "token").map(it -> it[0]);
+      boolean current = token.map(it -> Long.toString(it.value())).equals(writtenBy);
+      return Optional.of(current ? status : status.scheduleOnly());
+    } catch (IllegalArgumentException | IndexOutOfBoundsException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  private static Optional<String[]> field(Map<String, String[]> fields, String name) {
+    return Optional.ofNullable(fields.get(name));
+  }
+
+  private static JobSchedule schedule(String period, Map<String, String[]> fields) {
+    return new JobSchedule(
+        duration(period),
+        field(fields, "at").map(it -> new JobSchedule.Anchor(LocalTime.parse(it[0]), ZoneId.of(it[1]))),
+        field(fields, "late").map(it -> duration(it[0])));
+  }
+
+  private static JobRun run(String[] parts, Result result, String writer) {
+    String host = parts[result == Result.SUCCEEDED ? 3 : 4];
+    return new JobRun(
+        host.isEmpty() ? writer : host.equals(UNKNOWN_HOST) ? "" : host,
+        time(parts[0]),
+        Optional.of(parts[1]).filter(it -> !it.isEmpty()).map(JobRecord::duration),
+        result,
+        parts[2].isEmpty() ? OptionalInt.empty() : OptionalInt.of(Integer.parseInt(parts[2])));
+  }
+
+  private static Instant time(String millis) {
+    return Instant.ofEpochMilli(Long.parseLong(millis));
+  }
+
+  private static Duration duration(String millis) {
+    return Duration.ofMillis(Long.parseLong(millis));
+  }
+}

@@ -1,0 +1,177 @@
+package dev.incumbent.client.job;
+
+import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.EndReason;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.List;
+import java.util.Optional;
+
+/**
+ * What an election knows about its job. Advisory: it compares the wall clocks of different hosts.
+ *
+ * @param schedule empty if the election is not a scheduled job
+ * @param since when the schedule was first seen; a job that has never succeeded is due from then
+ * @param failures the latest period's failed runs, if no run has succeeded after them
+ */
+public record JobStatus(
+    Optional<JobSchedule> schedule,
+    Optional<Instant> since,
+    Optional<JobRun> lastSuccess,
+    Optional<JobRun> lastFailure,
+    Optional<FailedRuns> failures) {
+  /** An election without a job. */
+  public static final JobStatus NONE =
+      new JobStatus(
+          Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty(), Optional.empty());
+
+  /** How many runs failed in the period of the one that was requested at {@code first}. */
+  public record FailedRuns(int count, Instant first) {}
+
+  /**
+   * Reads the status from an election. Each {@link JobRecord} repeats the status before it, so the
+   * history can forget old ends. Crashed hosts and earlier versions write no record; their runs are
+   * derived from the end reason and from the last completed run.
+   */
+  public static JobStatus of(ElectionView view) {
+    JobStatus status = NONE;
+    Optional<ElectionView.Holder> holder = view.holder();
+    Optional<JobStatus> published = holder.flatMap(JobRecord::read);
+    Optional<ElectionView.Run> completed = view.lastRun();
+    List<ElectionView.Past> history = view.history();
+    for (int i = history.size() - 1; i >= 0; i--) {
+      ElectionView.Past past = history.get(i);
+      if (completed.filter(run -> run.token().compareTo(past.token()) <= 0).isPresent()) {
+        boolean own = completed.get().token().equals(past.token());
+        status = status.afterCompleted(completed.get(), own ? past.candidate().value() : "");
+        completed = Optional.empty();
+      }
+      if (completed.isEmpty() && status.schedule.isEmpty() && isCutShort(past.reason())) {
+        // The first run may have died before any schedule was recorded.
+        Instant granted = Instant.ofEpochMilli(past.grantedAtMillis());
+        JobStatus known = status;
+        status = published.flatMap(JobStatus::schedule).map(it -> known.scheduled(it, granted)).orElse(known);
+      }
+      status = status.afterEnd(past);
+    }
+    Optional<JobRun> publishedSuccess = published.flatMap(JobStatus::lastSuccess);
+    if (completed.isPresent()) {
+      ElectionView.Run run = completed.get();
+      Optional<ElectionView.Holder> own = holder.filter(it -> it.token().equals(run.token()));
+      status = status.afterCompleted(run, own.map(it -> it.candidate().value()).orElse(""));
+      if (publishedSuccess.filter(it -> it.start().toEpochMilli() < run.beganAtMillis()).isPresent()) {
+        // The holder has not published its latest run yet.
+        return status.updatedBy(published.get().scheduleOnly());
+      }
+    }
+    return published.map(status::updatedBy).orElse(status);
+  }
+
+  private JobStatus afterCompleted(ElectionView.Run run, String host) {
+    Instant began = Instant.ofEpochMilli(run.beganAtMillis());
+    return after(JobRun.unrecorded(host, began, Result.SUCCEEDED), began);
+  }
+
+  private JobStatus afterEnd(ElectionView.Past past) {
+    Optional<JobStatus> recorded = JobRecord.read(past);
+    if (recorded.isPresent()) {
+      return updatedBy(recorded.get());
+    }
+    Instant ended = Instant.ofEpochMilli(past.endedAtMillis());
+    boolean wasDue =
+        schedule
+            .filter(it -> lastSuccess.filter(run -> it.isSamePeriod(run.start(), ended)).isEmpty())
+            .isPresent();
+    if (!wasDue || !isCutShort(past.reason())) {
+      return this;
+    }
+    Instant granted = Instant.ofEpochMilli(past.grantedAtMillis());
+    Instant start =
+        dueAt().filter(due -> due.isAfter(granted) && due.isBefore(ended)).orElse(granted);
+    return after(JobRun.unrecorded(past.candidate().value(), start, Result.CUT_SHORT), start);
+  }
+
+  /** Whether an end for this reason leaves it unknown how the leadership's run went. */
+  public static boolean isCutShort(EndReason reason) {
+    return switch (reason) {
+      case EXPIRED, CRASHED, SILENT, REVOKED, ABANDONED, LOST, RESTORED, CONFIRMED_DEAD -> true;
+      case RESIGNED, HANDED_OVER, CLOSED, PROMOTION_FAILED, UNHEALTHY -> false;
+    };
+  }
+
+  private JobStatus updatedBy(JobStatus newer) {
+    boolean hasRuns = newer.lastSuccess.isPresent() || newer.lastFailure.isPresent();
+    return new JobStatus(
+        newer.schedule.or(() -> schedule),
+        since.or(() -> newer.since),
+        newest(lastSuccess, newer.lastSuccess),
+        newest(lastFailure, newer.lastFailure),
+        hasRuns ? newer.failures : failures);
+  }
+
+  /** Of two records of one run the first is kept, because a copy may have a shortened host. */
+  private static Optional<JobRun> newest(Optional<JobRun> known, Optional<JobRun> newer) {
+    return known
+        .filter(it -> it.duration().isPresent())
+        .filter(it -> newer.filter(copy -> copy.start().equals(it.start())).isPresent())
+        .or(() -> newer)
+        .or(() -> known);
+  }
+
+  JobStatus scheduleOnly() {
+    return new JobStatus(schedule, since, Optional.empty(), Optional.empty(), Optional.empty());
+  }
+
+  /** This status with the schedule of a host that uses it at {@code now}. */
+  public JobStatus scheduled(JobSchedule current, Instant now) {
+    return new JobStatus(
+        Optional.of(current), since.or(() -> Optional.of(now)), lastSuccess, lastFailure, failures);
+  }
+
+  /** This status after one more run, which counts for the period of {@code requested}. */
+  public JobStatus after(JobRun run, Instant requested) {
+    if (run.result() == Result.SUCCEEDED) {
+      return new JobStatus(schedule, since, Optional.of(run), lastFailure, Optional.empty());
+    }
+    FailedRuns counted =
+        failuresAt(requested)
+            .map(it -> new FailedRuns(it.count() + 1, it.first()))
+            .orElse(new FailedRuns(1, requested));
+    return new JobStatus(schedule, since, lastSuccess, Optional.of(run), Optional.of(counted));
+  }
+
+  /** The failed runs in the period of {@code now}. */
+  public Optional<FailedRuns> failuresAt(Instant now) {
+    return failures.filter(
+        failed -> schedule.filter(it -> it.isSamePeriod(failed.first(), now)).isPresent());
+  }
+
+  /** Whether the latest run did not succeed. */
+  public boolean isFailed() {
+    return failures.isPresent();
+  }
+
+  /** When the next run is or was due; empty without a schedule. */
+  public Optional<Instant> dueAt() {
+    return schedule.flatMap(
+        it -> lastSuccess.map(run -> it.nextStart(run.start())).or(() -> since));
+  }
+
+  /** When the job becomes or became overdue; empty without a schedule. */
+  public Optional<Instant> overdueAt() {
+    Duration last = lastSuccess.flatMap(JobRun::duration).orElse(Duration.ZERO);
+    return schedule.flatMap(it -> dueAt().map(due -> due.plus(it.allowance(last))));
+  }
+
+  /** Whether a run should have succeeded by {@code now}, and has not. */
+  public boolean isOverdue(Instant now) {
+    return overdueAt().filter(now::isAfter).isPresent();
+  }
+
+  /** A time as messages show it. */
+  public static String text(Instant time) {
+    return time.truncatedTo(ChronoUnit.SECONDS).toString();
+  }
+}

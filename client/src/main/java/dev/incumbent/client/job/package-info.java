@@ -1,0 +1,8 @@
+/**
+ * Scheduled jobs, shared by {@code incumbent run} and {@code LeadOptions.every}: when a run is due,
+ * how its outcome is stored in the election, and when a job is overdue. Not a public API.
+ */
+@NullMarked
+package dev.incumbent.client.job;
+
+import org.jspecify.annotations.NullMarked;

@@ -1,0 +1,163 @@
+package dev.incumbent;
+
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.LeaderTask;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.fencing.TokenSpace;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+
+/**
+ * The leadership as one run with a time limit sees it: its stop signal is also set at the limit.
+ * The lease is renewed until the run returns, so that no other replica runs beside it.
+ *
+ * <p>Threads: created by the thread that calls {@link #run}; the rest is safe for any thread.
+ */
+final class TimeLimitedRun implements Leadership {
+  private final Leadership granted;
+  private final Thread thread = Thread.currentThread();
+  private final CompletableFuture<StopSignal.Cause> stage = new CompletableFuture<>();
+  private final CountDownLatch stopped = new CountDownLatch(1);
+  private final Signal signal = new Signal();
+  private boolean returned;
+  private volatile boolean expired;
+
+  TimeLimitedRun(Leadership granted) {
+    this.granted = granted;
+  }
+
+  void run(LeaderTask work) throws Exception {
+    try {
+      CurrentLeadership.call(
+          this,
+          () -> {
+            work.lead(this);
+            return Optional.empty();
+          });
+    } finally {
+      synchronized (this) {
+        returned = true;
+        if (expired) {
+          // Clears the interrupt, which was meant for the work only.
+          Thread.interrupted();
+        }
+      }
+    }
+  }
+
+  /** Unless the run has returned: calls {@code first}, sets the signal, interrupts the thread. */
+  void expire(Runnable first) {
+    synchronized (this) {
+      if (returned) {
+        return;
+      }
+      first.run();
+      expired = true;
+      thread.interrupt();
+    }
+    stop(StopSignal.Cause.CLOSING);
+  }
+
+  boolean isExpired() {
+    return expired;
+  }
+
+  /** Sets the stop signal. */
+  void stop(StopSignal.Cause cause) {
+    stopped.countDown();
+    stage.complete(cause);
+  }
+
+  @Override
+  public StopSignal stopSignal() {
+    return signal;
+  }
+
+  @Override
+  public <T> T call(Callable<T> work) throws Exception {
+    return granted.call(() -> CurrentLeadership.call(this, work));
+  }
+
+  @Override
+  public ElectionName election() {
+    return granted.election();
+  }
+
+  @Override
+  public CandidateName candidate() {
+    return granted.candidate();
+  }
+
+  @Override
+  public FencingToken token() {
+    return granted.token();
+  }
+
+  @Override
+  public GrantId grant() {
+    return granted.grant();
+  }
+
+  @Override
+  public TokenSpace space() {
+    return granted.space();
+  }
+
+  @Override
+  public Duration remaining() {
+    return granted.remaining();
+  }
+
+  @Override
+  public boolean inJeopardy() {
+    return granted.inJeopardy();
+  }
+
+  @Override
+  public void requireValid() {
+    granted.requireValid();
+  }
+
+  @Override
+  public void endsAs(EndReason reason, String why) {
+    granted.endsAs(reason, why);
+  }
+
+  @Override
+  public String toString() {
+    return granted.toString();
+  }
+
+  private final class Signal implements StopSignal {
+    @Override
+    public Optional<Cause> cause() {
+      return expired ? Optional.of(Cause.CLOSING) : granted.stopSignal().cause();
+    }
+
+    @Override
+    public void await() throws InterruptedException {
+      stopped.await();
+    }
+
+    @Override
+    public boolean await(Duration atMost) throws InterruptedException {
+      return stopped.await(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS) || cause().isPresent();
+    }
+
+    @Override
+    public CompletionStage<Cause> asStage() {
+      return stage.minimalCompletionStage();
+    }
+  }
+}
