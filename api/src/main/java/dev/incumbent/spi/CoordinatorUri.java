@@ -138,8 +138,8 @@ public final class CoordinatorUri {
   public URI toUri() {
     if (hasUnclearLogin()) {
       throw rejected(
-          "its '@' does not follow a user and password. In these, write '/', '?', '#' and '@' as"
-              + " %2F, %3F, %23 and %40");
+          "its user or password has an unescaped character. There, '/', '?', '#' and '@' are"
+              + " written %2F, %3F, %23 and %40");
     }
     Matcher tls = FOREIGN_TLS.matcher(settings);
     if (converted && !prefix.contains("postgresql") && tls.find()) {
@@ -198,7 +198,7 @@ public final class CoordinatorUri {
     if (!userInfo.isEmpty()) {
       whole.add(userInfo.substring(userInfo.indexOf(':') + 1, userInfo.length() - 1));
       // A user name alone is no secret.
-      whole.removeIf(it -> it.equals(userInfo().orElseThrow().user()));
+      whole.removeIf(it -> prefix.endsWith("//") && it.equals(userInfo().orElseThrow().user()));
     }
     SECRET_SETTING.matcher(text).results().forEach(setting -> whole.add(setting.group(2)));
     noPort().ifPresent(found -> whole.add(found.group(1)));
@@ -238,7 +238,12 @@ public final class CoordinatorUri {
   /** What may be printed: the scheme, hosts and path, in at most about 200 characters. */
   @Override
   public String toString() {
-    String label = (prefix + shownPlace()).replaceAll("\\p{Cntrl}", " ");
+    // Without slashes, what reads as a scheme may be a user, and what follows it the password.
+    boolean opaque = !prefix.isEmpty() && !prefix.endsWith("//") && !prefix.startsWith("jdbc:");
+    if (opaque && userInfo.isEmpty() && !place.matches("(?s)(\\d{1,5}([,/].*)?|/.*)?")) {
+      return prefix + "…";
+    }
+    String label = ((opaque && !userInfo.isEmpty() ? "" : prefix) + shownPlace()).replaceAll("\\p{Cntrl}", " ");
     return label.length() > MAX_LABEL ? label.substring(0, MAX_LABEL) + "…" : label;
   }
 }

@@ -29,7 +29,7 @@ final class CoordinatorsTest {
   @CsvSource({
     "raft://anna:ge?h;eim@h:1/p?x=geheim, raft://h:1/p",
     "anna:geheim@h:1, h:1",
-    "127.0.0.1:2379, 127.0.0.1:2379",
+    "127.0.0.1:1, 127.0.0.1:1",
     "//h:1, //h:1",
     "'', ''"
   })

@@ -87,7 +87,7 @@ class BadInputTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"5", "s", "-1s", "1d", "9999h"})
+  @ValueSource(strings = {"5", "s", "-1s", "1y", "1M", "1h30", "1m30m", "9999h"})
   void refusesADurationThatIsNone(String duration) {
     assertRefused(
         CommandLineRun.of("list", "--timeout=" + duration),
@@ -208,7 +208,7 @@ class BadInputTest {
         + " ends'",
     "run e --ttl 100ms -- true, 100 ms, 500 ms to 3600000 ms",
     "run e --grace 19s -- true, 19000 ms, ''",
-    "list --timeout 5, 5, 'a number and a unit, such as 500ms, 1.5s, 2m or 1h'",
+    "list --timeout 5, 5, 'a number and a unit, such as 500ms, 1.5s, 2m, 1h30m or 1d'",
     "list --coordinator raft://h:1, raft://h:1, 'consul:, etcd:, incumbent:, jdbc:, kubernetes:,"
         + " zookeeper:'",
     "revoke e --token x, x, a whole number from 1 to 9007199254740991",

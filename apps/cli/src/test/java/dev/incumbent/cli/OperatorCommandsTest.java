@@ -1,5 +1,8 @@
 package dev.incumbent.cli;
 
+import java.util.Map;
+import java.nio.file.Files;
+import java.io.PrintStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -245,6 +248,42 @@ class OperatorCommandsTest {
       assertThat(json(run(node, "status", "--json")).get("heldOffMillis").getAsLong())
           .isBetween(1L, 60_000L);
     }
+  }
+
+  @Test
+  void doctorAndServerCheckLeaveARunningNodeAndItsElectionAlone() throws Exception {
+    try (Node node = start("node");
+        Coordinator coordinator = node.connect(ClientConfig.of("anna"))) {
+      Leadership leadership = lead(coordinator, "orders", fence("ledger", 0));
+
+      done(run(node, "doctor"), "1 of 1 nodes answer", "won and released", "within 1 s");
+      CommandLineRun tooLong = run(node, "doctor", "--ttl", "10m");
+      assertThat(tooLong.out()).containsPattern("FAIL +write .*600000");
+      assertThat(tooLong.exitCode()).isEqualTo(ExitCode.NO);
+      refused(
+          CommandLineRun.of(
+              "server", "--check", "--listen=127.0.0.1:1", "--data=" + folder.resolve("node")),
+          ExitCode.BAD_INPUT,
+          "belongs to node " + node.id());
+
+      assertThat(leadership.stopSignal().cause()).isEmpty();
+      assertThat(run(node, "list").out()).contains("led by anna").doesNotContain("doctor");
+    }
+  }
+
+  @Test
+  void writesABackupToStdout() throws Exception {
+    Path file = folder.resolve("backup");
+    try (Node node = start("node")) {
+      PrintStream out = new PrintStream(Files.newOutputStream(file));
+      Surroundings piped = new Surroundings(System.in, out, System.err, Map.of());
+      String[] backup = {"backup", "-", "--coordinator", node.uri(), "--timeout", "60s"};
+      assertThat(Main.execute(piped, backup)).isZero();
+      out.close();
+      assertThat(Main.execute(piped, backup)).isEqualTo(ExitCode.FAILED);
+    }
+    String data = folder.resolve("new").toString();
+    done(CommandLineRun.of("restore", file.toString(), "--data", data), "from a backup");
   }
 
   private Node start(String name) throws Exception {

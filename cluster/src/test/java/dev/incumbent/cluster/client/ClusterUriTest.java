@@ -55,6 +55,7 @@ class ClusterUriTest {
         .isFalse();
     assertThatThrownBy(() -> ClusterUri.watchesWallClock(URI.create("incumbent://a:1?x=y")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("x=y");
+        .hasMessageContaining("its only setting is wall-clock=")
+        .hasMessageNotContaining("x=y");
   }
 }

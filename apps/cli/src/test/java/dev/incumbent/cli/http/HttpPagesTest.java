@@ -61,6 +61,8 @@ final class HttpPagesTest {
     assertThat(ask("GET", "/yes").body()).isEqualTo("yes, größer\n");
     assertThat(ask("GET", "/yes?x=1").statusCode()).isEqualTo(200);
     assertThat(ask("HEAD", "/yes").statusCode()).isEqualTo(200);
+    assertThat(ask("OPTIONS", "/yes").statusCode()).isEqualTo(200);
+    assertThat(ask("OPTIONS", "/no").statusCode()).isEqualTo(503);
     assertThat(ask("GET", "/no").statusCode()).isEqualTo(503);
     assertThat(ask("GET", "/fault").statusCode()).isEqualTo(500);
     assertThat(ask("POST", "/yes").statusCode()).isEqualTo(405);
@@ -80,6 +82,10 @@ final class HttpPagesTest {
         socket.getOutputStream().write("GET /y".getBytes(StandardCharsets.US_ASCII));
       }
       assertThat(ask("GET", "/yes").statusCode()).isEqualTo(200);
+      // The answer did not wait for the slow clients to time out: the newest is still served.
+      Socket newest = silent.get(silent.size() - 1);
+      newest.getOutputStream().write("es HTTP/1.0\r\n\r\n".getBytes(StandardCharsets.US_ASCII));
+      assertThat(newest.getInputStream().readNBytes(12)).asString().isEqualTo("HTTP/1.1 200");
     } finally {
       for (Socket socket : silent) {
         socket.close();

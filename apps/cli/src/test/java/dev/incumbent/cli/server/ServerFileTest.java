@@ -97,6 +97,9 @@ final class ServerFileTest {
     assertThat(read("data: ${DATA_DIR}/n1").data()).contains(Path.of("/srv/incumbent/n1"));
     assertThat(read("data: ~/data").data()).contains(Path.of("/srv/anna/data"));
     assertThat(read("data: ${EMPTY:-/x}").data()).contains(Path.of("/x"));
+    assertThat(read("data: $HOME/data").data()).contains(Path.of("/srv/anna/data"));
+    assertThat(read("data: ${EMPTY:-$HOME/x}").data()).contains(Path.of("/srv/anna/x"));
+    refused("data: $DATA/n1", "'DATA' is not set");
     refused("data: ${DATA}", "'data'", "'DATA' is not set");
   }
 
@@ -153,5 +156,42 @@ final class ServerFileTest {
     assertThat(both.raftPort()).contains(2);
     assertThat(both.tuning().maxTtl()).contains(Duration.ofSeconds(6));
     assertThat(both.service().http()).hasToString("Optional[h:3]");
+  }
+
+  @Test
+  void keepsADataDirectoryThatAnEarlierVersionNamedAfterTheVariable() throws IOException {
+    Path literal = Files.createDirectories(folder.resolve("$HOME/data"));
+    assertThat(read("data: " + literal).data()).contains(literal);
+  }
+
+  @Test
+  void namesAnEmptySettingAndTypographicQuotes() {
+    refused(LISTEN + "http:\n", "'http'", "is empty at line 2");
+    refused(LISTEN + "data: “/srv/x”", "typographic quote “ at line 2, column 7");
+  }
+
+  @Test
+  void readsAnAliasOfAValueAndAPortWithoutAHost() throws IOException {
+    ServerSettings settings = read("---\nlisten: &me a:1\npeers: [*me, b:2]\nhttp: :9480\n...\n");
+    assertThat(settings.peers()).containsExactly("a:1", "b:2");
+    assertThat(settings.service().http()).hasToString("Optional[0.0.0.0:9480]");
+  }
+
+  @Test
+  void rejectsDeepHugeAndSelfRepeatingYaml() {
+    refused("peers: " + "[".repeat(20_000), "'peers'", "is nested at line 1");
+    refused("peers: &a [x, x]\nhistory: [*a, *a]", "unusable alias at line 2");
+    refused("peers: [" + "x,".repeat(101) + "]", "at most 100 items");
+    refused("history: " + "9".repeat(5_000), "at most 4096 characters");
+    refused("#".repeat(300_000), "is too large");
+    refused(LISTEN + "---\n" + LISTEN, "second document");
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"h:5432:db:app:Sesame", "PW=Sesame: x", "password: Sesame", "data: *Sesame"})
+  void repeatsNoValueOfAWrongFile(String text) {
+    assertThatThrownBy(() -> read(text))
+        .isInstanceOf(CommandFailedException.class)
+        .hasMessageNotContaining("Sesame");
   }
 }

@@ -38,7 +38,7 @@ final class EtcdAddressTest {
           etcd:geheim                              | names no host
           etcd:/geheim                             | names no host
           etcd://h:1,/x                            | '' is no HOST:PORT
-          etcd://h:1:2/x                           | 'h:1:2' is no HOST:PORT
+          etcd://h:1:2/x                           | 'h:***' is no HOST:PORT
           etcd://http%3A%2F%2Fh:1/x                | is no HOST:PORT
           etcd://h:70000/x                         | port 70000 is out of range: allowed 1 to 65535
           etcd://h:0/x                             | port 0 is out of range

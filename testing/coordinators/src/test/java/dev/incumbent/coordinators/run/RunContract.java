@@ -55,6 +55,22 @@ public abstract class RunContract {
     jobs.assertOneAtATime();
   }
 
+  @Test
+  public void doctorPassesOnAHealthyServerAndFailsWithoutIt() throws Exception {
+    StoreServer server = begin();
+    String[] doctor = {"doctor", "--coordinator", server.url()};
+    try {
+      RunnableJar.Answer healthy = RunnableJar.run(folder, List.of(), doctor);
+      assertThat(healthy.exitCode()).as(healthy.text()).isZero();
+      assertThat(healthy.text()).contains("won and released").doesNotContain(PASSWORD);
+    } finally {
+      server.stop();
+    }
+    RunnableJar.Answer gone = RunnableJar.run(folder, List.of(), doctor);
+    assertThat(gone.exitCode()).as(gone.text()).isEqualTo(1);
+    assertThat(gone.text()).contains("FAIL  reachable").doesNotContain(PASSWORD);
+  }
+
   /** No word of a library's, no stack trace, no secret: only lines that are for people. */
   private static void assertReadsWell(Replica replica) {
     assertThat(replica.said().lines()).allMatch(line -> line.matches(OURS));

@@ -1,0 +1,49 @@
+package dev.incumbent.spi;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+final class SecretsTest {
+  @TempDir Path directory;
+
+  private Map<String, String> file(String content) throws IOException {
+    return Map.of("P", "other", "P_FILE", Files.writeString(directory.resolve("p"), content) + "");
+  }
+
+  @Test
+  void prefersTheFileAndDropsOnlyItsMarkAndLineBreak() throws IOException {
+    assertThat(Secrets.fromEnvironment("P", file("\ufeff größe \r\n"))).contains(" größe ");
+    assertThat(Secrets.fromEnvironment("P", Map.of("P", "x", "P_FILE", ""))).contains("x");
+    assertThat(Secrets.fromEnvironment("P", Map.of())).isEmpty();
+  }
+
+  @Test
+  void namesOnlyTheVariableOfAnUnusableFile() throws IOException {
+    for (String content : List.of("\n", "Sesame\nSesame", "Sesame".repeat(1_000))) {
+      assertRejected(file(content));
+    }
+    assertRejected(Map.of("P_FILE", "Sesame"));
+    assertRejected(Map.of("P", "Sesame\ufffd"));
+  }
+
+  private static void assertRejected(Map<String, String> environment) {
+    assertThatThrownBy(() -> Secrets.fromEnvironment("P", environment))
+        .hasMessageContaining("$P_FILE")
+        .hasMessageNotContaining("Sesame")
+        .hasNoCause();
+  }
+
+  @Test
+  void masksPasswordsInAnyText() {
+    assertThat(Secrets.mask("at x://app:a/b@h and ?sslpassword=c&user=d"))
+        .isEqualTo("at x://***@h and ?sslpassword=***&user=d");
+  }
+}

@@ -1,0 +1,108 @@
+package dev.incumbent.cli.doctor;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.testing.PostgresServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** {@code doctor} and {@code status} name each ordinary trouble of a database. */
+@Tag("postgresql")
+@Timeout(180)
+final class PostgresDoctorTest {
+  private PostgresServer server;
+
+  @BeforeEach
+  void start() throws Exception {
+    server = PostgresServer.begin(List.of("fsync=off"));
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    server.stop();
+  }
+
+  private String as(String user) {
+    return "postgres://" + user + ":secret@127.0.0.1:" + server.port() + "/postgres";
+  }
+
+  private String sql(String text) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(server.url());
+        Statement statement = connection.createStatement()) {
+      if (!statement.execute(text)) {
+        return "";
+      }
+      try (ResultSet rows = statement.getResultSet()) {
+        return rows.next() ? rows.getString(1) : "";
+      }
+    }
+  }
+
+  private static void assertFails(CommandLineRun run, String line) {
+    assertThat(run.out()).containsPattern(line);
+    assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
+  }
+
+  @Test
+  void warnsOfFsyncAndKeepsOneRecordHoweverOftenItRuns() throws Exception {
+    for (int i = 0; i < 2; i++) {
+      CommandLineRun run = CommandLineRun.at(as("postgres"), "doctor");
+      assertThat(run.exitCode()).as(run.out()).isZero();
+      assertThat(run.out()).containsPattern("WARN +durability +fsync = off.*\n +Remedy: ");
+    }
+    assertThat(sql("SELECT count(*) FROM incumbent_election")).isEqualTo("1");
+    assertThat(CommandLineRun.at(server.url(), "list").out()).doesNotContain("doctor");
+    assertThat(CommandLineRun.at(server.url(), "status").out())
+        .contains("available")
+        .doesNotContain("term", "quorum");
+  }
+
+  @Test
+  void reportsARejectedLogin() {
+    assertFails(CommandLineRun.at(as("nobody"), "doctor"), "ok +reachable.*\nFAIL +login .*nobody");
+    CommandLineRun status = CommandLineRun.at(as("nobody"), "status");
+    assertThat(status.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(status.out()).contains("\"nobody\"").doesNotContainIgnoringCase("quorum");
+  }
+
+  @Test
+  void reportsAReadOnlyUser() throws Exception {
+    assertThat(CommandLineRun.at(server.url(), "list").exitCode()).isZero();
+    sql("CREATE USER reader; GRANT SELECT ON ALL TABLES IN SCHEMA public TO reader");
+    assertFails(
+        CommandLineRun.at(as("reader"), "doctor"), "ok +read .*\nFAIL +write .*permission denied");
+  }
+
+  @Test
+  void reportsAStandby() throws Exception {
+    PostgresServer standby = server.standby("reader");
+    try {
+      assertFails(CommandLineRun.at(standby.url(), "doctor"), "FAIL +reachable .*standby");
+    } finally {
+      standby.stop();
+    }
+  }
+
+  @Test
+  void reportsALinkThatIsTooSlowForTheTtl() throws Exception {
+    try (TcpProxy link = new TcpProxy(server.port())) {
+      link.delayBy(Duration.ofMillis(260));
+      assertFails(
+          CommandLineRun.at(server.url(link.port()), "doctor", "--ttl", "1s"),
+          "(?s)ok +write .*FAIL +round-trip .*allows 250 ms");
+    }
+  }
+}

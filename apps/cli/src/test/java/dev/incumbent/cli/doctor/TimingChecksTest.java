@@ -1,0 +1,44 @@
+package dev.incumbent.cli.doctor;
+
+import static java.time.Duration.ZERO;
+import static java.time.Duration.ofMillis;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.cli.doctor.Finding.Grade;
+import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+final class TimingChecksTest {
+  private final TimingChecks checks = new TimingChecks(LeaseTimings.ofTtl(Duration.ofSeconds(4)));
+
+  @ParameterizedTest
+  @CsvSource({"10, 500, OK", "10, 3000, WARN", "999, 999, WARN", "1000, 1000, FAIL"})
+  void aWriteMayTakeAQuarterOfTheTtl(long median, long slowest, Grade grade) {
+    List<Duration> writes = List.of(ofMillis(slowest), ZERO, ofMillis(median));
+    assertThat(checks.roundTrip(writes).grade()).isEqualTo(grade);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"690, OK", "2759, WARN", "2760, FAIL"})
+  void aPauseMustEndBeforeTheDeadline(long millis, Grade grade) {
+    assertThat(checks.pauses(ofMillis(millis), ofMillis(5_000)).grade()).isEqualTo(grade);
+  }
+
+  @Test
+  void warnsOfAClockThatJumpsOrIsOffByMoreThanTheRoundTripExplains() {
+    Instant before = Instant.EPOCH;
+    Instant after = before.plusSeconds(5);
+    Duration within = TimingChecks.offset(before, before.plusSeconds(4), after);
+    Duration behind = TimingChecks.offset(before, before.plusSeconds(8), after);
+
+    assertThat(checks.clock(ZERO, Optional.of(within)).grade()).isEqualTo(Grade.OK);
+    assertThat(checks.clock(ZERO, Optional.of(behind)).detail()).contains("3000 ms behind");
+    assertThat(checks.clock(ofMillis(-401), Optional.empty()).grade()).isEqualTo(Grade.WARN);
+  }
+}
