@@ -164,8 +164,8 @@ public final class CoordinatorUri {
     return new IllegalArgumentException("coordinator '" + this + "' is malformed: " + why);
   }
 
-  /** Whether the text after the last '@' may be the rest of a password, and not a host. */
-  private boolean hasUnclearLogin() {
+  /** Whether the login has a character that must be escaped, so that a parser would take a part of the password for a host or a path. */
+  public boolean hasUnclearLogin() {
     return prefix.endsWith("//")
         && (userInfo.matches("(?s).*[/?#].*") || SECRET_SETTING.matcher(userInfo).find());
   }
@@ -206,7 +206,7 @@ public final class CoordinatorUri {
     List<String> known = List.of((this + " password").split("[^\\p{L}\\p{N}]+", -1));
     return whole.stream()
         .flatMap(secret -> Stream.of(secret, decode(secret)))
-        .flatMap(it -> Stream.concat(Stream.of(it), Stream.of(it.split("[/?#@:&;,=%\\s]"))))
+        .flatMap(it -> Stream.concat(Stream.of(it), Stream.of(it.split("[/?#@:&;,=%()\\s]"))))
         .filter(secret -> secret.length() >= MIN_SECRET && !known.contains(secret))
         .distinct()
         .sorted(Comparator.comparingInt(String::length).reversed())
@@ -224,23 +224,21 @@ public final class CoordinatorUri {
   }
 
   private String shownPlace() {
-    Optional<Matcher> noPort = noPort();
-    if (noPort.isPresent()) {
-      return place.substring(0, noPort.get().start(1)) + Secrets.MASK;
-    }
     if (SECRET_SETTING.matcher(userInfo).find()) {
       return "…";
     }
     Matcher setting = SECRET_SETTING.matcher(place);
-    return setting.find() ? place.substring(0, setting.start(2)) + Secrets.MASK : place;
+    int end = setting.find() ? setting.start(2) : place.length();
+    end = Math.min(end, noPort().map(colon -> colon.start(1)).orElse(end));
+    return end == place.length() ? place : place.substring(0, end) + Secrets.MASK;
   }
 
   /** What may be printed: the scheme, hosts and path, in at most about 200 characters. */
   @Override
   public String toString() {
     // Without slashes, what reads as a scheme may be a user, and what follows it the password.
-    boolean opaque = !prefix.isEmpty() && !prefix.endsWith("//") && !prefix.startsWith("jdbc:");
-    if (opaque && userInfo.isEmpty() && !place.matches("(?s)(\\d{1,5}([,/].*)?|/.*)?")) {
+    boolean opaque = !prefix.matches("|.*//|jdbc:.*|mem:");
+    if (opaque && userInfo.isEmpty() && !place.matches("(?s)(([\\w.-]+:)?\\d{1,5}([,/].*)?|/.*)?")) {
       return prefix + "…";
     }
     String label = ((opaque && !userInfo.isEmpty() ? "" : prefix) + shownPlace()).replaceAll("\\p{Cntrl}", " ");

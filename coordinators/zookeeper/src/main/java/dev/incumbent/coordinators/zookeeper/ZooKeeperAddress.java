@@ -41,13 +41,15 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
    * @throws IllegalArgumentException naming what is wrong, and what is allowed
    */
   static ZooKeeperAddress of(URI uri, Optional<String> password) {
-    // Rejects a password whose unescaped '/' would make it read as a path.
-    var unused = CoordinatorUri.of(uri.toString()).toUri();
+    CoordinatorUri typed = CoordinatorUri.of(uri.toString());
+    String label = typed.toString();
+    if (typed.hasUnclearLogin()) {
+      throw refused(label, "in a login, '/', '?', '#' and '@' are written %2F, %3F, %23 and %40");
+    }
     String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
     int at = authority.lastIndexOf('@');
     String hosts = authority.substring(at + 1);
     String root = uri.getPath() == null ? "" : uri.getPath();
-    String label = CoordinatorUri.of(uri.toString()).toString();
     if (hosts.isEmpty()) {
       throw refused(label, "it names no server");
     }
