@@ -7,6 +7,10 @@ import static java.lang.reflect.Modifier.isPublic;
 import static java.lang.reflect.Modifier.isStatic;
 import static java.util.stream.Collectors.joining;
 
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
 import java.lang.reflect.AnnotatedType;
 import java.lang.reflect.Constructor;
 import java.lang.reflect.Executable;
@@ -51,6 +55,7 @@ final class JavaApi {
     this.open =
         !isFinal(type.getModifiers())
             && !type.isSealed()
+            && !type.isAnnotation()
             && (type.isInterface()
                 || Stream.of(type.getDeclaredConstructors()).anyMatch(JavaApi::isAccessible));
   }
@@ -98,7 +103,28 @@ final class JavaApi {
     if (type.isRecord()) {
       addOrder(type.getRecordComponents());
     }
+    if (type.isAnnotation()) {
+      addAnnotation();
+    }
     return lines;
+  }
+
+  /** Programs apply an annotation instead of implementing it: an element with a default is free. */
+  private void addAnnotation() {
+    for (Method element : type.getDeclaredMethods()) {
+      Object fallback = element.getDefaultValue();
+      lines.add(
+          fallback == null
+              ? Promises.DEMAND + "give " + element.getName()
+              : element.getName() + " defaults to " + Arrays.deepToString(new Object[] {fallback}));
+    }
+    Target target = type.getAnnotation(Target.class);
+    Stream.of(target == null ? ElementType.values() : target.value())
+        .forEach(place -> lines.add("may annotate a " + place));
+    Retention retention = type.getAnnotation(Retention.class);
+    if (retention != null && retention.value() == RetentionPolicy.RUNTIME) {
+      lines.add("is retained at run time");
+    }
   }
 
   private long demands() {
