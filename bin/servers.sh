@@ -63,7 +63,10 @@ need_servers() {
         need_servers etcd
         from_conda INCUMBENT_TEST_KUBE_APISERVER kube-apiserver kubernetes-server
         ;;
-      cli) from_debian script bsdutils ;;
+      cli)
+        from_debian script bsdutils
+        from_debian promtool 'promtool|prometheus'
+        ;;
       lab)
         from_debian gcc gcc
         from_debian /usr/include/stdio.h libc6-dev

@@ -56,6 +56,12 @@
       <directoryMode>0755</directoryMode>
     </fileSet>
     <fileSet>
+      <directory>src/dist/prometheus</directory>
+      <outputDirectory>incumbent-${project.version}/prometheus</outputDirectory>
+      <fileMode>0644</fileMode>
+      <directoryMode>0755</directoryMode>
+    </fileSet>
+    <fileSet>
       <directory>src/dist/licenses</directory>
       <outputDirectory>incumbent-${project.version}/licenses</outputDirectory>
       <fileMode>0644</fileMode>

@@ -49,6 +49,16 @@ class StatedEndTest {
   }
 
   @Test
+  void aNoteIsKeptWholeAfterAsMuchOfTheDetailAsFits() {
+    ClientRig rig = ClientRig.leading();
+    StatedEnd end = new StatedEnd(EndReason.LOST, "x".repeat(300), "[note]");
+
+    rig.tell(new ClientEvent.WorkReturned(1, ONE, Optional.of(end)));
+
+    assertThat(rig.lastRelease().detail()).isEqualTo("x".repeat(245) + "… [note]");
+  }
+
+  @Test
   void aHandOverIsOneWhateverTheWorkSays() {
     ClientRig rig = ClientRig.leading();
     Operation.Successor next = new Operation.Successor(new SessionId(1, 2), new CandidateName("b"));

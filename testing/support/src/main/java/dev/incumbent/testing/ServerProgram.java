@@ -19,6 +19,7 @@ public enum ServerProgram {
   ETCD("etcd", "INCUMBENT_TEST_ETCD", "etcd"),
   ETCDCTL("etcdctl", "INCUMBENT_TEST_ETCDCTL", "etcd"),
   CONSUL("consul", "INCUMBENT_TEST_CONSUL", "consul"),
+  PROMTOOL("promtool", "INCUMBENT_TEST_PROMTOOL", "cli"),
   KUBE_APISERVER("kube-apiserver", "INCUMBENT_TEST_KUBE_APISERVER", "kubernetes");
 
   /** Set by plain {@code ./verify}, which must pass on a machine without servers. */

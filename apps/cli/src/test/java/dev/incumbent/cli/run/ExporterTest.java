@@ -1,0 +1,134 @@
+package dev.incumbent.cli.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.cli.ClassArchive;
+import dev.incumbent.cluster.node.Node;
+import dev.incumbent.cluster.node.NodeConfig;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ServerProgram;
+import java.io.IOException;
+import java.io.OutputStream;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** {@code exporter} beside real {@code run} processes, checked by Prometheus's own tool. */
+@Tag("cli")
+@Timeout(240)
+@ExtendWith(ClassArchive.class)
+class ExporterTest {
+  @TempDir Path folder;
+  private final List<RunProcess> started = new ArrayList<>();
+  private final List<Integer> ports = Ports.free(3);
+  private final String http = "127.0.0.1:" + ports.get(0);
+  private String uri = "";
+
+  @AfterEach
+  void end() {
+    started.forEach(RunProcess::close);
+  }
+
+  @Test
+  void reportsJobsAndServicesAndNoneOfThemDuringAnOutage() throws Exception {
+    try (Node node = node()) {
+      uri = node.uri();
+      start("exporter --interval 200ms --http " + http);
+      assertThat(start("run a\"b --every 2s -- true").exitCode()).isZero();
+      assertThat(start("run broken --every 1h -- false").exitCode()).isEqualTo(1);
+      start("run orders --as anna -- sleep 600").awaitSaid("leads");
+      start("run orders -- sleep 600");
+
+      String metrics =
+          awaitMetrics(
+              "incumbent_exporter_coordinator_up 1",
+              "incumbent_job_overdue{election=\"a\\\"b\"} 1",
+              "incumbent_job_last_success_timestamp_seconds{election=\"a\\\"b\"} ",
+              "incumbent_job_failed{election=\"broken\"} 1",
+              "incumbent_job_overdue{election=\"broken\"} 0",
+              "incumbent_election_scheduled{election=\"broken\"} 1",
+              "incumbent_election_scheduled{election=\"orders\"} 0",
+              "incumbent_election_has_leader{election=\"orders\"} 1",
+              "incumbent_election_leader_token{election=\"orders\",candidate=\"anna\"} ",
+              "incumbent_election_renewal_age_seconds{election=\"orders\"} ",
+              "incumbent_election_standbys{election=\"orders\"} 1");
+      promtool(metrics, "check", "metrics");
+    }
+
+    assertThat(awaitMetrics("incumbent_exporter_coordinator_up 0")).doesNotContain("election=");
+    assertThat(ScheduledRunTest.get("http://" + http + "/ready")).isEmpty();
+    Node back = node();
+    try (back) {
+      awaitMetrics("incumbent_job_failed{election=\"broken\"} 1");
+    }
+  }
+
+  @Test
+  void aDeadHolderInAStoreIsNoLeader() throws Exception {
+    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    RunProcess holder = start("run orders --ttl 5s -- sleep 600");
+    holder.awaitSaid("leads");
+    start("exporter --interval 200ms --http " + http);
+    awaitMetrics("incumbent_election_has_leader{election=\"orders\"} 1");
+
+    holder.close();
+
+    awaitMetrics("incumbent_election_has_leader{election=\"orders\"} 0");
+  }
+
+  @Test
+  void theShippedRulesAreValidAndPassTheirUnitTests() throws Exception {
+    promtool("", "check", "rules", "src/dist/prometheus/elections.rules.yml");
+    promtool("", "test", "rules", "src/test/resources/prometheus/elections.rules.test.yml");
+  }
+
+  private Node node() throws Exception {
+    Node node =
+        Node.start(
+            NodeConfig.of("127.0.0.1:" + ports.get(1), folder.resolve("node"))
+                .raftPort(ports.get(2))
+                .bootstrap(true)
+                .build());
+    assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
+    return node;
+  }
+
+  private RunProcess start(String words) throws IOException {
+    List<String> line = new ArrayList<>(List.of("--coordinator", uri));
+    line.addAll(List.of(words.split(" ", -1)));
+    Path said = folder.resolve(started.size() + ".said");
+    started.add(RunProcess.start(said, line.toArray(String[]::new)));
+    return started.get(started.size() - 1);
+  }
+
+  private String awaitMetrics(String... lines) {
+    String[] page = {""};
+    Await.until(
+        () -> List.of(lines) + " in " + page[0],
+        () -> {
+          page[0] = ScheduledRunTest.get("http://" + http + "/metrics");
+          return List.of(lines).stream().allMatch(page[0]::contains);
+        });
+    return page[0];
+  }
+
+  private static void promtool(String input, String... arguments) throws Exception {
+    List<String> line = new ArrayList<>(List.of(ServerProgram.PROMTOOL.path().toString()));
+    line.addAll(List.of(arguments));
+    Process process = new ProcessBuilder(line).redirectErrorStream(true).start();
+    try (OutputStream stdin = process.getOutputStream()) {
+      stdin.write(input.getBytes(StandardCharsets.UTF_8));
+    }
+    String said = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    assertThat(process.waitFor()).as(said).isZero();
+  }
+}

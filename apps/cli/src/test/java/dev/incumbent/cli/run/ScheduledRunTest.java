@@ -1,0 +1,207 @@
+package dev.incumbent.cli.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.ClassArchive;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.cluster.node.Node;
+import dev.incumbent.cluster.node.NodeConfig;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
+import java.io.IOException;
+import java.net.URI;
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code run} as cron starts it, and what {@code list} and {@code show} report afterwards. */
+@Tag("cli")
+@Timeout(240)
+@ExtendWith(ClassArchive.class)
+class ScheduledRunTest {
+  private static final String UNTIL_TERM = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
+
+  @TempDir Path folder;
+  private final List<RunProcess> started = new ArrayList<>();
+  private String uri = "";
+
+  @BeforeEach
+  void name() {
+    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+  }
+
+  @AfterEach
+  void end() {
+    started.forEach(RunProcess::close);
+  }
+
+  @Test
+  void recordsOutcomesStopsAtTheLimitOfAttemptsAndRunsWhenForced() throws Exception {
+    LocalTime at = LocalTime.now(ZoneOffset.UTC).minusHours(1).withNano(0);
+    String nightly = "-q --zone UTC --max-attempts 1 --at " + at;
+    assertThat(exit(start("a", nightly, "exit 77"), 77)).contains("exited with 77");
+    assertThat(exit(start("b", nightly, "true"), ExitCode.NO)).contains("1 of 1 attempts");
+    assertThat(command("list")).contains("every 1d at " + at + " UTC", "FAILED", "exit code 77");
+
+    exit(start("c", nightly + " --force", "true"), 0);
+    assertThat(exit(start("d", nightly, "true"), 0)).isEmpty();
+
+    assertThat(runs()).containsExactly("a", "c");
+    assertThat(command("show", "job")).contains("on c, succeeded", "on a, failed with exit code 77").doesNotContain("[job");
+    JsonObject json = json();
+    assertThat(json.get("failed").getAsBoolean()).isFalse();
+    assertThat(json.get("overdue").getAsBoolean()).isFalse();
+    assertThat(json.getAsJsonObject("lastFailure").get("exitCode").getAsInt()).isEqualTo(77);
+    assertThat(json.getAsJsonObject("lastSuccess").get("host").getAsString()).isEqualTo("c");
+  }
+
+  @Test
+  void aForcedRunDoesNotCancelTheNextOneOfAnUnanchoredJob() throws Exception {
+    exit(start("a", "--every 1h --force", "true"), 0);
+    exit(start("b", "--every 1h", "true"), 0);
+
+    assertThat(runs()).containsExactly("a", "b");
+  }
+
+  @Test
+  void aJobThatExitsWithZeroAfterASignalWasCutShort() throws Exception {
+    RunProcess run = start("a", "--every 1h", "", UNTIL_TERM.replace("while", "echo a >> runs; while"));
+    RunProcess.awaitIn(folder.resolve("runs"), "a");
+    run.signal("TERM");
+    assertThat(exit(run, 143)).contains("cut short by SIGTERM");
+
+    assertThat(exit(start("b", "--every 1h --on-unknown skip", "true"), 0)).contains("cut short");
+    exit(start("c", "--every 1h", "true"), 0);
+    assertThat(runs()).containsExactly("a", "c");
+  }
+
+  @Test
+  void aRunOverItsTimeLimitHasFailed() throws Exception {
+    assertThat(exit(start("a", "--every 1h --max-runtime 1s", UNTIL_TERM), 124)).contains("exceeded --max-runtime 1s");
+
+    assertThat(json().getAsJsonObject("lastFailure").get("result").getAsString()).isEqualTo("timed-out");
+    assertThat(json().get("lastRun").isJsonNull()).isTrue();
+  }
+
+  @Test
+  void theEndOfATenureIsNoLossAndCountsAsAnAttempt() throws Exception {
+    RunProcess run = start("a", "--every 1h --max-tenure 1s --max-attempts 2", "sleep 600");
+
+    assertThat(exit(run, ExitCode.NO)).contains("maximum tenure of 1s", "2 of 2").doesNotContain("lost");
+    assertThat(command("show", "job")).contains("resigned: its maximum tenure is over").doesNotContain("lost");
+  }
+
+  @Test
+  void withoutAnyWaitItTakesAFreeElectionButNotANamesakes() throws Exception {
+    start("a", "--wait 0", "sleep 600");
+    RunProcess.awaitIn(folder.resolve("runs"), "a");
+
+    assertThat(exit(start("a", "--wait 0", "true"), ExitCode.NO)).contains("'a' leads");
+  }
+
+  @Test
+  void aHangingJobIsOverdueInTheLogInItsHealthAndInTheList() throws Exception {
+    String http = "127.0.0.1:" + Ports.free(1).get(0);
+    RunProcess run = start("a", "-q --every 1h --overdue-after 1s --http " + http, "sleep 600");
+
+    run.awaitSaid("job 'job' is overdue");
+    Await.until(() -> get("http://" + http + "/health").contains("is overdue"));
+    assertThat(command("list")).contains("OVERDUE").doesNotContain("[job");
+  }
+
+  @Test
+  void exitsOnALossWhileTheCoordinatorStaysAway() throws Exception {
+    List<Integer> ports = Ports.free(2);
+    RunProcess run;
+    try (Node node =
+        Node.start(
+            NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node"))
+                .raftPort(ports.get(1))
+                .bootstrap(true)
+                .build())) {
+      assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
+      uri = node.uri();
+      run = start("a", "--on-loss exit --ttl 6s --grace 1s", "sleep 600");
+      RunProcess.awaitIn(folder.resolve("runs"), "a");
+    }
+
+    exit(run, ExitCode.LEADERSHIP_LOST);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "--at 25:00, not a time of day",
+    "--at 02:00 --zone Mars, not a known time zone",
+    "--every 1d --zone UTC, without --at",
+    "--every 7h --at 02:00, does not divide a day",
+    "--every 7d --at 02:00, --every 1d --overdue-after 7d",
+    "--max-attempts 2, with --every",
+    "--every 1h --max-attempts 0, 1 or more",
+    "--overdue-after 1h, without --every",
+    "--max-runtime 0, allowed 1ms"
+  })
+  void rejectsOptionsThatMeanNothing(String options, String message) {
+    CommandLineRun run = CommandLineRun.at(uri, ("run job " + options + " -- true").split(" ", -1));
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains(message);
+  }
+
+  private RunProcess start(String host, String options, String script) throws IOException {
+    return start(host, options, "echo " + host + " >> runs; ", script);
+  }
+
+  private RunProcess start(String host, String options, String first, String script) throws IOException {
+    List<String> line = new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--as", host));
+    line.addAll(List.of(options.split(" ", -1)));
+    line.addAll(List.of("--", "sh", "-c", "cd " + folder + "; " + first + script));
+    Path said = folder.resolve(started.size() + ".said");
+    RunProcess process = RunProcess.start(said, line.toArray(String[]::new));
+    started.add(process);
+    return process;
+  }
+
+  /** Asserts the exit code; returns what Incumbent printed. */
+  private static String exit(RunProcess run, int code) throws Exception {
+    assertThat(run.exitCode()).as(run.text()).isEqualTo(code);
+    return String.join("\n", run.text().lines().filter(it -> it.startsWith("incumbent:")).toList());
+  }
+
+  private List<String> runs() throws IOException {
+    return Files.readAllLines(folder.resolve("runs"));
+  }
+
+  private String command(String... words) {
+    return CommandLineRun.at(uri, words).out();
+  }
+
+  private JsonObject json() {
+    return JsonParser.parseString(command("show", "job", "--json")).getAsJsonObject();
+  }
+
+  /** The body of a page; empty unless the status is 200. */
+  static String get(String url) {
+    try (var body = URI.create(url).toURL().openStream()) {
+      return new String(body.readAllBytes(), StandardCharsets.UTF_8);
+    } catch (IOException e) {
+      return "";
+    }
+  }
+}
