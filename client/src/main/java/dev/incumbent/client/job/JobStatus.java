@@ -36,6 +36,14 @@ public record JobStatus(
    * derived from the end reason and from the last completed run.
    */
   public static JobStatus of(ElectionView view) {
+    JobStatus status = fold(view);
+    // A service never succeeds: its failure is over when it runs again.
+    return status.schedule.isEmpty() && view.holder().isPresent()
+        ? new JobStatus(status.schedule, status.since, status.lastSuccess, status.lastFailure, Optional.empty())
+        : status;
+  }
+
+  private static JobStatus fold(ElectionView view) {
     JobStatus status = NONE;
     Optional<ElectionView.Holder> holder = view.holder();
     Optional<JobStatus> published = holder.flatMap(JobRecord::read);

@@ -43,7 +43,7 @@ final class JobOutput {
     if (job.isOverdue(now)) {
       return "OVERDUE: a run was due at " + due + (failed.isEmpty() ? "" : "; " + failed);
     }
-    String state = job.isFailed() ? failed : job.lastSuccess().isPresent() ? "ok" : "no run has ended yet";
+    String state = job.isFailed() ? failed : job.dueAt().isPresent() && job.lastSuccess().isEmpty() ? "no run has ended yet" : "ok";
     return state + (due.isEmpty() ? "" : "; next run due at " + due);
   }
 

@@ -138,7 +138,7 @@ final class CompletedRuns {
     }
     return view.filter(it -> repetition.skipsUnknown())
         .flatMap(this::findUnknown)
-        .map(why -> new Settled(why, false))
+        .map(why -> new Settled(why + ": skipped because of --on-unknown skip", false))
         .or(() -> view.flatMap(this::findExhausted));
   }
 

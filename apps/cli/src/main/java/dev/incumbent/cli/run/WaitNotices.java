@@ -55,7 +55,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
   private Optional<Leader> leader = Optional.empty();
   private int looks;
   private boolean saidLeader;
-  private boolean saidExhausted;
+  private boolean saidLeftOut;
 
   private boolean served;
   private long deniedMillis;
@@ -99,12 +99,13 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
 
   /** There is nothing to run: said unless this process has said that it waits for just that. */
   synchronized void settled(CompletedRuns.Settled settled) {
-    if (settled.exitCode() != 0) {
-      if (!saidExhausted) {
+    if (!settled.completed()) {
+      // A run was due and is left out: that is printed with --quiet too.
+      if (!saidLeftOut) {
         output.warn(settled.why());
       }
-      saidExhausted = true;
-    } else if (!saidLeader || !settled.completed()) {
+      saidLeftOut = true;
+    } else if (!saidLeader) {
       saidLeader = true;
       output.note(settled.why());
     }

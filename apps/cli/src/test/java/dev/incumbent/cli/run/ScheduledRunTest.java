@@ -117,6 +117,17 @@ class ScheduledRunTest {
   }
 
   @Test
+  void aServiceThatRunsAgainHasNotFailed() throws Exception {
+    exit(start("a", "-q", "exit 5"), 5);
+    assertThat(command("list")).contains("FAILED");
+
+    start("b", "-q", "sleep 600");
+    RunProcess.awaitIn(folder.resolve("runs"), "b");
+
+    assertThat(command("list")).contains("exit code 5").doesNotContain("FAILED");
+  }
+
+  @Test
   void aHangingJobIsOverdueInTheLogInItsHealthAndInTheList() throws Exception {
     String http = "127.0.0.1:" + Ports.free(1).get(0);
     RunProcess run = start("a", "-q --every 1h --overdue-after 1s --http " + http, "sleep 600");
