@@ -164,7 +164,10 @@ public final class CoordinatorUri {
     return new IllegalArgumentException("coordinator '" + this + "' is malformed: " + why);
   }
 
-  /** Whether the login has a character that must be escaped, so that a parser would take a part of the password for a host or a path. */
+  /**
+   * Whether the login has a character that must be escaped, so that a parser would take a part of
+   * the password for a host or a path.
+   */
   public boolean hasUnclearLogin() {
     return prefix.endsWith("//")
         && (userInfo.matches("(?s).*[/?#].*") || SECRET_SETTING.matcher(userInfo).find());
@@ -238,10 +241,14 @@ public final class CoordinatorUri {
   public String toString() {
     // Without slashes, what reads as a scheme may be a user, and what follows it the password.
     boolean opaque = !prefix.matches("|.*//|jdbc:.*|mem:");
-    if (opaque && userInfo.isEmpty() && !place.matches("(?s)(([\\w.-]+:)?\\d{1,5}([,/].*)?|/.*)?")) {
+    if (opaque
+        && userInfo.isEmpty()
+        && !place.matches("(?s)(([\\w.-]+:)?\\d{1,5}([,/].*)?|/.*)?")) {
       return prefix + "…";
     }
-    String label = ((opaque && !userInfo.isEmpty() ? "" : prefix) + shownPlace()).replaceAll("\\p{Cntrl}", " ");
+    String label =
+        ((opaque && !userInfo.isEmpty() ? "" : prefix) + shownPlace())
+            .replaceAll("\\p{Cntrl}", " ");
     return label.length() > MAX_LABEL ? label.substring(0, MAX_LABEL) + "…" : label;
   }
 }

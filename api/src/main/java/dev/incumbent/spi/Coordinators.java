@@ -1,17 +1,17 @@
 package dev.incumbent.spi;
 
-import dev.incumbent.election.ElectionName;
-import java.time.Duration;
-import java.util.regex.Pattern;
-import java.util.regex.Matcher;
-import java.util.function.BiFunction;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
 import java.net.URI;
+import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
+import java.util.function.BiFunction;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
 /**
@@ -64,7 +64,8 @@ public final class Coordinators {
    */
   public static Optional<ForeignHolder> foreignHolder(
       String uri, ElectionName election, Duration timeout) {
-    return withProvider(uri, (provider, parsed) -> provider.foreignHolder(parsed, election, timeout));
+    return withProvider(
+        uri, (provider, parsed) -> provider.foreignHolder(parsed, election, timeout));
   }
 
   /** No provider has to be careful about what its errors repeat of the URI. */

@@ -74,7 +74,8 @@ public final class Secrets {
   }
 
   private static boolean isUndecoded(String text) {
-    return text.codePoints().anyMatch(c -> c == '\ufffd' || Character.getType(c) == Character.SURROGATE);
+    return text.codePoints()
+        .anyMatch(c -> c == '\ufffd' || Character.getType(c) == Character.SURROGATE);
   }
 
   private static IllegalArgumentException unusable(String variable, String problem) {

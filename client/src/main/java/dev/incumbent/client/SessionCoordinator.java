@@ -1,12 +1,11 @@
 package dev.incumbent.client;
 
-import java.util.function.Supplier;
-import dev.incumbent.election.BackendReport;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
@@ -44,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A coordinator that is reached by a session, as the application sees it.

@@ -1,6 +1,5 @@
 package dev.incumbent.cli;
 
-import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.command.BackupCommand;
 import dev.incumbent.cli.command.CompletionCommand;
 import dev.incumbent.cli.command.ConfirmDeadCommand;
@@ -23,6 +22,7 @@ import dev.incumbent.cli.command.SchemaCommand;
 import dev.incumbent.cli.command.ShowCommand;
 import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
+import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.gameday.GamedayCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;

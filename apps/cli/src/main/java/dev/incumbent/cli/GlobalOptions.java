@@ -1,15 +1,15 @@
 package dev.incumbent.cli;
 
-import java.util.function.UnaryOperator;
-import dev.incumbent.spi.Secrets;
-import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.function.UnaryOperator;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.ScopeType;

@@ -1,12 +1,12 @@
 package dev.incumbent.cli;
 
-import java.util.function.UnaryOperator;
 import dev.incumbent.spi.Secrets;
 import java.text.MessageFormat;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.Locale;
+import java.util.function.UnaryOperator;
 import java.util.logging.Formatter;
 import java.util.logging.LogRecord;
 import java.util.stream.Collectors;
@@ -51,7 +51,8 @@ public final class LogLine extends Formatter {
       }
       cause = cause.getCause();
     }
-    return redactor.apply(line.toString()).strip().replaceAll("\\s*\\R\\s*", " | ") + System.lineSeparator();
+    return redactor.apply(line.toString()).strip().replaceAll("\\s*\\R\\s*", " | ")
+        + System.lineSeparator();
   }
 
   /** Numbers as they are, without the separators and digits of a locale. */

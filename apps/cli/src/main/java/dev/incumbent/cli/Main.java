@@ -1,6 +1,5 @@
 package dev.incumbent.cli;
 
-import picocli.CommandLine.TypeConversionException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
@@ -8,6 +7,7 @@ import picocli.CommandLine;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ScopeType;
+import picocli.CommandLine.TypeConversionException;
 
 /** The command line's entry. */
 @Command(
@@ -55,7 +55,8 @@ public final class Main {
     return commandLine(surroundings, Commands.all());
   }
 
-  private static CommandLine commandLine(Surroundings surroundings, List<Class<?>> commands, String... args) {
+  private static CommandLine commandLine(
+      Surroundings surroundings, List<Class<?>> commands, String... args) {
     Main main = new Main(surroundings);
     main.options.redactor(new Redactor(surroundings.environment(), args));
     CommandLine commandLine = new CommandLine(main, new CommandFactory(main.options));

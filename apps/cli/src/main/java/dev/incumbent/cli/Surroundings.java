@@ -11,7 +11,8 @@ public record Surroundings(
     InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
   /** This process's own, in UTF-8 whatever the locale is. */
   public static Surroundings ofProcess() {
-    return new Surroundings(System.in, utf8(System.out), utf8(System.err), ProcessText.environment());
+    return new Surroundings(
+        System.in, utf8(System.out), utf8(System.err), ProcessText.environment());
   }
 
   private static PrintStream utf8(PrintStream stream) {

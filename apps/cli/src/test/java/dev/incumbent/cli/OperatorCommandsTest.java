@@ -1,8 +1,5 @@
 package dev.incumbent.cli;
 
-import java.util.Map;
-import java.nio.file.Files;
-import java.io.PrintStream;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
@@ -20,9 +17,12 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.spi.ClientConfig;
+import java.io.PrintStream;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Tag;

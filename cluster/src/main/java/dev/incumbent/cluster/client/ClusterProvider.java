@@ -1,10 +1,10 @@
 package dev.incumbent.cluster.client;
 
-import dev.incumbent.election.BackendReport;
 import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SessionClient;
 import dev.incumbent.client.SessionCoordinator;
 import dev.incumbent.core.session.ClientSettings;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorCapabilities;
 import dev.incumbent.lease.LeaseTimings;

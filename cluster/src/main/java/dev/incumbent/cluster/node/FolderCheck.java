@@ -1,8 +1,5 @@
 package dev.incumbent.cluster.node;
 
-import java.util.Optional;
-import java.nio.file.Path;
-import java.nio.file.Files;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
@@ -12,7 +9,10 @@ import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.TreeSet;
 
 /** Whether a data folder and a configuration belong together. */

@@ -1,6 +1,5 @@
 package dev.incumbent.cluster.node;
 
-import java.util.List;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.IncumbentException;
@@ -9,6 +8,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorSource;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ExecutionException;

@@ -1,14 +1,14 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.error.FailureCode;
-import dev.incumbent.error.Failure;
-import dev.incumbent.cli.ExitCode;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.ByteBuffer;

@@ -56,20 +56,25 @@ public final class CommandSeparator implements IParameterPreprocessor {
         continue;
       }
       // Only the name is shown: the value of -pSECRET is not.
-      String name = argument.startsWith("--") ? argument.split("=", 2)[0] : argument.substring(0, 2);
+      String name =
+          argument.startsWith("--") ? argument.split("=", 2)[0] : argument.substring(0, 2);
       OptionSpec option = run.optionsMap().get(name);
       if (words >= LEADING_WORDS) {
         if (!name.equals("--") && !isOwnLongOption(name, option)) {
           throw new ParameterException(
               run.commandLine(),
-              "option %s after the command is ambiguous, so nothing ran. %s".formatted(name, REMEDY));
+              "option %s after the command is ambiguous, so nothing ran. %s"
+                  .formatted(name, REMEDY));
         }
         taken.add(name);
       }
       if (name.equals("--")) {
         break;
       }
-      if (option != null && option.arity().min() > 0 && name.equals(argument) && arguments.hasNext()) {
+      if (option != null
+          && option.arity().min() > 0
+          && name.equals(argument)
+          && arguments.hasNext()) {
         arguments.next();
       }
     }

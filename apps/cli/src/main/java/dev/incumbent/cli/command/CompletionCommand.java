@@ -9,8 +9,10 @@ import picocli.CommandLine.Parameters;
 /** {@code completion}: prints a completion script. */
 @Command(
     name = "completion",
-    description =
-        {"Prints a shell completion script.", "Load it with: source <(incumbent completion bash)"})
+    description = {
+      "Prints a shell completion script.",
+      "Load it with: source <(incumbent completion bash)"
+    })
 public final class CompletionCommand implements Runnable {
   /** The shells that the script is for; it is one script, and turns itself to zsh there. */
   enum ShellName {

@@ -1,8 +1,5 @@
 package dev.incumbent.cli.command;
 
-import java.util.stream.Collectors;
-import dev.incumbent.error.FailureCode;
-import dev.incumbent.error.Failure;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.DurationConverter;
@@ -18,6 +15,8 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.NodeReport;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.NodeView;
 import java.time.Duration;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -98,7 +98,9 @@ public final class StatusCommand implements Callable<Integer> {
 
   private void print(List<NodeReport> reports, List<Elections.Listed> notable, boolean store) {
     Output output = options.output();
-    output.answer(() -> store ? storeText(reports, notable) : text(reports, notable), () -> object(reports, notable));
+    output.answer(
+        () -> store ? storeText(reports, notable) : text(reports, notable),
+        () -> object(reports, notable));
     for (NodeReport report : reports) {
       if (report.view().map(NodeView::insecure).orElse(false)) {
         output.warn(

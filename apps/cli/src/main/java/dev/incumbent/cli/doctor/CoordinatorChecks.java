@@ -77,7 +77,8 @@ final class CoordinatorChecks {
     } catch (StoreDeniedException e) {
       findings.accept(Finding.ok(Check.REACHABLE, label));
       findings.accept(
-          Finding.fail(Check.LOGIN, cause(e), "Check the user, its password or token, and its privileges."));
+          Finding.fail(
+              Check.LOGIN, cause(e), "Check the user, its password or token, and its privileges."));
       return;
     } catch (IncumbentException e) {
       findings.accept(
@@ -132,6 +133,8 @@ final class CoordinatorChecks {
     if (thrown instanceof CompletionException && thrown.getCause() != null) {
       return cause(thrown.getCause());
     }
-    return thrown instanceof IncumbentException known ? known.failure().message() : thrown.toString();
+    return thrown instanceof IncumbentException known
+        ? known.failure().message()
+        : thrown.toString();
   }
 }

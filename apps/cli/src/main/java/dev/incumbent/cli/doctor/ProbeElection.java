@@ -1,6 +1,5 @@
 package dev.incumbent.cli.doctor;
 
-import java.util.concurrent.CountDownLatch;
 import dev.incumbent.cli.ProcessLabel;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.CampaignConfig;
@@ -20,6 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -60,7 +60,8 @@ final class ProbeElection {
         CampaignConfig.of(NAME, new CandidateName(ProcessLabel.ofThisProcess()))
             .finishAfterLoss()
             .build();
-    try (Candidacy candidacy = coordinator.campaign(campaign, leadership -> lead(leadership, start))) {
+    try (Candidacy candidacy =
+        coordinator.campaign(campaign, leadership -> lead(leadership, start))) {
       var unused =
           candidacy
               .finished()

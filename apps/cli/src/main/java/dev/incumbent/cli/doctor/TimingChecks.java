@@ -89,7 +89,8 @@ record TimingChecks(LeaseTimings timings) {
     return Finding.warn(
         Check.CLOCK,
         "this host's clock is %d ms %s the coordinator's, so scheduled jobs can run twice or late"
-            .formatted(ahead.get().abs().toMillis(), ahead.get().isNegative() ? "behind" : "ahead of"),
+            .formatted(
+                ahead.get().abs().toMillis(), ahead.get().isNegative() ? "behind" : "ahead of"),
         "Synchronize both hosts with NTP.");
   }
 }

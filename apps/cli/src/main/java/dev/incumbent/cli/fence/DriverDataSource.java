@@ -1,7 +1,7 @@
 package dev.incumbent.cli.fence;
 
-import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.cli.MariadbDriver;
+import dev.incumbent.spi.CoordinatorUri;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;

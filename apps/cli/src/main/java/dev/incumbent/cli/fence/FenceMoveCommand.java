@@ -1,7 +1,5 @@
 package dev.incumbent.cli.fence;
 
-import dev.incumbent.spi.Secrets;
-import dev.incumbent.spi.CoordinatorUri;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
@@ -13,8 +11,9 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.spi.CoordinatorUri;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.jspecify.annotations.Nullable;
@@ -28,7 +27,8 @@ import picocli.CommandLine.Option;
       "Moves a fence in a SQL database to another election or coordinator.",
       "Its scope then accepts only that election's tokens, above a floor higher than all earlier ones."
     },
-    footer = "The password, if there is one, is taken from $" + FenceMoveCommand.PASSWORD + "[_FILE].")
+    footer =
+        "The password, if there is one, is taken from $" + FenceMoveCommand.PASSWORD + "[_FILE].")
 public final class FenceMoveCommand implements Runnable {
   static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 

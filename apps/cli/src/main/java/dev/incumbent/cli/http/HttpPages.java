@@ -1,8 +1,5 @@
 package dev.incumbent.cli.http;
 
-import java.util.concurrent.Future;
-import java.util.Queue;
-import java.util.ArrayDeque;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.cli.CommandFailedException;
@@ -11,9 +8,12 @@ import dev.incumbent.cluster.folder.Address;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.net.InetSocketAddress;
+import java.util.ArrayDeque;
+import java.util.Queue;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ArrayBlockingQueue;
+import java.util.concurrent.Future;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
@@ -23,7 +23,8 @@ import java.util.function.Supplier;
  * only, and by whoever reaches the port.
  *
  * <p>Bounds: a request has 5 s to arrive and 5 s to be read, and holds a thread meanwhile. When all
- * {@value #THREADS} are taken, a new request evicts the oldest, so slow clients cannot starve a probe.
+ * {@value #THREADS} are taken, a new request evicts the oldest, so slow clients cannot starve a
+ * probe.
  *
  * <p>Threads: pages are made on threads of the server's own, several at a time.
  */

@@ -1,14 +1,14 @@
 package dev.incumbent.cli.output;
 
-import java.util.function.UnaryOperator;
-import dev.incumbent.spi.Secrets;
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
 import com.google.gson.JsonObject;
 import dev.incumbent.error.Failure;
+import dev.incumbent.spi.Secrets;
 import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.Supplier;
+import java.util.function.UnaryOperator;
 
 /**
  * Where a command's words go: its answer to stdout, as text or as one JSON object a line;
@@ -32,7 +32,11 @@ public final class Output {
 
   /** An output whose notes, warnings and errors pass through {@code redactor}. */
   public Output(
-      PrintStream out, PrintStream err, boolean json, boolean quiet, UnaryOperator<String> redactor) {
+      PrintStream out,
+      PrintStream err,
+      boolean json,
+      boolean quiet,
+      UnaryOperator<String> redactor) {
     this.redactor = redactor;
     this.out = out;
     this.err = err;

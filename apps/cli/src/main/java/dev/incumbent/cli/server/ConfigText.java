@@ -1,15 +1,15 @@
 package dev.incumbent.cli.server;
 
-import java.nio.file.NoSuchFileException;
-import java.nio.file.AccessDeniedException;
-import java.io.InputStream;
 import dev.incumbent.cli.CommandFailedException;
 import java.io.IOException;
+import java.io.InputStream;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.Charset;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
 import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;

@@ -1,12 +1,15 @@
 package dev.incumbent.cli.server;
 
-import java.util.regex.MatchResult;
-import java.util.function.UnaryOperator;
 import java.util.Map;
+import java.util.function.UnaryOperator;
+import java.util.regex.MatchResult;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** Expands what a shell would have: {@code $NAME}, {@code ${NAME}}, {@code ${NAME:-default}} and {@code ~/}. */
+/**
+ * Expands what a shell would have: {@code $NAME}, {@code ${NAME}}, {@code ${NAME:-default}} and
+ * {@code ~/}.
+ */
 final class PlaceholderText {
   private static final String NAME = "([A-Za-z_][A-Za-z0-9_]*)";
   private static final Pattern BRACED = Pattern.compile("\\$\\{" + NAME + "(?::-([^}]*))?}");

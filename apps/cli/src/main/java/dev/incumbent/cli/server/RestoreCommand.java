@@ -23,7 +23,10 @@ import picocli.CommandLine.Parameters;
     },
     footer = "First make sure that no node of the old cluster runs any more.")
 public final class RestoreCommand implements Runnable {
-  @Parameters(index = "0", paramLabel = "FILE", description = "What 'incumbent backup' wrote, or - for stdin.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "What 'incumbent backup' wrote, or - for stdin.")
   private Path file = Path.of("");
 
   @Option(

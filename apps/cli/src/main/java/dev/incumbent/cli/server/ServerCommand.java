@@ -85,7 +85,8 @@ public final class ServerCommand implements Runnable {
 
   @Option(
       names = "--check",
-      description = "Validate the settings and the data directory, and exit without starting a node.")
+      description =
+          "Validate the settings and the data directory, and exit without starting a node.")
   private boolean check;
 
   private final GlobalOptions options;

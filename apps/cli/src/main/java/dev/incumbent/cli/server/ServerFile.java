@@ -1,29 +1,21 @@
 package dev.incumbent.cli.server;
 
-import java.util.function.UnaryOperator;
-import java.lang.System.Logger.Level;
-import java.nio.file.Files;
-import dev.incumbent.cli.http.AddressConverter;
-import dev.incumbent.cli.ProcessText;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
-import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cli.ProcessText;
+import dev.incumbent.cli.http.AddressConverter;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
-import org.snakeyaml.engine.v2.api.Load;
-import org.snakeyaml.engine.v2.api.LoadSettings;
-import org.snakeyaml.engine.v2.exceptions.MarkedYamlEngineException;
-import org.snakeyaml.engine.v2.exceptions.YamlEngineException;
-import org.snakeyaml.engine.v2.schema.FailsafeSchema;
 import picocli.CommandLine.TypeConversionException;
 
 /**
@@ -70,7 +62,8 @@ final class ServerFile {
    * @param environment where the variables are that it names
    */
   static ServerSettings read(Path file, Map<String, String> environment) {
-    return new ServerFile(file, new PlaceholderText(environment), YamlSettings.read(file, KEYS)).settings();
+    return new ServerFile(file, new PlaceholderText(environment), YamlSettings.read(file, KEYS))
+        .settings();
   }
 
   private ServerSettings settings() {

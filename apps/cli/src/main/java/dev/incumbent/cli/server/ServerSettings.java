@@ -1,11 +1,11 @@
 package dev.incumbent.cli.server;
 
-import java.util.Arrays;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.node.NodeConfig;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 

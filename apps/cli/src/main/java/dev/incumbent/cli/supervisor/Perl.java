@@ -1,7 +1,7 @@
 package dev.incumbent.cli.supervisor;
 
-import java.io.File;
 import dev.incumbent.cli.ProcessText;
+import java.io.File;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;

@@ -188,7 +188,8 @@ final class ServerFileTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"h:5432:db:app:Sesame", "PW=Sesame: x", "password: Sesame", "data: *Sesame"})
+  @ValueSource(
+      strings = {"h:5432:db:app:Sesame", "PW=Sesame: x", "password: Sesame", "data: *Sesame"})
   void repeatsNoValueOfAWrongFile(String text) {
     assertThatThrownBy(() -> read(text))
         .isInstanceOf(CommandFailedException.class)

@@ -2,8 +2,6 @@ package dev.incumbent.coordinators.consul;
 
 import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.Map;
 import java.util.Optional;

@@ -1,7 +1,7 @@
 package dev.incumbent.coordinators.consul;
 
-import dev.incumbent.election.BackendReport;
 import dev.incumbent.coordinators.consul.ConsulAgent.Reply;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -85,7 +85,8 @@ final class ConsulLeaseStore implements LeaseStore {
   @Override
   public BackendReport inspect() {
     var unused = clusterId();
-    return BackendReport.unknown("Make sure that the Consul servers do not run with -dev, which keeps nothing on disk.");
+    return BackendReport.unknown(
+        "Make sure that the Consul servers do not run with -dev, which keeps nothing on disk.");
   }
 
   @Override

@@ -2,8 +2,6 @@ package dev.incumbent.coordinators.etcd;
 
 import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +37,6 @@ record EtcdAddress(
 
   /** No colon: keys have one behind the prefix, so that no prefix reaches into another's keys. */
   private static final Pattern PREFIX = Pattern.compile("(/[A-Za-z0-9._-]+)+");
-
 
   /** Who asks. */
   record Login(String user, String password) {
@@ -83,7 +80,9 @@ record EtcdAddress(
     for (String one : hosts.split(",", -1)) {
       Matcher parts = ENDPOINT.matcher(one);
       if (!parts.matches()) {
-        throw refused(label, "'" + CoordinatorUri.of("//" + one).toString().substring(2) + "' is no HOST:PORT");
+        throw refused(
+            label,
+            "'" + CoordinatorUri.of("//" + one).toString().substring(2) + "' is no HOST:PORT");
       }
       int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
       if (port < 1 || port > MAX_PORT) {

@@ -1,12 +1,11 @@
 package dev.incumbent.coordinators.etcd;
 
-import dev.incumbent.spi.Secrets;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
+import dev.incumbent.spi.Secrets;
 import java.net.URI;
-import java.util.Optional;
 
 /**
  * Connects to elections in an etcd cluster: {@code etcd://HOST:PORT,HOST:PORT/PREFIX}.

@@ -1,14 +1,13 @@
 package dev.incumbent.coordinators.jdbc;
 
-import java.util.regex.Pattern;
-import java.nio.charset.StandardCharsets;
-import java.net.URLEncoder;
-import dev.incumbent.spi.Secrets;
-import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.spi.CoordinatorUri;
+import dev.incumbent.spi.Secrets;
 import java.net.URI;
+import java.net.URLEncoder;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
@@ -18,6 +17,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.Properties;
+import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import javax.sql.DataSource;

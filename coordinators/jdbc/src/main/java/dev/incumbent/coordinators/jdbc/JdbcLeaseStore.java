@@ -1,8 +1,8 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.election.BackendReport;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;

@@ -1,10 +1,10 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.spi.Secrets;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
+import dev.incumbent.spi.Secrets;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
@@ -17,7 +17,8 @@ import javax.sql.DataSource;
  * jdbc:mariadb:…}, {@code jdbc:h2:…} or {@code jdbc:sqlite:FILE}.
  *
  * <p>A password is in the URI, as the driver takes it, or in the environment variable {@value
- * #PASSWORD}; it is never shown. The tables are made when they are missing. On PostgreSQL, {@code incumbentSchema=NAME} in the URI names their schema.
+ * #PASSWORD}; it is never shown. The tables are made when they are missing. On PostgreSQL, {@code
+ * incumbentSchema=NAME} in the URI names their schema.
  *
  * <p>Threads: safe for use by any thread.
  */

@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.jdbc;
 
-import java.time.Instant;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
@@ -12,6 +11,7 @@ import java.sql.SQLException;
 import java.sql.SQLWarning;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;

@@ -4,8 +4,6 @@ import dev.incumbent.spi.CoordinatorUri;
 import io.fabric8.kubernetes.client.Config;
 import java.io.File;
 import java.net.URI;
-import java.net.URLDecoder;
-import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;

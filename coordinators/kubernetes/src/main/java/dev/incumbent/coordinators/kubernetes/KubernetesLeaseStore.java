@@ -1,8 +1,8 @@
 package dev.incumbent.coordinators.kubernetes;
 
-import dev.incumbent.election.BackendReport;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.coordinators.kubernetes.SeenLeases.SeenLease;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -96,7 +96,8 @@ final class KubernetesLeaseStore implements LeaseStore {
   @Override
   public BackendReport inspect() {
     var unused = clusterId();
-    return BackendReport.unknown("Make sure that the API server's etcd does not run with --unsafe-no-fsync.");
+    return BackendReport.unknown(
+        "Make sure that the API server's etcd does not run with --unsafe-no-fsync.");
   }
 
   @Override

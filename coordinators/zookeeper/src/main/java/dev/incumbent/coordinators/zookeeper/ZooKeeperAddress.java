@@ -2,7 +2,6 @@ package dev.incumbent.coordinators.zookeeper;
 
 import dev.incumbent.spi.CoordinatorUri;
 import java.net.URI;
-import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.List;
@@ -107,7 +106,9 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
           label,
           "user '" + user + "' has no password, in the URI or in $" + ZooKeeperProvider.PASSWORD);
     }
-    return user + ":" + (colon < 0 ? password.orElseThrow() : CoordinatorUri.decode(given.substring(colon + 1)));
+    return user
+        + ":"
+        + (colon < 0 ? password.orElseThrow() : CoordinatorUri.decode(given.substring(colon + 1)));
   }
 
   private static boolean isEncrypted(String query, String label) {

@@ -1,10 +1,10 @@
 package dev.incumbent.coordinators.zookeeper;
 
-import dev.incumbent.spi.Secrets;
 import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
+import dev.incumbent.spi.Secrets;
 import java.net.URI;
 import java.util.Optional;
 
