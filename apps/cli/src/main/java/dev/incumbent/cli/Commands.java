@@ -1,7 +1,6 @@
 package dev.incumbent.cli;
 
 import dev.incumbent.cli.monitor.ExporterCommand;
-import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.command.BackupCommand;
 import dev.incumbent.cli.command.CompletionCommand;
 import dev.incumbent.cli.command.ConfirmDeadCommand;
