@@ -1,7 +1,7 @@
 package dev.incumbent.election;
 
-import java.util.Optional;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -38,8 +38,8 @@ public interface Coordinator extends AutoCloseable {
   CoordinatorHealth health();
 
   /**
-   * Shows in this client's {@link #health} that the job of an election is overdue. It stores nothing
-   * in the coordinator. Never blocks.
+   * Shows in this client's {@link #health} that the job of an election is overdue. It stores
+   * nothing in the coordinator. Never blocks.
    *
    * @param why one sentence that names the job; empty when it is no longer overdue
    */

@@ -3,8 +3,8 @@ package dev.incumbent.election;
 /** Why a leadership ended, as the coordinator's history and the holder's callback tell it. */
 public enum EndReason {
   /**
-   * The holder released it after its work had returned: by itself, at its maximum tenure, or because
-   * the candidacy or the client was closed.
+   * The holder released it after its work had returned: by itself, at its maximum tenure, or
+   * because the candidacy or the client was closed.
    */
   RESIGNED(1, true),
   /** The holder gave it back for a named successor, after its work had returned. */

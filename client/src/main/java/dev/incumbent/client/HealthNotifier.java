@@ -1,10 +1,9 @@
 package dev.incumbent.client;
 
-import java.util.TreeMap;
-import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.CoordinatorHealth.Problem;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.CoordinatorHealth.Problem;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Observation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
@@ -12,6 +11,7 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
@@ -36,7 +36,10 @@ final class HealthNotifier {
    * @param overdue why the first overdue job is overdue
    */
   private record Known(
-      ClientAction.Availability availability, long sinceNanos, Optional<String> obstacle, Optional<String> overdue) {}
+      ClientAction.Availability availability,
+      long sinceNanos,
+      Optional<String> obstacle,
+      Optional<String> overdue) {}
 
   private final ConcurrentSkipListMap<Long, LatestValueNotifier<Optional<Known>>> observers =
       new ConcurrentSkipListMap<>();
@@ -57,7 +60,8 @@ final class HealthNotifier {
     this.slow = slow;
     known =
         new Known(
-            new ClientAction.Availability(CoordinatorHealth.State.UNREACHABLE, CoordinatorHealth.NOT_TRIED, false),
+            new ClientAction.Availability(
+                CoordinatorHealth.State.UNREACHABLE, CoordinatorHealth.NOT_TRIED, false),
             clocks.nanos(),
             Optional.empty(),
             Optional.empty());
@@ -86,7 +90,8 @@ final class HealthNotifier {
    * @param why empty if the election's job is not overdue
    */
   synchronized void overdue(ElectionName election, Optional<String> why) {
-    why.ifPresentOrElse(it -> overdueJobs.put(election.value(), it), () -> overdueJobs.remove(election.value()));
+    why.ifPresentOrElse(
+        it -> overdueJobs.put(election.value(), it), () -> overdueJobs.remove(election.value()));
     Optional<String> first = overdueJobs.values().stream().findFirst();
     if (!first.equals(known.overdue())) {
       tell(new Known(known.availability(), known.sinceNanos(), known.obstacle(), first));
@@ -138,7 +143,8 @@ final class HealthNotifier {
 
   private CoordinatorHealth health(Known it) {
     long since = Math.max(0, clocks.nanos() - it.sinceNanos());
-    return new CoordinatorHealth(it.availability().state(), Duration.ofNanos(since), why(it), problem(it));
+    return new CoordinatorHealth(
+        it.availability().state(), Duration.ofNanos(since), why(it), problem(it));
   }
 
   private static Problem problem(Known it) {

@@ -114,7 +114,8 @@ public final class SessionCoordinator implements Coordinator {
 
   @Override
   public void reportOverdue(ElectionName election, Optional<String> why) {
-    client.reportOverdue(Objects.requireNonNull(election, "election"), Objects.requireNonNull(why, "why"));
+    client.reportOverdue(
+        Objects.requireNonNull(election, "election"), Objects.requireNonNull(why, "why"));
   }
 
   @Override

@@ -1,8 +1,8 @@
 package dev.incumbent;
 
-import dev.incumbent.client.job.OverdueWatch;
-import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.job.JobRecord;
+import dev.incumbent.client.job.OverdueWatch;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
@@ -71,7 +71,9 @@ final class LastingCandidacy implements Candidacy {
         options
             .job()
             .<LeaderTask>map(
-                it -> new PeriodicWork(coordinator, it, work, new Job(), timer, System::currentTimeMillis))
+                it ->
+                    new PeriodicWork(
+                        coordinator, it, work, new Job(), timer, System::currentTimeMillis))
             .orElse(work);
     this.overdue =
         options
@@ -79,7 +81,11 @@ final class LastingCandidacy implements Candidacy {
             .map(
                 it ->
                     new OverdueWatch(
-                        coordinator, config.election(), it.schedule(), timer, why -> LOG.log(Level.WARNING, why)));
+                        coordinator,
+                        config.election(),
+                        it.schedule(),
+                        timer,
+                        why -> LOG.log(Level.WARNING, why)));
     this.pause = options.pause();
     this.listeners = listeners;
     this.timer = timer;
@@ -116,7 +122,9 @@ final class LastingCandidacy implements Candidacy {
     var unused =
         begun
             .finished()
-            .thenAccept(end -> over(end, rejoins ? Optional.of(Duration.ZERO) : attempt.retry.or(() -> pause)))
+            .thenAccept(
+                end ->
+                    over(end, rejoins ? Optional.of(Duration.ZERO) : attempt.retry.or(() -> pause)))
             .exceptionally(this::refused);
   }
 

@@ -1,7 +1,5 @@
 package dev.incumbent;
 
-import java.time.ZoneId;
-import java.time.LocalTime;
 import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
@@ -9,6 +7,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spi.ThisHost;
 import java.time.Duration;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -66,14 +66,17 @@ public final class LeadOptions {
   public static LeadOptions every(Duration period) {
     require("period", period, MIN_PERIOD);
     return new LeadOptions(
-        Optional.empty(), Optional.empty(), Optional.of(JobOptions.every(period)), campaign -> campaign);
+        Optional.empty(),
+        Optional.empty(),
+        Optional.of(JobOptions.every(period)),
+        campaign -> campaign);
   }
 
   /**
    * Starts the periods at this time of day, and every period before and after it, however late or
-   * early the last run was. A period without a completed run is caught up immediately; that includes
-   * the first. A time that daylight saving time skips occurs at the change, and a repeated one occurs
-   * once.
+   * early the last run was. A period without a completed run is caught up immediately; that
+   * includes the first. A time that daylight saving time skips occurs at the change, and a repeated
+   * one occurs once.
    *
    * <pre>{@code
    * LeadOptions.every(Duration.ofDays(1)).at(LocalTime.of(2, 0), ZoneId.of("Europe/Berlin"))
@@ -97,7 +100,8 @@ public final class LeadOptions {
    */
   public LeadOptions maxRuntime(Duration limit) {
     require("run time limit", limit, Duration.ofMillis(1));
-    return job("maxRuntime", it -> new JobOptions(it.schedule(), Optional.of(limit), it.maxAttempts()));
+    return job(
+        "maxRuntime", it -> new JobOptions(it.schedule(), Optional.of(limit), it.maxAttempts()));
   }
 
   /**
@@ -109,15 +113,17 @@ public final class LeadOptions {
    */
   public LeadOptions maxAttempts(int attempts) {
     if (attempts < 1) {
-      throw new IllegalArgumentException("attempts " + attempts + " is out of range: allowed 1 or more");
+      throw new IllegalArgumentException(
+          "attempts " + attempts + " is out of range: allowed 1 or more");
     }
     return job("maxAttempts", it -> new JobOptions(it.schedule(), it.maxRuntime(), attempts));
   }
 
   /**
    * Sets how long after it became due a run must have succeeded. After that the job is overdue,
-   * which is logged and shown in {@link dev.incumbent.election.Coordinator#health}. Default: a tenth
-   * of the period (at least 10 s) plus twice the last success's duration, and at most one period.
+   * which is logged and shown in {@link dev.incumbent.election.Coordinator#health}. Default: a
+   * tenth of the period (at least 10 s) plus twice the last success's duration, and at most one
+   * period.
    *
    * @param late 0 to 365 days
    * @throws IllegalStateException if these options were not created by {@link #every}
@@ -181,7 +187,8 @@ public final class LeadOptions {
 
   CampaignConfig campaign(String election) {
     CandidateName name = candidate.orElseGet(() -> new CandidateName(ThisHost.process()));
-    CampaignConfig.Builder builder = campaign.apply(CampaignConfig.of(new ElectionName(election), name));
+    CampaignConfig.Builder builder =
+        campaign.apply(CampaignConfig.of(new ElectionName(election), name));
     if (job.isPresent() && builder.build().metadata().length() == 0) {
       builder = builder.metadata(JobRecord.metadata(job.get().schedule()));
     }

@@ -1,21 +1,14 @@
 package dev.incumbent;
 
-import java.util.function.Function;
-import java.util.concurrent.TimeoutException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.Future;
-import java.util.OptionalInt;
-import dev.incumbent.time.WallClock;
-import dev.incumbent.election.ElectionView;
-import dev.incumbent.election.Coordinator;
-import dev.incumbent.codec.Bytes;
-import dev.incumbent.client.job.JobStatus.FailedRuns;
-import dev.incumbent.client.job.JobStatus;
-import dev.incumbent.client.job.JobSchedule;
-import dev.incumbent.client.job.JobRun.Result;
-import dev.incumbent.client.job.JobRun;
 import dev.incumbent.client.job.JobRecord;
+import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.JobStatus.FailedRuns;
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
@@ -23,13 +16,20 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.time.WallClock;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.function.Function;
 
 /**
  * Work that runs once in each period, whoever leads: the coordinator remembers when the last
@@ -165,13 +165,17 @@ final class PeriodicWork implements LeaderTask {
   private void runLimited(Leadership leadership, Runnable timedOut) throws Exception {
     Duration limit = options.maxRuntime().orElseThrow();
     String message =
-        "job '" + leadership.election() + "' exceeded its run time limit of " + JobSchedule.text(limit);
+        "job '"
+            + leadership.election()
+            + "' exceeded its run time limit of "
+            + JobSchedule.text(limit);
     TimeLimitedRun run = new TimeLimitedRun(leadership);
     limited = Optional.of(run);
     leadership.stopSignal().cause().ifPresent(run::stop);
     Runnable report =
         () -> {
-          LOG.log(Level.WARNING, message + " and is interrupted; no replica retries before it returns");
+          LOG.log(
+              Level.WARNING, message + " and is interrupted; no replica retries before it returns");
           timedOut.run();
         };
     Future<?> expiry =
@@ -219,7 +223,12 @@ final class PeriodicWork implements LeaderTask {
             .or(() -> unrecorded);
     Optional<FailedRuns> exhausted =
         status.failuresAt(now()).filter(it -> it.count() >= options.maxAttempts());
-    Instant due = exhausted.map(FailedRuns::first).or(() -> last).map(schedule::nextStart).orElseGet(this::now);
+    Instant due =
+        exhausted
+            .map(FailedRuns::first)
+            .or(() -> last)
+            .map(schedule::nextStart)
+            .orElseGet(this::now);
     exhausted.ifPresent(
         it ->
             LOG.log(

@@ -152,7 +152,8 @@ final class TimeLimitedRun implements Leadership {
 
     @Override
     public boolean await(Duration atMost) throws InterruptedException {
-      return stopped.await(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS) || cause().isPresent();
+      return stopped.await(TimeUnit.NANOSECONDS.convert(atMost), TimeUnit.NANOSECONDS)
+          || cause().isPresent();
     }
 
     @Override

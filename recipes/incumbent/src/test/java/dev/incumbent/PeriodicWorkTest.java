@@ -86,7 +86,9 @@ final class PeriodicWorkTest {
   })
   void runsAtItsTimeOfDayThroughAChangeOfDaylightSavingTime(String times) throws Exception {
     List<Instant> expected =
-        List.of(times.split(" ", -1)).stream().map(it -> OffsetDateTime.parse(it).toInstant()).toList();
+        List.of(times.split(" ", -1)).stream()
+            .map(it -> OffsetDateTime.parse(it).toInstant())
+            .toList();
     VirtualWaits waits = new VirtualWaits(expected.get(0), expected.get(2).plusSeconds(7200));
     List<Instant> runs = new ArrayList<>();
     ScheduledExecutorService timer = Executors.newSingleThreadScheduledExecutor();
@@ -125,9 +127,11 @@ final class PeriodicWorkTest {
   void leavesTheApplicationsMetadataAloneAndReleasesOnceToStoreItsSchedule() {
     AtomicInteger runs = new AtomicInteger();
     Bytes address = Bytes.utf8("10.0.0.1");
-    replica.lead("report", DAILY.campaign(it -> it.metadata(address)), it -> runs.incrementAndGet());
+    replica.lead(
+        "report", DAILY.campaign(it -> it.metadata(address)), it -> runs.incrementAndGet());
 
-    Await.until(() -> status().schedule().isPresent() && view().flatMap(ElectionView::holder).isPresent());
+    Await.until(
+        () -> status().schedule().isPresent() && view().flatMap(ElectionView::holder).isPresent());
 
     assertThat(view().flatMap(ElectionView::holder).orElseThrow().metadata()).isEqualTo(address);
     assertThat(status().lastSuccess().flatMap(JobRun::duration)).isPresent();
@@ -190,7 +194,9 @@ final class PeriodicWorkTest {
       Await.until(() -> each.coordinator().health().problem() == CoordinatorHealth.Problem.OVERDUE);
       assertThat(each.coordinator().health().why()).startsWith("job 'report' is overdue");
     }
-    assertThat(logged).filteredOn(it -> it.startsWith("WARNING job 'report' is overdue")).hasSize(2);
+    assertThat(logged)
+        .filteredOn(it -> it.startsWith("WARNING job 'report' is overdue"))
+        .hasSize(2);
 
     hang.countDown();
     Await.until(() -> replica.coordinator().health().why().isEmpty());

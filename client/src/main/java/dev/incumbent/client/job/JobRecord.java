@@ -80,7 +80,11 @@ public final class JobRecord {
         .map(
             run ->
                 new JobRun(
-                    past.candidate().value(), run.start(), run.duration(), run.result(), run.exitCode()));
+                    past.candidate().value(),
+                    run.start(),
+                    run.duration(),
+                    run.result(),
+                    run.exitCode()));
   }
 
   /** The status that a leadership recorded at its end. */
@@ -168,7 +172,8 @@ public final class JobRecord {
               schedule.map(any -> field(fields, "since").map(it -> time(it[0])).orElse(granted)),
               field(fields, "ok").map(it -> run(it, Result.SUCCEEDED, writer)),
               field(fields, "bad").map(it -> run(it, Result.valueOf(it[3]), writer)),
-              field(fields, "tries").map(it -> new FailedRuns(Integer.parseInt(it[0]), time(it[1]))));
+              field(fields, "tries")
+                  .map(it -> new FailedRuns(Integer.parseInt(it[0]), time(it[1]))));
       Optional<String> writtenBy = field(fields, "token").map(it -> it[0]);
       boolean current = token.map(it -> Long.toString(it.value())).equals(writtenBy);
       return Optional.of(current ? status : status.scheduleOnly());
@@ -184,7 +189,8 @@ public final class JobRecord {
   private static JobSchedule schedule(String period, Map<String, String[]> fields) {
     return new JobSchedule(
         duration(period),
-        field(fields, "at").map(it -> new JobSchedule.Anchor(LocalTime.parse(it[0]), ZoneId.of(it[1]))),
+        field(fields, "at")
+            .map(it -> new JobSchedule.Anchor(LocalTime.parse(it[0]), ZoneId.of(it[1]))),
         field(fields, "late").map(it -> duration(it[0])));
   }
 

@@ -127,7 +127,12 @@ public record JobSchedule(
     return "every "
         + text(period)
         + anchor
-            .map(it -> " at " + it.time() + " " + (it.zone().equals(ZoneOffset.UTC) ? "UTC" : it.zone()))
+            .map(
+                it ->
+                    " at "
+                        + it.time()
+                        + " "
+                        + (it.zone().equals(ZoneOffset.UTC) ? "UTC" : it.zone()))
             .orElse("");
   }
 

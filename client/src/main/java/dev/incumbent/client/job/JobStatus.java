@@ -39,7 +39,8 @@ public record JobStatus(
     JobStatus status = fold(view);
     // A service never succeeds: its failure is over when it runs again.
     return status.schedule.isEmpty() && view.holder().isPresent()
-        ? new JobStatus(status.schedule, status.since, status.lastSuccess, status.lastFailure, Optional.empty())
+        ? new JobStatus(
+            status.schedule, status.since, status.lastSuccess, status.lastFailure, Optional.empty())
         : status;
   }
 
@@ -60,7 +61,11 @@ public record JobStatus(
         // The first run may have died before any schedule was recorded.
         Instant granted = Instant.ofEpochMilli(past.grantedAtMillis());
         JobStatus known = status;
-        status = published.flatMap(JobStatus::schedule).map(it -> known.scheduled(it, granted)).orElse(known);
+        status =
+            published
+                .flatMap(JobStatus::schedule)
+                .map(it -> known.scheduled(it, granted))
+                .orElse(known);
       }
       status = status.afterEnd(past);
     }
@@ -69,7 +74,9 @@ public record JobStatus(
       ElectionView.Run run = completed.get();
       Optional<ElectionView.Holder> own = holder.filter(it -> it.token().equals(run.token()));
       status = status.afterCompleted(run, own.map(it -> it.candidate().value()).orElse(""));
-      if (publishedSuccess.filter(it -> it.start().toEpochMilli() < run.beganAtMillis()).isPresent()) {
+      if (publishedSuccess
+          .filter(it -> it.start().toEpochMilli() < run.beganAtMillis())
+          .isPresent()) {
         // The holder has not published its latest run yet.
         return status.updatedBy(published.get().scheduleOnly());
       }

@@ -58,7 +58,11 @@ public final class OverdueWatch implements AutoCloseable {
         coordinator
             .elections()
             .find(election, Freshness.LINEARIZABLE)
-            .handle((read, failure) -> failure == null ? Optional.of(status(read.value())) : Optional.<JobStatus>empty())
+            .handle(
+                (read, failure) ->
+                    failure == null
+                        ? Optional.of(status(read.value()))
+                        : Optional.<JobStatus>empty())
             .thenAccept(status -> checked(number, status));
   }
 

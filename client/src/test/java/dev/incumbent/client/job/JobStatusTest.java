@@ -152,7 +152,8 @@ class JobStatusTest {
     String detail = JobRecord.detail(before.scheduled(schedule, now).after(run, now), before);
     end(host, EndReason.RESIGNED, detail);
     if (result == Result.SUCCEEDED) {
-      lastRun = Optional.of(new ElectionView.Run(new FencingToken(token), run.start().toEpochMilli()));
+      lastRun =
+          Optional.of(new ElectionView.Run(new FencingToken(token), run.start().toEpochMilli()));
     }
     return run;
   }
@@ -177,6 +178,11 @@ class JobStatusTest {
   private JobStatus status() {
     return JobStatus.of(
         new ElectionView(
-            new ElectionName("backup"), Optional.empty(), List.of(), history, Conditions.NONE, lastRun));
+            new ElectionName("backup"),
+            Optional.empty(),
+            List.of(),
+            history,
+            Conditions.NONE,
+            lastRun));
   }
 }

@@ -133,7 +133,8 @@ public sealed interface ClientAction {
    *
    * @param why for people
    */
-  record Availability(CoordinatorHealth.State state, String why, boolean denied) implements ClientAction {
+  record Availability(CoordinatorHealth.State state, String why, boolean denied)
+      implements ClientAction {
     @Override
     public <R> R match(Cases<R> cases) {
       return cases.availability(this);

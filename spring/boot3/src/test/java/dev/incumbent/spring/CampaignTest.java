@@ -79,7 +79,8 @@ class CampaignTest {
   @Test
   void anEarlyCallOutlastsTheLeaseOfACrashedPredecessor() {
     try (Incumbent crashed =
-        Incumbent.connect(coordinator.uri(), ClientConfig.of("old").withTtl(Duration.ofSeconds(3)))) {
+        Incumbent.connect(
+            coordinator.uri(), ClientConfig.of("old").withTtl(Duration.ofSeconds(3)))) {
       crashed.lead("job", leadership -> leadership.stopSignal().await());
       Runnable unused = coordinator.cutOff("job");
 
@@ -116,7 +117,8 @@ class CampaignTest {
 
   @Test
   void aCallWhileBeansAreCreatedIsLoggedAndDoesNotDelayTheStart(CapturedOutput log) {
-    try (Replica only = start(List.of(Ready.class, TooEarly.class), "a", "incumbent.startup-wait=1h")) {
+    try (Replica only =
+        start(List.of(Ready.class, TooEarly.class), "a", "incumbent.startup-wait=1h")) {
       assertThat(only.bean(Ready.class).runs()).isEqualTo(1);
       assertThat(log).contains("it was called before the application had started");
     }
@@ -150,7 +152,8 @@ class CampaignTest {
   @Test
   void aReplicaWhoseJobKeepsThrowingHandsOverWhenAnotherWaits(CapturedOutput log) {
     List<Class<?>> beans = List.of(Failing.class, Replica.Scheduling.class);
-    try (Replica broken = start(beans, "a", "broken=true", "logging.level.org.springframework=off")) {
+    try (Replica broken =
+        start(beans, "a", "broken=true", "logging.level.org.springframework=off")) {
       Await.until(() -> broken.bean(Failing.class).runs() > 10);
       assertThat(broken.leadership().token().value()).isEqualTo(1);
 

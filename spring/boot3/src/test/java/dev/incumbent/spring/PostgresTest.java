@@ -136,7 +136,8 @@ class PostgresTest {
             "incumbent.coordinator=" + coordinator.uri(),
             "incumbent.data-source=" + chosen,
             "incumbent.ttl=1m")) {
-      List<String> written = callEveryCombination(replica, "", IllegalTransactionStateException.class);
+      List<String> written =
+          callEveryCombination(replica, "", IllegalTransactionStateException.class);
       // Spring itself rejects MANDATORY without a transaction, and NEVER within one.
       assertThat(written).hasSize(7 * 8 - 3 - 4);
       assertThat(entries()).containsExactlyInAnyOrderElementsOf(written);
@@ -149,7 +150,8 @@ class PostgresTest {
   }
 
   /** Each caller has used its connection before the call. Returns the calls that succeeded. */
-  private static List<String> callEveryCombination(Replica replica, String label, Class<?> failure) {
+  private static List<String> callEveryCombination(
+      Replica replica, String label, Class<?> failure) {
     Jobs jobs = replica.bean(Jobs.class);
     Map<String, Consumer<Runnable>> methods =
         Map.of(
@@ -167,11 +169,14 @@ class PostgresTest {
           (job, method) -> {
             String what = label + caller + " calls " + job;
             Throwable thrown =
-                catchThrowable(() -> within(replica, caller, () -> method.accept(write(replica, what))));
+                catchThrowable(
+                    () -> within(replica, caller, () -> method.accept(write(replica, what))));
             if (thrown == null) {
               succeeded.add(what);
             } else {
-              assertThat(thrown).as(what).isInstanceOfAny(failure, IllegalTransactionStateException.class);
+              assertThat(thrown)
+                  .as(what)
+                  .isInstanceOfAny(failure, IllegalTransactionStateException.class);
             }
           });
     }
@@ -200,9 +205,13 @@ class PostgresTest {
   void s3_whatJpaWritesAtTheCallersCommitIsFenced() {
     try (Replica replica = start(Jobs.class, Jpa.class)) {
       EntityManager entities =
-          SharedEntityManagerCreator.createSharedEntityManager(replica.bean(EntityManagerFactory.class));
+          SharedEntityManagerCreator.createSharedEntityManager(
+              replica.bean(EntityManagerFactory.class));
       Jobs jobs = replica.bean(Jobs.class);
-      within(replica, Propagation.REQUIRED, () -> jobs.required(() -> entities.persist(new Line("current"))));
+      within(
+          replica,
+          Propagation.REQUIRED,
+          () -> jobs.required(() -> entities.persist(new Line("current"))));
 
       Runnable pausedBeforeCommit =
           () -> {
@@ -256,7 +265,8 @@ class PostgresTest {
   void s3_anAsyncJobIsFencedInAnyOrder(Class<?> async) throws Exception {
     try (Replica replica = start(Jobs.class, async)) {
       Jobs jobs = replica.bean(Jobs.class);
-      assertThat(Await.answer(jobs.async(write(replica, "current")))).isNotSameAs(Thread.currentThread());
+      assertThat(Await.answer(jobs.async(write(replica, "current"))))
+          .isNotSameAs(Thread.currentThread());
       replica.pause(coordinator);
       assertThatThrownBy(() -> Await.answer(jobs.async(write(replica, "stale"))))
           .hasCauseInstanceOf(StaleTokenException.class);
@@ -297,7 +307,12 @@ class PostgresTest {
       maintenance.job(vacuum);
       jobs.run(() -> maintenance.step(vacuum));
 
-      var read = coordinator.connect().coordinator().elections().find(new ElectionName("job"), Freshness.LINEARIZABLE);
+      var read =
+          coordinator
+              .connect()
+              .coordinator()
+              .elections()
+              .find(new ElectionName("job"), Freshness.LINEARIZABLE);
       assertThat(read.join().value().orElseThrow().view().holder().orElseThrow().revocation())
           .isEqualTo(Revocation.AFTER_LEASE);
       replica.pause(coordinator);
@@ -329,7 +344,8 @@ class PostgresTest {
       String pooled = server.url(pooler.port()) + "&prepareThreshold=0";
       String elections = "incumbent.coordinator=" + coordinator.uri();
       try (Replica replica =
-          Replica.start(List.of(Jobs.class), "a", pooled, elections, "incumbent.schema=" + schema)) {
+          Replica.start(
+              List.of(Jobs.class), "a", pooled, elections, "incumbent.schema=" + schema)) {
         replica.awaitLeading();
         Await.until(() -> log.getAll().contains(remedy));
       }
@@ -383,8 +399,7 @@ class PostgresTest {
   void aPoolThatLeavesTheApplicationNothingFailsTheStart() {
     String remedy = "maximum-pool-size to at least 4 (9 or more is recommended)";
     assertThatThrownBy(() -> startInDatabase(POOL + 1)).hasStackTraceContaining(remedy);
-    assertThatThrownBy(() -> startInDatabase(POOL + 3))
-        .hasStackTraceContaining(remedy);
+    assertThatThrownBy(() -> startInDatabase(POOL + 3)).hasStackTraceContaining(remedy);
   }
 
   @Test
@@ -422,8 +437,11 @@ class PostgresTest {
       replica.bean(Jobs.class).run(() -> replica.bean(JdbcTemplate.class).execute(insert));
     }
     assertThat(outside.queryForList("SELECT what FROM " + tenant + ".entry")).hasSize(1);
-    assertThat(outside.queryForList("SELECT tablename FROM pg_tables WHERE schemaname = ?", String.class, tables))
-        .containsExactlyInAnyOrder("incumbent_fence", "incumbent_election", "incumbent_coordinator");
+    assertThat(
+            outside.queryForList(
+                "SELECT tablename FROM pg_tables WHERE schemaname = ?", String.class, tables))
+        .containsExactlyInAnyOrder(
+            "incumbent_fence", "incumbent_election", "incumbent_coordinator");
   }
 
   static class Jobs {
@@ -570,7 +588,8 @@ class PostgresTest {
   static class Jpa {
     @Bean
     LocalContainerEntityManagerFactoryBean entityManagerFactory(DataSource database) {
-      LocalContainerEntityManagerFactoryBean entities = new LocalContainerEntityManagerFactoryBean();
+      LocalContainerEntityManagerFactoryBean entities =
+          new LocalContainerEntityManagerFactoryBean();
       entities.setDataSource(database);
       entities.setManagedTypes(PersistenceManagedTypes.of(Line.class.getName()));
       entities.setJpaVendorAdapter(new HibernateJpaVendorAdapter());

@@ -61,7 +61,7 @@ final class Replica implements AutoCloseable {
       return new Replica(
           name,
           new SpringApplicationBuilder(Boot.class)
-.sources(beans.toArray(Class<?>[]::new))
+              .sources(beans.toArray(Class<?>[]::new))
               .web(WebApplicationType.NONE)
               .run(settings.stream().map(it -> "--" + it).toArray(String[]::new)));
     }

@@ -120,8 +120,7 @@ class ShutdownTest {
 
   @Test
   void theElectionOfAMessageListenerIsKeptUntilItsContainerHasStopped() throws Exception {
-    try (Replica replica =
-        start(List.of(CampaignTest.Orders.class, Draining.class), "1m", "5m")) {
+    try (Replica replica = start(List.of(CampaignTest.Orders.class, Draining.class), "1m", "5m")) {
       replica.awaitLeading();
       Leadership leadership = replica.leadership();
       Draining container = replica.bean(Draining.class);

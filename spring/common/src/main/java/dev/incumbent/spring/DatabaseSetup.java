@@ -22,8 +22,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  *
  * <p>Threads: safe for use by any thread.
  */
-final class DatabaseSetup
-    implements LeadershipListener, DisposableBean {
+final class DatabaseSetup implements LeadershipListener, DisposableBean {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   /** The maximum size of a pool, if it is of a known kind. */
@@ -40,10 +39,7 @@ final class DatabaseSetup
   /**
    * @throws IllegalStateException if the pool is too small for the elections
    */
-  DatabaseSetup(
-      ApplicationDatabase database,
-      PoolSizes sizes,
-      IncumbentProperties properties) {
+  DatabaseSetup(ApplicationDatabase database, PoolSizes sizes, IncumbentProperties properties) {
     this.properties = properties;
     fenced = database.findFence();
     budget =
@@ -57,7 +53,8 @@ final class DatabaseSetup
   private Optional<PoolBudget> budget(DataSource pool, PoolSizes sizes) {
     try {
       int kept = properties.isInDataSource() ? PoolBudget.keptByElections(pool) : 0;
-      int claims = PoolBudget.keptByClaims(fenced.isPresent() && properties.claimsDataSource() == null);
+      int claims =
+          PoolBudget.keptByClaims(fenced.isPresent() && properties.claimsDataSource() == null);
       return sizes.of(pool).stream().mapToObj(it -> new PoolBudget(it, kept, claims)).findAny();
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "Connecting to the elections will report this failure", e);
@@ -89,7 +86,8 @@ final class DatabaseSetup
               it ->
                   LOG.log(
                       Level.WARNING,
-                      it + " The property incumbent.claims-data-source names a data source for claims."));
+                      it
+                          + " The property incumbent.claims-data-source names a data source for claims."));
     } catch (SQLException | RuntimeException e) {
       if (!reservation.isCancelled()) {
         LOG.log(Level.INFO, "The fence's connections could not be prepared: " + e.getMessage());

@@ -71,7 +71,8 @@ final class ElectionCampaign implements AsyncLeaderTask {
   private volatile Optional<CandidateName> name = Optional.empty();
   private volatile boolean stopping;
 
-  ElectionCampaign(Environment environment, String election, PendingAnswer answer, boolean isGuest) {
+  ElectionCampaign(
+      Environment environment, String election, PendingAnswer answer, boolean isGuest) {
     this.environment = environment;
     this.election = election;
     this.answer = answer;
@@ -223,7 +224,9 @@ final class ElectionCampaign implements AsyncLeaderTask {
     }
   }
 
-  /** This replica holds and renews an election before its work begins. Replicas can share a name. */
+  /**
+   * This replica holds and renews an election before its work begins. Replicas can share a name.
+   */
   private boolean isHeldByAnother(ElectionView view) {
     return !view.holder().map(ElectionView.Holder::candidate).equals(name)
         || (view.queue().stream().anyMatch(it -> name.equals(Optional.of(it.candidate())))

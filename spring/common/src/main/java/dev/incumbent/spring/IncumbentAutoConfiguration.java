@@ -143,7 +143,8 @@ public class IncumbentAutoConfiguration {
   private static Incumbent connect(
       IncumbentProperties properties,
       ApplicationDatabase database,
-      Optional<FencedDataSource> fenced) throws SQLException {
+      Optional<FencedDataSource> fenced)
+      throws SQLException {
     String coordinator = properties.coordinator();
     if (coordinator != null && !properties.isInDataSource()) {
       return Incumbent.connect(coordinator, properties.client());

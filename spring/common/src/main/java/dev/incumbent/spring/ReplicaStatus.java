@@ -51,7 +51,9 @@ public final class ReplicaStatus {
     return isConnected() && canLead(incumbent.coordinator().health());
   }
 
-  /** An overdue job shows in the details only: it would take all replicas out of service at once. */
+  /**
+   * An overdue job shows in the details only: it would take all replicas out of service at once.
+   */
   private static boolean canLead(CoordinatorHealth health) {
     return health.why().isEmpty() || health.problem() == CoordinatorHealth.Problem.OVERDUE;
   }
@@ -70,7 +72,8 @@ public final class ReplicaStatus {
 
   /**
    * Each election with this replica's role in it ({@code leading}, {@code standby}, {@code cut off}
-   * or {@code not campaigning}) and, where it is known, the candidate that leads; and why this replica cannot lead.
+   * or {@code not campaigning}) and, where it is known, the candidate that leads; and why this
+   * replica cannot lead.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();

@@ -145,7 +145,8 @@ final class StoppableLeadership implements Leadership {
         if (leftNanos <= 0) {
           return false;
         }
-        var unused = stopped.await(Math.min(leftNanos, remaining().toNanos()), TimeUnit.NANOSECONDS);
+        var unused =
+            stopped.await(Math.min(leftNanos, remaining().toNanos()), TimeUnit.NANOSECONDS);
       }
       return true;
     }

@@ -1,7 +1,5 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.client.job.JobSchedule;
-import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
@@ -12,6 +10,8 @@ import dev.incumbent.cli.run.LeaderCommandRunner;
 import dev.incumbent.cli.run.RunConfig;
 import dev.incumbent.cli.supervisor.Supervisor;
 import dev.incumbent.cli.supervisor.SupervisorUnavailableException;
+import dev.incumbent.client.job.JobRecord;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
@@ -98,7 +98,8 @@ public final class RunCommand implements Callable<Integer> {
       names = "--max-runtime",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Stop the command after D, count the run as failed, and exit with 124. Default: no limit.")
+      description =
+          "Stop the command after D, count the run as failed, and exit with 124. Default: no limit.")
   private @Nullable Duration maxRuntime;
 
   @Mixin private final ScheduleOptions schedule = new ScheduleOptions();
@@ -150,7 +151,8 @@ public final class RunCommand implements Callable<Integer> {
         LeaseTimings.ofTtl(ttl),
         grace,
         new RunConfig.Patience(
-            Optional.ofNullable(wait).or(() -> repetition.schedule().map(JobSchedule::period)), options.givenTimeout()),
+            Optional.ofNullable(wait).or(() -> repetition.schedule().map(JobSchedule::period)),
+            options.givenTimeout()),
         onLoss == OnLoss.EXIT,
         repetition,
         Optional.ofNullable(maxRuntime));

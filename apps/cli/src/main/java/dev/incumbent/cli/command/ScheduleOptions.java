@@ -53,7 +53,8 @@ public final class ScheduleOptions {
   @Option(
       names = "--at",
       paramLabel = "HH:MM[:SS]",
-      description = "Start the periods at this time of day, so that a late or manual run does not move them. Implies --every 1d unless that is given.")
+      description =
+          "Start the periods at this time of day, so that a late or manual run does not move them. Implies --every 1d unless that is given.")
   private @Nullable String at;
 
   @Option(
@@ -64,20 +65,23 @@ public final class ScheduleOptions {
 
   @Option(
       names = "--force",
-      description = "Run even if this period's run has completed. It still waits for another holder.")
+      description =
+          "Run even if this period's run has completed. It still waits for another holder.")
   private boolean force;
 
   @Option(
       names = "--max-attempts",
       paramLabel = "N",
-      description = "Run nothing, and exit with 1, once N runs have failed in this period on all hosts together. Default: no limit.")
+      description =
+          "Run nothing, and exit with 1, once N runs have failed in this period on all hosts together. Default: no limit.")
   private @Nullable Integer maxAttempts;
 
   @Option(
       names = "--overdue-after",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period plus twice the last run's duration.")
+      description =
+          "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period plus twice the last run's duration.")
   private @Nullable Duration overdueAfter;
 
   RunConfig.Repetition repetition() {
@@ -91,11 +95,13 @@ public final class ScheduleOptions {
 
   private Optional<JobSchedule> schedule() {
     if (zone != null && at == null) {
-      throw new IllegalArgumentException("--zone is refused without --at: allowed with a time of day");
+      throw new IllegalArgumentException(
+          "--zone is refused without --at: allowed with a time of day");
     }
     if (every == null && at == null) {
       if (overdueAfter != null) {
-        throw new IllegalArgumentException("--overdue-after is refused without --every: allowed with a period");
+        throw new IllegalArgumentException(
+            "--overdue-after is refused without --every: allowed with a period");
       }
       return Optional.empty();
     }
@@ -115,7 +121,9 @@ public final class ScheduleOptions {
   private static LocalTime time(String text) {
     try {
       return LocalTime.parse(
-          text, DateTimeFormatter.ofPattern("H:mm[:ss]", Locale.ROOT).withResolverStyle(ResolverStyle.STRICT));
+          text,
+          DateTimeFormatter.ofPattern("H:mm[:ss]", Locale.ROOT)
+              .withResolverStyle(ResolverStyle.STRICT));
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
           "--at '" + text + "' is not a time of day: allowed 00:00 to 23:59:59, such as 02:30", e);
@@ -127,7 +135,10 @@ public final class ScheduleOptions {
       return zone == null ? ZoneId.systemDefault() : ZoneId.of(zone);
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "--zone '" + zone + "' is not a known time zone: allowed names such as Europe/Berlin or UTC", e);
+          "--zone '"
+              + zone
+              + "' is not a known time zone: allowed names such as Europe/Berlin or UTC",
+          e);
     }
   }
 }

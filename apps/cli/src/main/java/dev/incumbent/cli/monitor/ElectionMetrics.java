@@ -69,8 +69,14 @@ final class ElectionMetrics {
     }
     flag("job_overdue", "1 if a run should have succeeded by now.", job.isOverdue(now));
     flag("job_failed", "1 if the latest run did not succeed.", job.isFailed());
-    seconds("job_period_seconds", "The job's period.", job.schedule().map(it -> it.period().toMillis()));
-    seconds("job_due_timestamp_seconds", "When the next run is or was due.", job.dueAt().map(Instant::toEpochMilli));
+    seconds(
+        "job_period_seconds",
+        "The job's period.",
+        job.schedule().map(it -> it.period().toMillis()));
+    seconds(
+        "job_due_timestamp_seconds",
+        "When the next run is or was due.",
+        job.dueAt().map(Instant::toEpochMilli));
     seconds(
         "job_last_success_timestamp_seconds",
         "When the last successful run started.",

@@ -15,7 +15,8 @@ import java.util.concurrent.ExecutionException;
  * The latest state of a coordinator's elections. It only reads, and never presents an outdated
  * state as current.
  *
- * <p>Threads: one thread calls {@link #refresh}; any may call {@link #overview}, which never blocks.
+ * <p>Threads: one thread calls {@link #refresh}; any may call {@link #overview}, which never
+ * blocks.
  */
 public final class ElectionMonitor {
   private static final int PAGE = 1_000;
@@ -40,7 +41,9 @@ public final class ElectionMonitor {
   private final Duration maxAge;
   private volatile Refreshed latest =
       new Refreshed(
-          new Overview(List.of(), Optional.of("the elections have not been read yet"), Optional.empty()), 0);
+          new Overview(
+              List.of(), Optional.of("the elections have not been read yet"), Optional.empty()),
+          0);
 
   /**
    * @param maxAge after which a state is outdated, because the next refresh has not finished
@@ -68,7 +71,8 @@ public final class ElectionMonitor {
     Elections.Page page;
     do {
       String after = all.isEmpty() ? "" : all.get(all.size() - 1).election().value();
-      page = coordinator.elections().list(prefix, after, PAGE, Freshness.LINEARIZABLE).get().value();
+      page =
+          coordinator.elections().list(prefix, after, PAGE, Freshness.LINEARIZABLE).get().value();
       page.elections().forEach(listed -> all.add(ElectionSummary.of(listed)));
     } while (page.more() && !page.elections().isEmpty());
     return all;

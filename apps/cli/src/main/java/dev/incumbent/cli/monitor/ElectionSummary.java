@@ -34,7 +34,8 @@ public record ElectionSummary(
   }
 
   /** The built-in cluster reports what is left of the lease instead. */
-  private static Optional<Duration> renewalAge(Elections.Listed listed, ElectionView.Holder holder) {
+  private static Optional<Duration> renewalAge(
+      Elections.Listed listed, ElectionView.Holder holder) {
     if (listed.renewalAgeMillis().isPresent()) {
       return Optional.of(Duration.ofMillis(listed.renewalAgeMillis().getAsLong()));
     }

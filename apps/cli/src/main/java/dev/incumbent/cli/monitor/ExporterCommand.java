@@ -40,7 +40,10 @@ public final class ExporterCommand implements Callable<Integer> {
       description = "Serve /metrics, /health and /ready at this address.")
   private @Nullable Address http;
 
-  @Option(names = "--prefix", paramLabel = "P", description = "Only elections whose names start with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "Only elections whose names start with P.")
   private String prefix = "";
 
   @Option(
@@ -76,7 +79,9 @@ public final class ExporterCommand implements Callable<Integer> {
           if (problem.isPresent() != failing) {
             failing = problem.isPresent();
             output.warn(
-                problem.map(why -> "cannot read the elections: " + why).orElse("the coordinator answers again"));
+                problem
+                    .map(why -> "cannot read the elections: " + why)
+                    .orElse("the coordinator answers again"));
           }
           TimeUnit.NANOSECONDS.sleep(interval.toNanos());
         }
@@ -86,13 +91,15 @@ public final class ExporterCommand implements Callable<Integer> {
 
   private static SortedMap<String, Supplier<HttpPage>> routes(ElectionMonitor monitor) {
     SortedMap<String, Supplier<HttpPage>> routes = new TreeMap<>();
-    routes.put("/metrics", () -> HttpPage.metrics(ElectionMetrics.of(monitor.overview(), Instant.now())));
+    routes.put(
+        "/metrics", () -> HttpPage.metrics(ElectionMetrics.of(monitor.overview(), Instant.now())));
     routes.put("/health", () -> HttpPage.verdict(true, "this process runs"));
     routes.put(
         "/ready",
         () -> {
           Optional<String> problem = monitor.overview().problem();
-          return HttpPage.verdict(problem.isEmpty(), problem.orElse("the elections are up to date"));
+          return HttpPage.verdict(
+              problem.isEmpty(), problem.orElse("the elections are up to date"));
         });
     return routes;
   }

@@ -19,7 +19,14 @@ final class JobOutput {
             .map(run -> "; last success " + JobStatus.text(run.start()))
             .orElse(job.schedule().isPresent() ? "; no success yet" : "")
         + job.lastFailure()
-            .map(run -> (job.isFailed() ? "; FAILED" : "") + "; last failure " + JobStatus.text(run.start()) + " (" + run.outcome() + ")")
+            .map(
+                run ->
+                    (job.isFailed() ? "; FAILED" : "")
+                        + "; last failure "
+                        + JobStatus.text(run.start())
+                        + " ("
+                        + run.outcome()
+                        + ")")
             .orElse("");
   }
 
@@ -43,12 +50,20 @@ final class JobOutput {
     if (job.isOverdue(now)) {
       return "OVERDUE: a run was due at " + due + (failed.isEmpty() ? "" : "; " + failed);
     }
-    String state = job.isFailed() ? failed : job.dueAt().isPresent() && job.lastSuccess().isEmpty() ? "no run has ended yet" : "ok";
+    String state =
+        job.isFailed()
+            ? failed
+            : job.dueAt().isPresent() && job.lastSuccess().isEmpty()
+                ? "no run has ended yet"
+                : "ok";
     return state + (due.isEmpty() ? "" : "; next run due at " + due);
   }
 
   private static String line(JobRun run) {
-    return JobStatus.text(run.start()) + (run.host().isEmpty() ? "" : " on " + run.host()) + ", " + run.outcome();
+    return JobStatus.text(run.start())
+        + (run.host().isEmpty() ? "" : " on " + run.host())
+        + ", "
+        + run.outcome();
   }
 
   /** Adds the job's fields to the JSON of an election. */

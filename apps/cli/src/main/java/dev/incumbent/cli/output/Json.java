@@ -1,13 +1,12 @@
 package dev.incumbent.cli.output;
 
-import java.time.Instant;
-import dev.incumbent.client.job.JobStatus;
-import dev.incumbent.client.job.JobRecord;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import dev.incumbent.client.job.JobRecord;
+import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;
@@ -20,6 +19,7 @@ import dev.incumbent.session.NodeView;
 import java.nio.ByteBuffer;
 import java.nio.charset.CharacterCodingException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.Base64;
 import java.util.OptionalLong;
 
@@ -205,7 +205,8 @@ public final class Json {
 
   /** A job's record is not the candidate's own metadata, and has fields of its own. */
   private static void addMetadata(JsonObject object, Bytes metadata) {
-    addBytes(object, "metadata", JobRecord.strip(metadata.toUtf8()).isEmpty() ? Bytes.EMPTY : metadata);
+    addBytes(
+        object, "metadata", JobRecord.strip(metadata.toUtf8()).isEmpty() ? Bytes.EMPTY : metadata);
   }
 
   /**

@@ -1,15 +1,15 @@
 package dev.incumbent.cli.run;
 
-import dev.incumbent.client.job.JobStatus;
-import dev.incumbent.client.job.JobSchedule;
-import dev.incumbent.client.job.JobRun;
-import dev.incumbent.client.job.JobRecord;
 import static dev.incumbent.client.job.JobStatus.text;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
+import dev.incumbent.client.job.JobRecord;
+import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
@@ -73,7 +73,11 @@ final class CompletedRuns {
         last.map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
             .filter(
                 began ->
-                    repetition.schedule().map(it -> Instant.now().plus(it.period())).filter(began::isAfter).isPresent());
+                    repetition
+                        .schedule()
+                        .map(it -> Instant.now().plus(it.period()))
+                        .filter(began::isAfter)
+                        .isPresent());
     if (ahead.isPresent() && !repetition.force()) {
       throw new CommandFailedException(
           ExitCode.NO,
@@ -172,7 +176,8 @@ final class CompletedRuns {
    */
   void annotate(Leadership leadership, Optional<ElectionView> view, Optional<JobRun> run) {
     JobStatus before = view.map(JobStatus::of).orElse(JobStatus.NONE);
-    JobStatus status = run.map(it -> scheduled(before).after(it, askedAt())).orElse(scheduled(before));
+    JobStatus status =
+        run.map(it -> scheduled(before).after(it, askedAt())).orElse(scheduled(before));
     if (!status.equals(JobStatus.NONE)) {
       leadership.annotateEnd(JobRecord.detail(status, before));
     }

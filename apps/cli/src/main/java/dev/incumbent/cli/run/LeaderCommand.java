@@ -1,11 +1,5 @@
 package dev.incumbent.cli.run;
 
-import java.util.OptionalInt;
-import java.time.temporal.ChronoUnit;
-import dev.incumbent.election.CandidateName;
-import dev.incumbent.client.job.JobSchedule;
-import dev.incumbent.client.job.JobRun.Result;
-import dev.incumbent.client.job.JobRun;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.supervisor.CommandEnd;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
@@ -13,6 +7,10 @@ import dev.incumbent.cli.supervisor.StopCause;
 import dev.incumbent.cli.supervisor.Supervisor;
 import dev.incumbent.cli.supervisor.SupervisorConfig;
 import dev.incumbent.cli.supervisor.TimeReading;
+import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
@@ -23,9 +21,11 @@ import dev.incumbent.error.LeadershipLostException;
 import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.temporal.ChronoUnit;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ExecutionException;
@@ -147,7 +147,10 @@ final class LeaderCommand implements LeaderTask {
       Optional<Supervisor> supervisor = running;
       supervisor.ifPresent(
           it -> {
-            forwarded = forwarded.filter(first -> signal == ForwardedSignal.HUP).or(() -> Optional.of(signal));
+            forwarded =
+                forwarded
+                    .filter(first -> signal == ForwardedSignal.HUP)
+                    .or(() -> Optional.of(signal));
             it.forward(signal);
           });
       return supervisor.isPresent();
@@ -166,7 +169,8 @@ final class LeaderCommand implements LeaderTask {
           config.repetition().isLimited()
               ? CompletableFuture.completedFuture(runs.look(leadership))
               : runs.look().exceptionally(failure -> Optional.empty());
-      Optional<ElectionView> view = config.repetition().isLimited() ? read.join() : Optional.empty();
+      Optional<ElectionView> view =
+          config.repetition().isLimited() ? read.join() : Optional.empty();
       runs.annotate(leadership, view, Optional.empty());
       if (isSettled(leadership, view)) {
         return;
@@ -244,10 +248,18 @@ final class LeaderCommand implements LeaderTask {
       why = lost ? "the command is complete, which could not be recorded in time" : "";
     }
     // It is no failure of a service to be stopped.
-    boolean counts = !(end instanceof CommandEnd.NotStarted) && (isJob || run.result() != Result.CUT_SHORT);
+    boolean counts =
+        !(end instanceof CommandEnd.NotStarted) && (isJob || run.result() != Result.CUT_SHORT);
     runs.annotate(leadership, awaitRead(read), Optional.of(run).filter(it -> counts));
-    outcome = Optional.of(new Outcome(exitCode(watched, isJob && bySignal), lost, end.groupEmpty(), bySignal));
-    boolean planned = lost && !completed && !end.leadershipLost() && end.groupEmpty() && cause.equals(Optional.of(StopSignal.Cause.HANDOVER));
+    outcome =
+        Optional.of(
+            new Outcome(exitCode(watched, isJob && bySignal), lost, end.groupEmpty(), bySignal));
+    boolean planned =
+        lost
+            && !completed
+            && !end.leadershipLost()
+            && end.groupEmpty()
+            && cause.equals(Optional.of(StopSignal.Cause.HANDOVER));
     handedOver = Optional.of(end).filter(it -> planned);
     if (!planned) {
       report(end, lost ? why : stopNotice(watched, isJob && bySignal));
@@ -289,7 +301,9 @@ final class LeaderCommand implements LeaderTask {
           + ", which counts as a failure";
     }
     return interrupted
-        ? "the run was cut short by SIG" + forwarded.orElseThrow() + " and does not count as completed"
+        ? "the run was cut short by SIG"
+            + forwarded.orElseThrow()
+            + " and does not count as completed"
         : "";
   }
 
@@ -318,7 +332,9 @@ final class LeaderCommand implements LeaderTask {
     }
     announced = false;
     boolean passedOn = reason == EndReason.HANDED_OVER || reason == EndReason.UNHEALTHY;
-    if (config.exitOnLoss() && !passedOn && last.filter(it -> it.lost() && !it.bySignal()).isPresent()) {
+    if (config.exitOnLoss()
+        && !passedOn
+        && last.filter(it -> it.lost() && !it.bySignal()).isPresent()) {
       // The candidacy finishes only when the coordinator answers the release, which may be never.
       turn.set(Turn.CALLED_OFF);
       over.complete(CommandEnd.LEADERSHIP_LOST);
@@ -396,8 +412,7 @@ final class LeaderCommand implements LeaderTask {
     }
   }
 
-  private Watched watch(Supervisor supervisor, Leadership leadership)
-      throws InterruptedException {
+  private Watched watch(Supervisor supervisor, Leadership leadership) throws InterruptedException {
     Instant start = Instant.now().truncatedTo(ChronoUnit.MILLIS);
     long startNanos = System.nanoTime();
     long limitNanos = config.maxRuntime().map(Duration::toNanos).orElse(Long.MAX_VALUE);

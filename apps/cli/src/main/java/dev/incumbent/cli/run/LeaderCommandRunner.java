@@ -1,13 +1,12 @@
 package dev.incumbent.cli.run;
 
-import java.util.concurrent.ScheduledExecutorService;
-import dev.incumbent.client.Daemon;
-import dev.incumbent.client.job.OverdueWatch;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
+import dev.incumbent.client.Daemon;
+import dev.incumbent.client.job.OverdueWatch;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
@@ -22,6 +21,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
@@ -105,7 +105,10 @@ public final class LeaderCommandRunner {
     Candidacy candidacy = coordinator.campaign(config.campaign(), job);
     ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-overdue", task));
     Optional<OverdueWatch> overdue =
-        config.repetition().schedule().map(it -> new OverdueWatch(coordinator, config.election(), it, timer, output::warn));
+        config
+            .repetition()
+            .schedule()
+            .map(it -> new OverdueWatch(coordinator, config.election(), it, timer, output::warn));
     overdue.ifPresent(OverdueWatch::check);
     Observation watching = coordinator.elections().observe(List.of(config.election()), notices);
     try {

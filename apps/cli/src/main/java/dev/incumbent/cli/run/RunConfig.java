@@ -1,6 +1,5 @@
 package dev.incumbent.cli.run;
 
-import java.util.OptionalInt;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
@@ -9,6 +8,7 @@ import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 
 /**
  * What {@code run} was asked for.
@@ -74,11 +74,15 @@ public record RunConfig(
       }
       if (maxAttempts.isPresent() && (schedule.isEmpty() || maxAttempts.getAsInt() < 1)) {
         throw new IllegalArgumentException(
-            "--max-attempts '" + maxAttempts.getAsInt() + "' is refused: allowed 1 or more, with --every");
+            "--max-attempts '"
+                + maxAttempts.getAsInt()
+                + "' is refused: allowed 1 or more, with --every");
       }
     }
 
-    /** Whether a completed run starts a period: an extra one must not move the next scheduled one. */
+    /**
+     * Whether a completed run starts a period: an extra one must not move the next scheduled one.
+     */
     boolean recordsCompletion() {
       return !force || schedule.filter(it -> it.anchor().isEmpty()).isEmpty();
     }

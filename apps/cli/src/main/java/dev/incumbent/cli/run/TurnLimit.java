@@ -20,7 +20,8 @@ import java.util.concurrent.TimeoutException;
  * and being granted a free election get extra time.
  *
  * <p>So does an election that dead processes block. Over a store, only a candidate that watches a
- * full lease can end it, so callers that all give up sooner would never run the command again (L-1).
+ * full lease can end it, so callers that all give up sooner would never run the command again
+ * (L-1).
  *
  * <p>Threads: for the one that waits; {@link #isReached} can block for a read.
  */

@@ -190,7 +190,9 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
       if (isJob && deniedMillis >= (login ? DENIED_LOGIN : DENIED_CALLS).toMillis()) {
         listener.gaveUp(
             CommandFailedException.of(
-                Failure.of(FailureCode.UNAVAILABLE, "'" + config.election() + "' is not run: " + health.why())));
+                Failure.of(
+                    FailureCode.UNAVAILABLE,
+                    "'" + config.election() + "' is not run: " + health.why())));
       }
     }
   }

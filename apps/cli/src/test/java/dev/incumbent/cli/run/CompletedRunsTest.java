@@ -1,12 +1,11 @@
 package dev.incumbent.cli.run;
 
-import java.util.OptionalInt;
-import dev.incumbent.client.job.JobSchedule;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.run.RunConfig.Repetition;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
@@ -23,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -37,9 +37,13 @@ import org.junit.jupiter.params.provider.EnumSource;
 class CompletedRunsTest {
   private static final ElectionName ELECTION = new ElectionName("backup");
   private static final Duration HOUR = Duration.ofHours(1);
-  private static final Repetition HOURLY = new Repetition(false, Optional.of(JobSchedule.every(HOUR)), false, OptionalInt.empty(), false);
-  private static final Repetition SKIPPING = new Repetition(false, Optional.of(JobSchedule.every(HOUR)), true, OptionalInt.empty(), false);
-  private static final Repetition ONCE = new Repetition(true, Optional.empty(), false, OptionalInt.empty(), false);
+  private static final Repetition HOURLY =
+      new Repetition(
+          false, Optional.of(JobSchedule.every(HOUR)), false, OptionalInt.empty(), false);
+  private static final Repetition SKIPPING =
+      new Repetition(false, Optional.of(JobSchedule.every(HOUR)), true, OptionalInt.empty(), false);
+  private static final Repetition ONCE =
+      new Repetition(true, Optional.empty(), false, OptionalInt.empty(), false);
 
   @TempDir Path folder;
   private Coordinator coordinator;
@@ -112,7 +116,14 @@ class CompletedRunsTest {
   /** Else a late takeover would take the next period's run away, and a long run be repeated. */
   @Test
   void aRunCountsFromWhenItsProcessWasStarted() throws Exception {
-    CompletedRuns waits = runs(new Repetition(false, Optional.of(JobSchedule.every(Duration.ofSeconds(2))), false, OptionalInt.empty(), false));
+    CompletedRuns waits =
+        runs(
+            new Repetition(
+                false,
+                Optional.of(JobSchedule.every(Duration.ofSeconds(2))),
+                false,
+                OptionalInt.empty(),
+                false));
     Instant started = Instant.now();
     ElectionView.Run run = new ElectionView.Run(new FencingToken(3), started.toEpochMilli());
     TimeUnit.SECONDS.sleep(2);

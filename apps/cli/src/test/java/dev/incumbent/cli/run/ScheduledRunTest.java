@@ -64,7 +64,9 @@ class ScheduledRunTest {
     assertThat(exit(start("d", nightly, "true"), 0)).isEmpty();
 
     assertThat(runs()).containsExactly("a", "c");
-    assertThat(command("show", "job")).contains("on c, succeeded", "on a, failed with exit code 77").doesNotContain("[job");
+    assertThat(command("show", "job"))
+        .contains("on c, succeeded", "on a, failed with exit code 77")
+        .doesNotContain("[job");
     JsonObject json = json();
     assertThat(json.get("failed").getAsBoolean()).isFalse();
     assertThat(json.get("overdue").getAsBoolean()).isFalse();
@@ -82,7 +84,8 @@ class ScheduledRunTest {
 
   @Test
   void aJobThatExitsWithZeroAfterASignalWasCutShort() throws Exception {
-    RunProcess run = start("a", "--every 1h", "", UNTIL_TERM.replace("while", "echo a >> runs; while"));
+    RunProcess run =
+        start("a", "--every 1h", "", UNTIL_TERM.replace("while", "echo a >> runs; while"));
     RunProcess.awaitIn(folder.resolve("runs"), "a");
     run.signal("TERM");
     assertThat(exit(run, 143)).contains("cut short by SIGTERM");
@@ -94,9 +97,11 @@ class ScheduledRunTest {
 
   @Test
   void aRunOverItsTimeLimitHasFailed() throws Exception {
-    assertThat(exit(start("a", "--every 1h --max-runtime 1s", UNTIL_TERM), 124)).contains("exceeded --max-runtime 1s");
+    assertThat(exit(start("a", "--every 1h --max-runtime 1s", UNTIL_TERM), 124))
+        .contains("exceeded --max-runtime 1s");
 
-    assertThat(json().getAsJsonObject("lastFailure").get("result").getAsString()).isEqualTo("timed-out");
+    assertThat(json().getAsJsonObject("lastFailure").get("result").getAsString())
+        .isEqualTo("timed-out");
     assertThat(json().get("lastRun").isJsonNull()).isTrue();
   }
 
@@ -104,8 +109,12 @@ class ScheduledRunTest {
   void theEndOfATenureIsNoLossAndCountsAsAnAttempt() throws Exception {
     RunProcess run = start("a", "--every 1h --max-tenure 1s --max-attempts 2", "sleep 600");
 
-    assertThat(exit(run, ExitCode.NO)).contains("maximum tenure of 1s", "2 of 2").doesNotContain("lost");
-    assertThat(command("show", "job")).contains("resigned: its maximum tenure is over").doesNotContain("lost");
+    assertThat(exit(run, ExitCode.NO))
+        .contains("maximum tenure of 1s", "2 of 2")
+        .doesNotContain("lost");
+    assertThat(command("show", "job"))
+        .contains("resigned: its maximum tenure is over")
+        .doesNotContain("lost");
   }
 
   @Test
@@ -179,7 +188,8 @@ class ScheduledRunTest {
     return start(host, options, "echo " + host + " >> runs; ", script);
   }
 
-  private RunProcess start(String host, String options, String first, String script) throws IOException {
+  private RunProcess start(String host, String options, String first, String script)
+      throws IOException {
     List<String> line = new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--as", host));
     line.addAll(List.of(options.split(" ", -1)));
     line.addAll(List.of("--", "sh", "-c", "cd " + folder + "; " + first + script));

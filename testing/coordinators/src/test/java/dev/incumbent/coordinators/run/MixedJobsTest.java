@@ -38,9 +38,11 @@ final class MixedJobsTest {
       raftPort = two.getLocalPort();
     }
     uri = "incumbent://" + address;
-    String words = "server --bootstrap --listen " + address + " --raft-port " + raftPort + " --data data";
+    String words =
+        "server --bootstrap --listen " + address + " --raft-port " + raftPort + " --data data";
     Process node =
-        new ProcessBuilder(RunnableJar.line(ReleasedJar.path(), List.of(), List.of(words.split(" ", -1))))
+        new ProcessBuilder(
+                RunnableJar.line(ReleasedJar.path(), List.of(), List.of(words.split(" ", -1))))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("node.log").toFile())
@@ -58,7 +60,8 @@ final class MixedJobsTest {
     PostgresServer server = PostgresServer.begin();
     try {
       uri = server.url(server.port()).replaceFirst("user=\\w+", "user=stranger");
-      assertThat(command(RunnableJar.JAR, 3, "run job --every 24h -- true")).contains("'job' is not run", "stranger");
+      assertThat(command(RunnableJar.JAR, 3, "run job --every 24h -- true"))
+          .contains("'job' is not run", "stranger");
     } finally {
       server.stop();
     }
@@ -69,7 +72,8 @@ final class MixedJobsTest {
     command(RunnableJar.JAR, 1, "run job --as new-1 --at 02:00 --zone UTC -- false");
     command(old, 0, "run job --as old-1 --every 24h -- true");
     assertThat(command(RunnableJar.JAR, 0, "show job"))
-        .contains("every 1d at 02:00 UTC", "on old-1, succeeded", "on new-1, failed with exit code 1")
+        .contains(
+            "every 1d at 02:00 UTC", "on old-1, succeeded", "on new-1, failed with exit code 1")
         .doesNotContain("FAILED");
 
     command(RunnableJar.JAR, 0, "run job --as new-2 --at 02:00 --zone UTC --force -- true");
