@@ -53,7 +53,7 @@ public final class Coordinators {
    * @throws IllegalArgumentException if no provider serves its scheme
    */
   public static Duration defaultTtl(String uri) {
-    return provider(CoordinatorUri.of(uri)).defaultTtl();
+    return provider(CoordinatorUri.of(Objects.requireNonNull(uri, "uri"))).defaultTtl();
   }
 
   /**
