@@ -56,7 +56,8 @@ final class JobOutput {
             : job.dueAt().isPresent() && job.lastSuccess().isEmpty()
                 ? "no run has ended yet"
                 : "ok";
-    return state + (due.isEmpty() ? "" : "; next run due at " + due);
+    boolean isDue = job.dueAt().filter(now::isAfter).isPresent();
+    return state + (due.isEmpty() ? "" : (isDue ? "; due since " : "; next run due at ") + due);
   }
 
   private static String line(JobRun run) {
