@@ -131,7 +131,7 @@ final class StoreReachability {
   /** What is answered while nothing can be changed. */
   static Failure unavailable(Optional<String> outOfReach, String message) {
     return outOfReach
-        .map(why -> Failure.of(FailureCode.NO_QUORUM, "the storage is out of reach: " + why))
+        .map(why -> Failure.of(FailureCode.NO_QUORUM, why))
         .orElseGet(() -> Failure.of(FailureCode.UNAVAILABLE, message));
   }
 }

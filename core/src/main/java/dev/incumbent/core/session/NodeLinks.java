@@ -118,7 +118,14 @@ final class NodeLinks {
 
   /** Why nothing could be asked, for people. */
   Failure unreachable() {
-    return leader.unreachable(byAddress.values());
+    Failure failure = leader.unreachable(byAddress.values());
+    // Only the built-in cluster suspects. A store has no nodes: its own error is the cause.
+    return step.settings().suspects() ? failure : Failure.of(failure.code(), storeTrouble());
+  }
+
+  private String storeTrouble() {
+    NodeLink store = byAddress.values().iterator().next();
+    return store.refusal.filter(it -> !store.isUp()).orElse(store.address() + " does not answer");
   }
 
   void learn(String address) {
@@ -151,6 +158,7 @@ final class NodeLinks {
     boolean soon = failure.code() == FailureCode.UNAVAILABLE;
     String why = "refused: " + failure.message();
     link.turnedDown = true;
+    link.refusal = Optional.of(failure.message());
     if (!soon && !why.equals(link.lastError())) {
       step.warn("node " + link.address() + " " + why);
     }
@@ -312,6 +320,7 @@ final class NodeLinks {
     private long heardAtNanos;
     private int silences;
     private boolean turnedDown;
+    private Optional<String> refusal = Optional.empty();
     private String lastError = "not connected yet";
 
     NodeLink(String address, long number, Backoff backoff) {

@@ -6,6 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "predecessor",
     synopsisSubcommandLabel = "COMMAND",
-    description = "What an operator states about ended leaderships.",
+    description = "Changes what is remembered of ended leaderships.",
     subcommands = PredecessorForgetCommand.class)
 public final class PredecessorCommand {}

@@ -125,7 +125,7 @@ final class CoordinatorChecks {
     }
     probe.delete();
     findings.accept(Finding.ok(Check.WRITE, "won and released '" + ProbeElection.NAME + "'"));
-    findings.accept(timing.roundTrip(won.writes()));
+    findings.accept(timing.roundTrip(won.reads(), won.changes()));
     return Optional.of(won);
   }
 

@@ -6,6 +6,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
@@ -21,15 +22,17 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
+import java.util.function.IntFunction;
 
 /**
- * Wins an election of its own, times some writes in it, and deletes it. The name is fixed, so the
+ * Wins an election of its own, times some calls in it, and deletes it. The name is fixed, so the
  * next probe cleans up after one that was killed, and a store keeps at most one record.
  */
 final class ProbeElection {
   static final ElectionName NAME = new ElectionName("incumbent-doctor");
 
-  private static final int WRITES = 5;
+  private static final int SAMPLES = 3;
+  private static final long POLL_MILLIS = 100;
 
   private final Coordinator coordinator;
   private final CountDownLatch granted = new CountDownLatch(1);
@@ -40,7 +43,7 @@ final class ProbeElection {
    *
    * @param clockAhead how far this host's clock is ahead of the one that dated the grant
    */
-  record Won(List<Duration> writes, Optional<Duration> clockAhead) {}
+  record Won(List<Duration> reads, List<Duration> changes, Optional<Duration> clockAhead) {}
 
   ProbeElection(Coordinator coordinator) {
     this.coordinator = coordinator;
@@ -70,10 +73,21 @@ final class ProbeElection {
                     won.completeExceptionally(thrown == null ? stopped("it ended early") : thrown);
                     granted.countDown();
                   });
-      if (!granted.await(patience.toMillis(), TimeUnit.MILLISECONDS)) {
+      awaitGrant(patience);
+      return Waiting.on(won);
+    }
+  }
+
+  /** A coordinator that is available and still names an obstacle has denied the write. */
+  private void awaitGrant(Duration patience) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (!granted.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
+      CoordinatorHealth health = coordinator.health();
+      boolean denied =
+          health.state() == CoordinatorHealth.State.AVAILABLE && !health.why().isEmpty();
+      if (denied || System.nanoTime() - startNanos > patience.toNanos()) {
         throw stopped("it was not granted within " + patience.toMillis() + " ms");
       }
-      return Waiting.on(won);
     }
   }
 
@@ -88,14 +102,21 @@ final class ProbeElection {
   private void lead(Leadership leadership, Instant start) {
     granted.countDown();
     Instant now = Instant.now();
-    List<Duration> writes = new ArrayList<>();
-    for (int i = 0; i < WRITES; i++) {
-      long startNanos = System.nanoTime();
-      Waiting.on(coordinator.elections().recordRun(leadership, now.plusMillis(i)));
-      writes.add(Duration.ofNanos(System.nanoTime() - startNanos));
-    }
     Optional<Instant> grant = holder().map(it -> Instant.ofEpochMilli(it.grantedAtMillis()));
-    won.complete(new Won(writes, grant.map(at -> TimingChecks.offset(start, at, now))));
+    List<Duration> reads = timed(i -> coordinator.elections().find(NAME, Freshness.LINEARIZABLE));
+    List<Duration> changes =
+        timed(i -> coordinator.elections().recordRun(leadership, now.plusMillis(i)));
+    won.complete(new Won(reads, changes, grant.map(at -> TimingChecks.offset(start, at, now))));
+  }
+
+  private static List<Duration> timed(IntFunction<CompletableFuture<?>> call) {
+    List<Duration> times = new ArrayList<>();
+    for (int i = 0; i < SAMPLES; i++) {
+      long startNanos = System.nanoTime();
+      Waiting.on(call.apply(i));
+      times.add(Duration.ofNanos(System.nanoTime() - startNanos));
+    }
+    return times;
   }
 
   /** Deletes the election, unless another probe is in it: then that one does. */

@@ -6,6 +6,7 @@ import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 
@@ -25,30 +26,36 @@ record TimingChecks(LeaseTimings timings) {
     return remote.isAfter(after) ? Duration.between(remote, after) : Duration.ZERO;
   }
 
-  /** Judges durations of writes by the median; a single slow one is only a warning. */
-  Finding roundTrip(List<Duration> writes) {
-    List<Duration> sorted = writes.stream().sorted().toList();
-    Duration median = sorted.get(sorted.size() / 2);
-    Duration slowest = sorted.get(sorted.size() - 1);
+  /**
+   * Judges the medians; a single slow change is only a warning. A store's call is given up after
+   * the limit. A read is one call, and a change up to two.
+   */
+  Finding roundTrip(List<Duration> reads, List<Duration> changes) {
+    Duration call = Collections.max(List.of(median(reads), median(changes).dividedBy(2)));
+    Duration slowest = Collections.max(changes);
     Duration limit =
         StoreCoordinators.callTimeout(new ClientConfig(timings, "doctor", Optional.empty()));
     String detail =
-        "a write takes %d ms (slowest of %d: %d ms); a TTL of %d ms allows %d ms"
+        "a read takes %d ms and a change %d ms (slowest: %d ms); a TTL of %d ms allows %d ms per call"
             .formatted(
-                median.toMillis(),
-                sorted.size(),
+                median(reads).toMillis(),
+                median(changes).toMillis(),
                 slowest.toMillis(),
                 timings.ttl().toMillis(),
                 limit.toMillis());
     String remedy =
         "Use a TTL of at least %d s, or a closer or less loaded coordinator."
-            .formatted(slowest.multipliedBy(8).toSeconds() + 1);
-    if (median.compareTo(limit) >= 0) {
+            .formatted(Collections.max(List.of(slowest, call)).multipliedBy(4).toSeconds() + 1);
+    if (call.compareTo(limit) >= 0) {
       return Finding.fail(Check.ROUND_TRIP, detail, remedy);
     }
-    return slowest.multipliedBy(2).compareTo(limit) > 0
+    return slowest.compareTo(limit) > 0
         ? Finding.warn(Check.ROUND_TRIP, detail, remedy)
         : Finding.ok(Check.ROUND_TRIP, detail);
+  }
+
+  private static Duration median(List<Duration> times) {
+    return times.stream().sorted().toList().get(times.size() / 2);
   }
 
   /** A pause that begins just before a renewal must end before the lease's deadline. */

@@ -76,6 +76,9 @@ final class PostgresDoctorTest {
     CommandLineRun status = CommandLineRun.at(as("nobody"), "status");
     assertThat(status.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(status.out()).contains("\"nobody\"").doesNotContainIgnoringCase("quorum");
+    assertThat(CommandLineRun.at(as("nobody"), "list", "--timeout", "5s").err())
+        .contains("\"nobody\"")
+        .doesNotContain("no node");
   }
 
   @Test

@@ -18,10 +18,16 @@ final class TimingChecksTest {
   private final TimingChecks checks = new TimingChecks(LeaseTimings.ofTtl(Duration.ofSeconds(4)));
 
   @ParameterizedTest
-  @CsvSource({"10, 500, OK", "10, 3000, WARN", "999, 999, WARN", "1000, 1000, FAIL"})
-  void aWriteMayTakeAQuarterOfTheTtl(long median, long slowest, Grade grade) {
-    List<Duration> writes = List.of(ofMillis(slowest), ZERO, ofMillis(median));
-    assertThat(checks.roundTrip(writes).grade()).isEqualTo(grade);
+  @CsvSource({
+    "10, 10, 1000, OK",
+    "10, 10, 3000, WARN",
+    "999, 1999, 1999, WARN",
+    "1000, 10, 10, FAIL",
+    "10, 2000, 2000, FAIL"
+  })
+  void aCallMayTakeAQuarterOfTheTtl(long read, long change, long slowest, Grade grade) {
+    List<Duration> changes = List.of(ofMillis(slowest), ZERO, ofMillis(change));
+    assertThat(checks.roundTrip(List.of(ofMillis(read)), changes).grade()).isEqualTo(grade);
   }
 
   @ParameterizedTest
