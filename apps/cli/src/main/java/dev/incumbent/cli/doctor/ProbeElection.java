@@ -78,13 +78,10 @@ final class ProbeElection {
     }
   }
 
-  /** A coordinator that is available and still names an obstacle has denied the write. */
   private void awaitGrant(Duration patience) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (!granted.await(POLL_MILLIS, TimeUnit.MILLISECONDS)) {
-      CoordinatorHealth health = coordinator.health();
-      boolean denied =
-          health.state() == CoordinatorHealth.State.AVAILABLE && !health.why().isEmpty();
+      boolean denied = coordinator.health().problem() == CoordinatorHealth.Problem.DENIED;
       if (denied || System.nanoTime() - startNanos > patience.toNanos()) {
         throw stopped("it was not granted within " + patience.toMillis() + " ms");
       }
