@@ -23,10 +23,13 @@ import java.lang.reflect.Modifier;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.LocalTime;
+import java.time.ZoneId;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
@@ -41,6 +44,9 @@ final class NullsTest {
           Map.entry(int.class, 1),
           Map.entry(Duration.class, Duration.ofSeconds(1)),
           Map.entry(Instant.class, Instant.EPOCH),
+          Map.entry(LocalTime.class, LocalTime.NOON),
+          Map.entry(ZoneId.class, ZoneId.of("UTC")),
+          Map.entry(Optional.class, Optional.empty()),
           Map.entry(Bytes.class, Bytes.EMPTY),
           Map.entry(List.class, List.of()),
           Map.entry(ElectionName.class, new ElectionName("mail")),
