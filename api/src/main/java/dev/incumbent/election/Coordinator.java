@@ -1,6 +1,7 @@
 package dev.incumbent.election;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
@@ -37,6 +38,14 @@ public interface Coordinator extends AutoCloseable {
   CoordinatorHealth health();
 
   /**
+   * Shows in this client's {@link #health} that the job of an election is overdue. It stores
+   * nothing in the coordinator. Never blocks.
+   *
+   * @param why one sentence that names the job; empty when it is no longer overdue
+   */
+  default void reportOverdue(ElectionName election, Optional<String> why) {}
+
+  /**
    * Tells {@code observer} what the coordinator can do: at once, and whenever that changes, {@code
    * CLOSED} last. On a thread of its own, under no lock; while one call runs, what is overtaken by
    * a newer state is not told.
@@ -47,6 +56,17 @@ public interface Coordinator extends AutoCloseable {
 
   /** What each node says of itself: one entry a node that is known, in order of address. */
   List<NodeReport> nodes();
+
+  /**
+   * Logs in to the backend and reads its durability settings, for {@code incumbent doctor}. Blocks
+   * for a few round trips, and changes no election. The built-in cluster answers without a call.
+   *
+   * @throws dev.incumbent.error.StoreDeniedException if the backend rejects the login
+   * @throws dev.incumbent.error.IncumbentException if it cannot be reached or used
+   */
+  default BackendReport inspect() {
+    return BackendReport.unknown("");
+  }
 
   /**
    * Closes every candidacy in the safe order (S-5), then the session. Idempotent. Blocks as long as

@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
@@ -42,6 +43,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Supplier;
 
 /**
  * A coordinator that is reached by a session, as the application sees it.
@@ -56,6 +58,7 @@ public final class SessionCoordinator implements Coordinator {
   private final CoordinatorCapabilities capabilities;
   private final Collection<String> addresses;
   private final SessionClient client;
+  private final Supplier<BackendReport> inspection;
 
   /**
    * A coordinator that is reached by that client.
@@ -64,6 +67,20 @@ public final class SessionCoordinator implements Coordinator {
    */
   public SessionCoordinator(
       CoordinatorCapabilities capabilities, Collection<String> addresses, SessionClient client) {
+    this(capabilities, addresses, client, () -> BackendReport.unknown(""));
+  }
+
+  /**
+   * A coordinator whose backend can be inspected.
+   *
+   * @param inspection implements {@link #inspect}
+   */
+  public SessionCoordinator(
+      CoordinatorCapabilities capabilities,
+      Collection<String> addresses,
+      SessionClient client,
+      Supplier<BackendReport> inspection) {
+    this.inspection = inspection;
     this.capabilities = capabilities;
     this.addresses = addresses;
     this.client = client;
@@ -96,6 +113,12 @@ public final class SessionCoordinator implements Coordinator {
   }
 
   @Override
+  public void reportOverdue(ElectionName election, Optional<String> why) {
+    client.reportOverdue(
+        Objects.requireNonNull(election, "election"), Objects.requireNonNull(why, "why"));
+  }
+
+  @Override
   public Observation observeHealth(Consumer<CoordinatorHealth> observer) {
     return client.observeHealth(Objects.requireNonNull(observer, "observer"));
   }
@@ -109,6 +132,11 @@ public final class SessionCoordinator implements Coordinator {
       askUnasked(reports);
     }
     return List.copyOf(reports.values());
+  }
+
+  @Override
+  public BackendReport inspect() {
+    return inspection.get();
   }
 
   @Override

@@ -22,7 +22,9 @@ import dev.incumbent.cli.command.SchemaCommand;
 import dev.incumbent.cli.command.ShowCommand;
 import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
+import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.gameday.GamedayCommand;
+import dev.incumbent.cli.monitor.ExporterCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
 import java.util.ArrayList;
@@ -39,10 +41,12 @@ final class Commands {
           ServerCommand.class,
           DevCommand.class,
           StatusCommand.class,
+          DoctorCommand.class,
           ListCommand.class,
           ShowCommand.class,
           ObserveCommand.class,
           WaitCommand.class,
+          ExporterCommand.class,
           HandoverCommand.class,
           RevokeCommand.class,
           PauseCommand.class,

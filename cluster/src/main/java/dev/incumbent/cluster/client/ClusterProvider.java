@@ -4,6 +4,7 @@ import dev.incumbent.client.Clocks;
 import dev.incumbent.client.SessionClient;
 import dev.incumbent.client.SessionCoordinator;
 import dev.incumbent.core.session.ClientSettings;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorCapabilities;
 import dev.incumbent.lease.LeaseTimings;
@@ -59,7 +60,8 @@ public final class ClusterProvider implements CoordinatorProvider {
           CAPABILITIES,
           addresses,
           SessionClient.start(
-              settings, clocks, random, tell -> new ClientConnections(addresses, tell)));
+              settings, clocks, random, tell -> new ClientConnections(addresses, tell)),
+          () -> BackendReport.durable("a majority of the nodes syncs every write to disk"));
     }
   }
 }

@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.consul;
 
 import dev.incumbent.coordinators.consul.ConsulAgent.Reply;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -79,6 +80,13 @@ final class ConsulLeaseStore implements LeaseStore {
   @Override
   public StoreCapabilities capabilities() {
     return CAPABILITIES;
+  }
+
+  @Override
+  public BackendReport inspect() {
+    var unused = clusterId();
+    return BackendReport.unknown(
+        "Make sure that the Consul servers do not run with -dev, which keeps nothing on disk.");
   }
 
   @Override

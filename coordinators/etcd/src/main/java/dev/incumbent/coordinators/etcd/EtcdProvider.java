@@ -4,8 +4,8 @@ import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
+import dev.incumbent.spi.Secrets;
 import java.net.URI;
-import java.util.Optional;
 
 /**
  * Connects to elections in an etcd cluster: {@code etcd://HOST:PORT,HOST:PORT/PREFIX}.
@@ -15,7 +15,7 @@ import java.util.Optional;
  * <p>Threads: safe for use by any thread.
  */
 public final class EtcdProvider implements CoordinatorProvider {
-  /** Where a password may be that is not in the URI. */
+  /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_ETCD_PASSWORD";
 
   @Override
@@ -25,7 +25,7 @@ public final class EtcdProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    EtcdAddress address = EtcdAddress.of(uri, Optional.ofNullable(System.getenv(PASSWORD)));
+    EtcdAddress address = EtcdAddress.of(uri, Secrets.fromEnvironment(PASSWORD, System.getenv()));
     EtcdLeaseStore store =
         new EtcdLeaseStore(
             address, StoreCoordinators.callTimeout(config), EtcdLeaseStore.CAPABILITIES);

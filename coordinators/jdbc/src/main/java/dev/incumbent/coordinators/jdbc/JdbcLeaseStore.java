@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -115,6 +116,23 @@ final class JdbcLeaseStore implements LeaseStore {
     return known.isPresent()
         ? known.get()
         : reading(session -> cluster.orElseThrow(), "the elections");
+  }
+
+  /** Uses a connection of its own and no table, so that only the login can be denied. */
+  @Override
+  public BackendReport inspect() {
+    try {
+      Connection connection = address.connect(timeouts);
+      try {
+        return dialect.inspect(connection);
+      } finally {
+        ConnectionPool.end(connection);
+      }
+    } catch (SQLException e) {
+      throw dialect.isDenied(e)
+          ? new StoreDeniedException(address.explain(e), e)
+          : new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, address.explain(e)), e);
+    }
   }
 
   @Override

@@ -4,6 +4,7 @@ import dev.incumbent.client.store.StoreCoordinators;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
+import dev.incumbent.spi.Secrets;
 import java.net.URI;
 import java.util.List;
 import java.util.Objects;
@@ -22,7 +23,7 @@ import javax.sql.DataSource;
  * <p>Threads: safe for use by any thread.
  */
 public final class JdbcProvider implements CoordinatorProvider {
-  /** Where a password may be that is not in the URI. */
+  /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
   static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 
   @Override
@@ -32,7 +33,7 @@ public final class JdbcProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    Optional<String> password = Optional.ofNullable(System.getenv(PASSWORD));
+    Optional<String> password = Secrets.fromEnvironment(PASSWORD, System.getenv());
     return connect(JdbcAddress.of(uri, password), config);
   }
 

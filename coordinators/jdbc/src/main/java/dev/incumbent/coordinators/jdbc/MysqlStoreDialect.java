@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -9,6 +10,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Locale;
@@ -221,6 +223,25 @@ final class MysqlStoreDialect implements StoreDialect {
 
   private static boolean isOn(Map<String, String> settings, String name) {
     return !settings.getOrDefault(name, "OFF").equals("OFF");
+  }
+
+  @Override
+  public BackendReport inspect(Connection connection) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      String lossy = lossySettings(settings(statement));
+      BackendReport report =
+          lossy.isEmpty()
+              ? BackendReport.durable("every commit is flushed to disk; replicas are not checked")
+              : BackendReport.atRisk(
+                  lossy + ": a crash of the server's host can lose committed writes",
+                  "Set innodb_flush_log_at_trx_commit = 1 and sync_binlog = 1.");
+      try (ResultSet rows =
+          statement.executeQuery(
+              "SELECT TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000")) {
+        rows.next();
+        return report.at(Instant.ofEpochMilli(rows.getLong(1)));
+      }
+    }
   }
 
   private void warnOfDurability(Map<String, String> settings) {
