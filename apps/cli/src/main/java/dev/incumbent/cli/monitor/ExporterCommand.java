@@ -2,23 +2,21 @@ package dev.incumbent.cli.monitor;
 
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.http.AddressConverter;
 import dev.incumbent.cli.http.HttpPage;
 import dev.incumbent.cli.http.HttpPages;
+import dev.incumbent.cli.http.ListenOptions;
 import dev.incumbent.cli.output.Output;
-import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.election.Coordinator;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code exporter}: serves Prometheus metrics of all elections until it is stopped. */
@@ -32,13 +30,7 @@ public final class ExporterCommand implements Callable<Integer> {
   /** How much longer than the interval a refresh may take before its predecessor is outdated. */
   private static final Duration SLOW_READ = Duration.ofSeconds(30);
 
-  @Option(
-      names = "--http",
-      required = true,
-      paramLabel = "HOST:PORT",
-      converter = AddressConverter.class,
-      description = "Serve /metrics, /health and /ready at this address.")
-  private @Nullable Address http;
+  @Mixin private final ListenOptions http = new ListenOptions();
 
   @Option(
       names = "--prefix",
@@ -65,13 +57,12 @@ public final class ExporterCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--interval '" + interval.toMillis() + "ms' is refused: allowed 100ms or more");
     }
-    Address address = Objects.requireNonNull(http);
     Output output = options.output();
     try (Coordinator coordinator = options.connect()) {
       ElectionMonitor monitor = new ElectionMonitor(coordinator, prefix, interval.plus(SLOW_READ));
-      HttpPages pages = HttpPages.serve(address, routes(monitor));
+      HttpPages pages = http.serve(routes(monitor));
       try (pages) {
-        output.note("serving http://" + address + "/metrics");
+        output.note("serving " + http.url() + "/metrics");
         boolean failing = false;
         while (true) {
           monitor.refresh();
