@@ -30,7 +30,9 @@ import java.util.function.Consumer;
  * dev.incumbent.error.LeadershipLostException} if what was read and written here so far is not what
  * others read and write any more: who leads by it is told to stop at once. Any other exception is
  * taken as an unknown outcome. When in doubt it is unknown: the protocol finds its own write by a
- * mark in the record.
+ * mark in the record. Two kinds of {@code UnavailableException} say more: {@link
+ * dev.incumbent.error.StoreDeniedException} for a rejected login or a missing privilege, and {@link
+ * dev.incumbent.error.StoreThrottledException} for a request to wait.
  *
  * <p>How to write one, with a class to begin from: {@code docs/new-coordinator.md}. What it must
  * pass: the {@code LeaseStoreKit}.
@@ -119,12 +121,26 @@ public interface LeaseStore extends AutoCloseable {
   List<ElectionName> list(String prefix, String after, int limit);
 
   /**
+   * Makes the cheapest request that shows that the storage can serve a read now, and fails as a
+   * read does. A client that leads nothing calls it up to once per renewal. Override it if listing
+   * is expensive, or needs a privilege that a candidate may lack.
+   */
+  default void ping() {
+    List<ElectionName> unused = list("", "", 1);
+  }
+
+  /**
    * Calls {@code changed} soon after a record was changed by any client, on a thread of the
    * store's; at least once a change while {@link StoreCapabilities#pushes} holds and the connection
    * lives. A hint only: the protocol polls too. Called once, before any other call that contacts
    * the storage, and returns without waiting for it. Does nothing if the storage cannot.
    */
   void onChange(Consumer<ElectionName> changed);
+
+  /** The locks that fast failover needs, if the store has them; the same object on each call. */
+  default Optional<LivenessLocks> livenessLocks() {
+    return Optional.empty();
+  }
 
   /**
    * Frees what the store holds: connections and threads, too. Idempotent. Changes no record. Calls

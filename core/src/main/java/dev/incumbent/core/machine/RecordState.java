@@ -183,6 +183,13 @@ public final class RecordState {
             });
   }
 
+  /** An advisory text that the holder stored with its last write; earlier versions store none. */
+  public Optional<String> holderHint(String hint) {
+    return lease()
+        .flatMap(lease -> state.tables().session(lease.session()))
+        .flatMap(session -> HolderHints.read(session, hint));
+  }
+
   /** The current leadership, if it must end before its lease. */
   public Optional<StateView.Withdrawn> withdrawn() {
     for (StateView.Withdrawn one : state.withdrawn()) {
@@ -223,6 +230,14 @@ public final class RecordState {
         .election(name)
         .ifPresent(e -> e.queue().values().forEach(candidate -> order.add(candidate.session())));
     return List.copyOf(order);
+  }
+
+  /** The longest TTL among the sessions whose candidates wait; 0 if none does. */
+  public long longestWaiterTtlMillis() {
+    return turns().stream()
+        .mapToLong(id -> state.tables().session(id).orElseThrow().ttlMillis())
+        .max()
+        .orElse(0);
   }
 
   /** Whether that candidate waits, or leads. */
@@ -301,7 +316,8 @@ public final class RecordState {
 
   /**
    * This record, which went back, with what {@code seen} knows better: each of that holder's
-   * leaderships that it lost has ended, {@code RESTORED}, and not cleanly.
+   * leaderships that it lost has ended, {@code RESTORED}, and not cleanly; a completed run, a pause
+   * and a resumption are kept.
    */
   public RecordState healedBy(RecordState seen, long atMillis) {
     return RecordMachine.heal(this, seen, atMillis);

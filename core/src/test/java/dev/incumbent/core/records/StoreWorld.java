@@ -11,7 +11,9 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 
 /**
  * Clients around one storage in virtual time: each call takes 1 ms unless it is told otherwise, and
@@ -28,9 +30,11 @@ final class StoreWorld {
   private final TreeMap<ElectionName, Optional<StoredRecord>> before = new TreeMap<>();
   private final List<StoreClient> clients = new ArrayList<>();
   private final TreeMap<Long, List<Runnable>> agenda = new TreeMap<>();
+  private final Set<Long> locks = new TreeSet<>();
   private final Random random;
   private long nowNanos;
   private boolean away;
+  private boolean notifies;
   private Optional<String> server = Optional.empty();
   private StoreCapabilities capabilities =
       new StoreCapabilities(false, Duration.ofMillis(POLL_MILLIS), Duration.ofMillis(500));
@@ -70,6 +74,18 @@ final class StoreWorld {
             true);
   }
 
+  /** Clients that come from now on are told that changes are notified, with that fallback poll. */
+  void saysThatItPushes(long pollMillis) {
+    capabilities =
+        new StoreCapabilities(true, Duration.ofMillis(pollMillis), capabilities.smallestLease());
+    notifies(true);
+  }
+
+  /** Whether notifications arrive. */
+  void notifies(boolean value) {
+    notifies = value;
+  }
+
   /** From now on a longer body is a failure of the test. */
   void takes(int bytes) {
     takesBytes = bytes;
@@ -78,6 +94,11 @@ final class StoreWorld {
   /** Nobody reaches the storage. */
   void away(boolean value) {
     away = value;
+  }
+
+  /** The liveness locks that are held. */
+  Set<Long> locks() {
+    return locks;
   }
 
   boolean isAway() {
@@ -178,6 +199,10 @@ final class StoreWorld {
     }
     before.put(action.election(), now);
     records.put(action.election(), action.next());
+    if (notifies) {
+      StoreEvent changed = new StoreEvent.Changed(action.election());
+      clients.forEach(client -> at(nowNanos + MILLI, () -> client.on(changed)));
+    }
     return true;
   }
 }

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
@@ -155,18 +156,79 @@ final class DatabaseRunTest {
     assertThat(Files.size(folder.resolve("a"))).as("after it went on").isEqualTo(linesOfA);
   }
 
+  /** The test locks the database whenever the job has started, as a dump would. */
+  @Test
+  void givesUpAJobThatLosesItsLeaseInEveryRun() throws Exception {
+    Path runs = folder.resolve("runs");
+    String job = "echo began >>" + runs + "; sleep 600";
+    String run = "run dump --once --ttl 3s --grace 200ms --coordinator " + uri + " -- sh -c";
+    List<String> arguments = new ArrayList<>(List.of(run.split(" ")));
+    arguments.add(job);
+    try (RunProcess process =
+        RunProcess.start(folder.resolve("a.log"), arguments.toArray(String[]::new))) {
+      for (int count = 1; count <= 3; count++) {
+        RunProcess.awaitIn(runs, "began\n".repeat(count));
+        try (Connection connection = DriverManager.getConnection(uri + "?busy_timeout=30000");
+            Statement statement = connection.createStatement()) {
+          statement.execute("BEGIN IMMEDIATE");
+          int stopped = count;
+          Await.until(() -> process.text().split("the command was ended", -1).length > stopped);
+        }
+      }
+      assertThat(process.exitCode()).isEqualTo(ExitCode.LEADERSHIP_LOST);
+      assertThat(process.text()).contains("giving up").contains("--single-transaction");
+      assertThat(Files.readAllLines(runs)).hasSize(3);
+    }
+  }
+
   @Test
   void l4_handsOverAndRevokes() throws Exception {
     startTwo();
     CommandLineRun handed = handOverToB();
     assertThat(handed.exitCode()).as(handed.err() + logs()).isZero();
     awaitLines("b");
-    assertThat(command("wait", "job", "--holder", "b").exitCode()).isZero();
+    CommandLineRun waited = command("wait", "job", "--holder", "b");
+    assertThat(waited.exitCode()).isZero();
+    assertThat(waited.out().strip()).matches("b [0-9]+");
+    assertThat(waited.err()).contains("last renewal");
     assertThat(command("status").out()).contains("quorum, ready leader jdbc:sqlite:");
     String token = Files.readAllLines(folder.resolve("b")).get(0);
     CommandLineRun revoked = command("revoke", "job", "--token", token, "--timeout", "60s");
     assertThat(revoked.exitCode()).as(revoked.err() + logs()).isZero();
     assertThat(command("show", "job").out()).contains("handed-over").contains("revoked");
+  }
+
+  private void crashTheOnlyCandidate() throws Exception {
+    start("a");
+    awaitLines("a");
+    started.get(0).destroyForcibly().waitFor();
+  }
+
+  @Test
+  void l1_showsADeadHolderAsOverdueAndReplacesItDespiteAShortWait() throws Exception {
+    crashTheOnlyCandidate();
+    Await.until(() -> command("list").out().contains("overdue: held by a with token 1"));
+    assertThat(command("show", "job").out()).contains(" s ago (probably dead)");
+    assertThat(command("list", "--json").out())
+        .contains("\"overdue\":true")
+        .containsPattern("\"renewalAgeMillis\":[0-9]{4,}");
+    assertThat(command("wait", "job", "--timeout", "2s").exitCode())
+        .isEqualTo(ExitCode.UNREACHABLE);
+
+    String run = "run job --wait 5s --coordinator " + uri + " -- true";
+    try (RunProcess caller = RunProcess.start(folder.resolve("b.log"), run.split(" "))) {
+      assertThat(caller.exitCode()).as(caller.text()).isZero();
+      assertThat(caller.text()).contains("waiting beyond the limit", "with token 2");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"revoke job --token 1", "pause job --revoke", "delete-election job"})
+  void l1_operatorNeedsNoCandidateToEndADeadHoldersLease(String words) throws Exception {
+    crashTheOnlyCandidate();
+    CommandLineRun run = CommandLineRun.of((words + " --coordinator " + uri).split(" "));
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    assertThat(command("list").out()).doesNotContain("token 1");
   }
 
   /** A successor has 300 ms here (L-4). One that a busy machine keeps longer is passed over. */

@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.records.RecordCoordinator;
 import dev.incumbent.core.records.StoreAction;
 import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.store.StoreCapabilities;
@@ -250,6 +251,17 @@ final class PrivateNode implements SimWire {
               new StoreEvent.Listed(
                   action.call(), records.list(action.prefix(), action.after(), action.limit()));
       calls.begin(new SimRecordCalls.Call(action.call(), false, done, done));
+    }
+
+    /** The simulated store has no liveness locks. */
+    @Override
+    public void probeLocks(StoreAction.ProbeLocks action) {
+      tell(new StoreEvent.LocksProbed(action.call(), Optional.empty()));
+    }
+
+    @Override
+    public void reportDenial(StoreAction.ReportDenial action) {
+      client.tell(new ClientEvent.Denied(action.cause()));
     }
 
     @Override

@@ -58,7 +58,7 @@ class UndoneLinesTest {
         new UndoneLines(
             "dev/incumbent/core/records/RecordSync",
             folder,
-            "if (!desk.capabilities().staleReads()) {",
+            "if (!step.capabilities().staleReads()) {",
             "if (sentNanos != 0) {"));
   }
 
@@ -86,6 +86,39 @@ class UndoneLinesTest {
             folder,
             "new Beat(it.session(), it.beat())",
             "new Beat(it.session(), 0)"));
+  }
+
+  @Test
+  void records_eachDeadWaiterCostsATurn() throws Exception {
+    convicts(
+        1,
+        300,
+        "L-1",
+        new UndoneLines(
+            "dev/incumbent/core/records/TakeoverOrder", folder, " / others.size();", ";"));
+  }
+
+  @Test
+  void records_aCallerNeverWatchesAnOverdueHolder() throws Exception {
+    convicts(
+        1,
+        300,
+        "L-1",
+        new UndoneLines(
+            "dev/incumbent/core/records/DeadProcessWatch", folder, "stamp.isStalled();", "false;"));
+  }
+
+  @Test
+  void records_anOperatorDoesNotWatchWhatItRevoked() throws Exception {
+    convicts(
+        1,
+        300,
+        "L-1",
+        new UndoneLines(
+            "dev/incumbent/core/records/DeadProcessWatch",
+            folder,
+            "revoked.isPresent() && ",
+            "false && "));
   }
 
   @Test
