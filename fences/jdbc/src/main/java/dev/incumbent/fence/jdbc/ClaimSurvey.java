@@ -21,7 +21,8 @@ final class ClaimSurvey {
 
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
-  private final AtomicBoolean warned = new AtomicBoolean();
+  private final AtomicBoolean warnedOfRivals = new AtomicBoolean();
+  private final AtomicBoolean warnedOfPeers = new AtomicBoolean();
 
   private volatile boolean done;
   private volatile @Nullable EvictionReach reach;
@@ -53,13 +54,40 @@ final class ClaimSurvey {
         warnOfRivals(dialect.rivalSchemas(claims));
       }
       done = true;
+      // Last, and not repeated after an error: access to the list of sessions may be revoked.
+      if (mayDropIdleLimit()) {
+        warnOfPeers(dialect.blockedPeers(claims));
+      }
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
     }
   }
 
+  private boolean mayDropIdleLimit() {
+    EvictionReach known = reach;
+    return !config.keepIdleTimeout()
+        && known != null
+        && !known.condition().equals(EvictionReach.NO_SESSION);
+  }
+
+  /**
+   * Only a warning: the idle timeout would end healthy jobs because some other program connects.
+   */
+  private void warnOfPeers(List<String> roles) {
+    if (!roles.isEmpty() && warnedOfPeers.compareAndSet(false, true)) {
+      String message =
+          "These connected roles can claim the fence but cannot end this replica's database"
+              + " sessions: %s. If other replicas log in as one of them, a leader that pauses inside"
+              + " a transaction blocks its successor until its connection ends. In that case, grant"
+              + " pg_signal_backend to the role of every replica, or %s.";
+      LOG.log(
+          Level.WARNING,
+          message.formatted(String.join(", ", roles), FenceRefusals.KEEP_THE_IDLE_TIMEOUT));
+    }
+  }
+
   private void warnOfRivals(List<String> others) {
-    if (!others.isEmpty() && warned.compareAndSet(false, true)) {
+    if (!others.isEmpty() && warnedOfRivals.compareAndSet(false, true)) {
       String message =
           "The fence uses the table incumbent_fence in schema %s, but it also exists in schema %s."
               + " Replicas whose search_path leads to different tables do not fence each other:"

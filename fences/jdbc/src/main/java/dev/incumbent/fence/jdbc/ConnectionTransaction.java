@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.ElectionRows.ElectionRow;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
 import java.lang.System.Logger;
@@ -103,8 +104,8 @@ final class ConnectionTransaction {
       return held;
     }
     writer = worker;
+    boolean adopts = row == null && hasUnfencedWork;
     try {
-      boolean adopts = row == null && hasUnfencedWork;
       ElectionRow free = row == null ? rows.take(target, worker) : row;
       row = free;
       LockedFence lock = free.fence().hold(target, mayBeReadOnly);
@@ -114,8 +115,24 @@ final class ConnectionTransaction {
       held = lock;
       return lock;
     } catch (SQLException | IncumbentException e) {
-      throw failed(e);
+      Exception reason = failed(e);
+      if (adopts && isRowBehindOnlyInSnapshot(e, reason, worker)) {
+        reason = FenceRefusals.snapshotBeforeClaim(worker).toException();
+        refusal = reason;
+      }
+      throw reason;
     }
+  }
+
+  /**
+   * A read-only transaction reads the row from its snapshot. If that is older than the claim, the
+   * fence seems to have gone back, but a fresh read finds no fault.
+   */
+  private static boolean isRowBehindOnlyInSnapshot(
+      Exception found, Exception explained, FencedWriter worker) {
+    return found instanceof LeadershipLostException
+        && explained == found
+        && worker.remaining().get().toMillis() > 0;
   }
 
   /** The lock, or its marker, may have been rolled back: the next use checks again. */

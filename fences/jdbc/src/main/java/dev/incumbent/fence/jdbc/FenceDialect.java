@@ -53,6 +53,14 @@ sealed interface FenceDialect
   /** Which sessions a claim on this connection can end. Does not need the table. */
   EvictionReach evictionReach(Connection claims) throws SQLException;
 
+  /**
+   * Other users that are connected now and could claim, but could not end a session of this
+   * connection's user. They may be other replicas.
+   */
+  default List<String> blockedPeers(Connection claims) throws SQLException {
+    return List.of();
+  }
+
   /** The schema in which this connection looks for the unqualified table; empty if unknown. */
   default String tableSchema(Connection connection) throws SQLException {
     return "";

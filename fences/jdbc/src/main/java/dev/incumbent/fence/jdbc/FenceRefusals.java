@@ -17,6 +17,9 @@ final class FenceRefusals {
       "name the schema of the fence's table with the builder's schema(...), in Spring Boot with"
           + " incumbent.schema";
 
+  static final String KEEP_THE_IDLE_TIMEOUT =
+      "set the builder's keepIdleTimeout(true), in Spring Boot incumbent.keep-idle-timeout=true";
+
   private FenceRefusals() {}
 
   static String where(FenceRecord fence) {

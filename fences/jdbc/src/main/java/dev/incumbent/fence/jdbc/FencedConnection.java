@@ -275,8 +275,26 @@ final class FencedConnection {
         }
       } else if (name.equals("clearBatch")) {
         batchWriter = null;
+      } else if (name.equals("unwrap") && args != null && args[0] instanceof Class<?> type) {
+        return unwrapStatement(type);
       }
       return pass(statement, method, args);
+    }
+
+    /** A proxy cannot stand in for a class, so only a transaction's lock can cover that. */
+    private Object unwrapStatement(Class<?> type) throws Exception {
+      Object driver = statement.unwrap(type);
+      FencedWriter writer = writer();
+      if (writer == null) {
+        return driver;
+      }
+      if (type.isInterface() && driver instanceof Statement unwrapped) {
+        return fence(unwrapped, prepared);
+      }
+      if (!target.getAutoCommit()) {
+        transaction.enter(writer);
+      }
+      return driver;
     }
 
     private @Nullable Object execute(

@@ -33,7 +33,8 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>NOT guaranteed: anything about another thread's own connections, unless the leadership was
  * wrapped for that thread; about {@link #unfenced} and {@link #withoutFence}; about a driver's
- * object that was unwrapped outside the leadership; and what {@link JdbcFence} does not.
+ * object that was unwrapped outside the leadership, or a statement that was unwrapped to its
+ * driver's class in autocommit mode; and what {@link JdbcFence} does not.
  *
  * <p>A leader whose candidate did not name this {@link #fence} is refused: {@link
  * dev.incumbent.error.RejectedException}.

@@ -49,6 +49,18 @@ final class PostgresFenceDialect implements FenceDialect {
   /** Only a superuser has the privileges of the bootstrap superuser, whose id is always 10. */
   private static final String NO_SUPERUSER = "NOT pg_has_role(session_user, 10::oid, 'USAGE')";
 
+  /** The table's owner usually only migrates, unless this role has the owner's privileges too. */
+  private static final String BLOCKED_PEERS =
+      """
+      SELECT DISTINCT usename FROM pg_stat_activity, pg_class AS fence
+       WHERE fence.oid = to_regclass('{table}') AND datname = current_database()
+         AND has_column_privilege(usesysid, fence.oid, 'token', 'UPDATE')
+         AND (pg_has_role(relowner, 'USAGE') OR NOT pg_has_role(usesysid, relowner, 'USAGE'))
+         AND NOT pg_has_role(usesysid, session_user, 'USAGE')
+         AND NOT pg_has_role(usesysid, 'pg_signal_backend', 'USAGE')
+       ORDER BY 1\
+      """;
+
   private static final String TABLE_SCHEMA =
       "SELECT relnamespace::regnamespace FROM pg_class WHERE oid = to_regclass('{table}')";
 
@@ -256,6 +268,11 @@ final class PostgresFenceDialect implements FenceDialect {
   }
 
   @Override
+  public List<String> blockedPeers(Connection claims) throws SQLException {
+    return UnnamedStatements.column(claims, table.sql(BLOCKED_PEERS));
+  }
+
+  @Override
   public String tableSchema(Connection connection) throws SQLException {
     return String.join("", UnnamedStatements.column(connection, table.sql(TABLE_SCHEMA)));
   }
@@ -419,7 +436,10 @@ final class PostgresFenceDialect implements FenceDialect {
   public String missingRight(SQLException refusal) {
     return INSUFFICIENT_PRIVILEGE.equals(refusal.getSQLState())
         ? "GRANT pg_signal_backend TO the user that claims (a superuser's session can be ended only"
-            + " by a superuser: do not write as one)"
+            + " by a superuser: do not write as one). The session probably belongs to another role. To free the"
+            + " row now, have an administrator end it with pg_terminate_backend (pg_blocking_pids"
+            + " finds it). If replicas must log in as different roles without that grant, "
+            + FenceRefusals.KEEP_THE_IDLE_TIMEOUT
         : "";
   }
 

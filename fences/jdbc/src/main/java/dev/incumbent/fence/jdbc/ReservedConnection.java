@@ -26,6 +26,10 @@ import org.jspecify.annotations.Nullable;
 final class ReservedConnection {
   private static final Logger LOG = System.getLogger(ReservedConnection.class.getName());
   private static final int VALIDATION_SECONDS = 1;
+  private static final int FETCH_ATTEMPTS = 3;
+
+  /** HikariCP validates only a connection that has been idle for more than 500 ms. */
+  private static final long UNVALIDATED_MILLIS = 600;
 
   private final DataSource pool;
   private final Executor threads;
@@ -99,12 +103,24 @@ final class ReservedConnection {
   /** Asks the pool. The connection goes to the oldest waiter; a failure goes to this one. */
   private void fetch(@Nullable CompletableFuture<Connection> waiter) {
     try {
-      offer(pool.getConnection());
-    } catch (SQLException | RuntimeException e) {
+      offer(takeLive());
+    } catch (SQLException | InterruptedException | RuntimeException e) {
       LOG.log(Level.DEBUG, "The pool did not provide a connection for claims", e);
       if (waiter != null && dequeue(waiter)) {
         waiter.completeExceptionally(e);
       }
+    }
+  }
+
+  /** The pool may hand out the dead connection that was just returned to it. */
+  private Connection takeLive() throws SQLException, InterruptedException {
+    for (int attempt = 1; ; attempt++) {
+      Connection connection = pool.getConnection();
+      if (attempt == FETCH_ATTEMPTS || isValid(connection)) {
+        return connection;
+      }
+      release(connection);
+      Thread.sleep(UNVALIDATED_MILLIS);
     }
   }
 

@@ -17,13 +17,17 @@ import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.Callable;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.LazyConnectionDataSourceProxy;
 import org.springframework.jdbc.support.JdbcTransactionManager;
@@ -68,6 +72,24 @@ abstract class ConnectionUseContract {
       scene.lead(5, () -> run(statement::addBatch));
       scene.claim(6);
       assertThatThrownBy(statement::executeBatch).isInstanceOf(StaleTokenException.class);
+    }
+    assertThat(scene.entries()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, false", "false, false", "false, true"})
+  final void s3_checksAStatementThatTheLeaderUnwrapped(boolean autocommit, boolean toClass)
+      throws Exception {
+    FencedScene scene = claimed();
+    scene.claim(6);
+    try (Connection connection = scene.dataSource().getConnection();
+        PreparedStatement statement = prepare(scene, connection)) {
+      connection.setAutoCommit(autocommit);
+      Class<? extends PreparedStatement> type =
+          toClass ? statement.unwrap(PreparedStatement.class).getClass() : PreparedStatement.class;
+      assertThatThrownBy(() -> scene.lead(5, () -> execute(statement.unwrap(type), "stale")))
+          .isInstanceOf(StaleTokenException.class);
+      connection.setAutoCommit(true);
     }
     assertThat(scene.entries()).isEmpty();
   }
@@ -180,11 +202,14 @@ abstract class ConnectionUseContract {
     assertThat(scene.entries()).isEmpty();
   }
 
-  @Test
-  final void s4_rejectsATransactionWhoseSnapshotIsOlderThanTheClaim() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  final void s4_rejectsATransactionWhoseSnapshotIsOlderThanTheClaim(boolean readOnly)
+      throws Exception {
     FencedScene scene = claimed();
     try (Connection connection = scene.dataSource().getConnection()) {
       connection.setTransactionIsolation(snapshotIsolation());
+      connection.setReadOnly(readOnly);
       connection.setAutoCommit(false);
       assertThat(scene.ledger().read(connection)).isEmpty();
       scene.lead(5, () -> insert(scene, "the predecessor's", 5));
@@ -352,6 +377,35 @@ abstract class ConnectionUseContract {
       }
       Await.until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
       assertThat(scene.entries()).isEmpty();
+    }
+  }
+
+  /** A pool does not validate a connection that has only just come back. */
+  @Test
+  final void s4_claimsAfterTheReservedConnectionsHaveDied() throws Exception {
+    List<Integer> sessions = new CopyOnWriteArrayList<>();
+    HikariConfig config = new HikariConfig();
+    config.setDataSource(
+        new DataSourceAround(database().dataSource()) {
+          @Override
+          Connection changed(Connection connection) throws SQLException {
+            sessions.add(database().sessionId(connection));
+            return connection;
+          }
+        });
+    config.setMaximumPoolSize(FencedDataSource.CLAIM_CONNECTIONS);
+    try (HikariDataSource pool = new HikariDataSource(config)) {
+      FencedScene scene = FencedScene.created(database(), FencedDataSource.builder(pool));
+      ClaimReservation reservation = scene.dataSource().reserveClaimConnections();
+      try (reservation) {
+        scene.claim(5);
+        for (int session : List.copyOf(sessions)) {
+          database().run(database().endSession(session));
+        }
+        scene.claim(6);
+      }
+      JdbcFence row = JdbcFence.of(database().dataSource(), scene.space().election().value(), "it");
+      assertThat(row.findRecord().orElseThrow().token()).isEqualTo(6);
     }
   }
 

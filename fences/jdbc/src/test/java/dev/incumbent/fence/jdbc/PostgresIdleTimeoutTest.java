@@ -4,12 +4,17 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PgBouncer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Logger;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -55,6 +60,52 @@ final class PostgresIdleTimeoutTest {
     JdbcFence fence = JdbcFence.of(config(scene, database.user("ordinary")).build());
     assertThat(limitOf(fence)).isEqualTo("0");
     assertThat(fence.findEvictionProblem()).isEmpty();
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "'', false, true",
+    "'', true, false",
+    "GRANT pg_signal_backend TO {peer}, false, false",
+    "REVOKE UPDATE ON incumbent_fence FROM {peer}, false, false",
+    "GRANT postgres TO {peer}, false, false"
+  })
+  void warnsOfAConnectedRoleThatCanClaimButCannotEndThisOne(
+      String grants, boolean keepsLimit, boolean warns) throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    String id = UUID.randomUUID().toString().substring(0, 8);
+    DataSource own = database.user("own_" + id);
+    DataSource peer = database.user("peer_" + id);
+    database.run(grants.replace("{peer}", "peer_" + id));
+    List<String> warnings = new CopyOnWriteArrayList<>();
+    Logger log = Logger.getLogger(ClaimSurvey.class.getName());
+    log.setFilter(it -> it.getMessage().contains("peer_" + id) && !warnings.add(it.getMessage()));
+    Connection replica = peer.getConnection();
+    try (replica) {
+      JdbcFence fence = JdbcFence.of(config(scene, own).keepIdleTimeout(keepsLimit).build());
+      fence.rehearse();
+      fence.claim(Scene.claim(6));
+    } finally {
+      log.setFilter(null);
+    }
+    assertThat(warnings).hasSize(warns ? 1 : 0).allMatch(it -> it.contains("keepIdleTimeout"));
+  }
+
+  @Test
+  void s4_aClaimThatAnotherRoleBlocksNamesTheCauseAndTheRemedies() throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    DataSource first = database.user("first_replica");
+    JdbcFence successor = JdbcFence.of(config(scene, database.user("second_replica")).build());
+    try (Connection holder = first.getConnection()) {
+      holder.setAutoCommit(false);
+      JdbcFence.of(config(scene, first).build()).check(holder, WRITER);
+      Claim claim =
+          new Claim(
+              WRITER.space(), new FencingToken(6), Scene.grant(6), () -> Duration.ofSeconds(3));
+      assertThatThrownBy(() -> successor.claim(claim))
+          .hasMessageContainingAll(
+              "another role", "pg_signal_backend", "keepIdleTimeout", "pg_terminate_backend");
+    }
   }
 
   @Test

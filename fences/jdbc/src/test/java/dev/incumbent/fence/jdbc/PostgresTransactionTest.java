@@ -61,6 +61,8 @@ final class PostgresTransactionTest extends TransactionContract {
         "?preferQueryMode=simple",
         "?autosave=always&cleanupSavepoints=true",
         "?autosave=conservative",
+        "?autosave=always&preferQueryMode=simple",
+        "?defaultRowFetchSize=1",
         "?stringtype=unspecified"
       })
   void commitsOnlyTheCheckedTransactionInEveryDriverMode(String mode) throws Exception {
