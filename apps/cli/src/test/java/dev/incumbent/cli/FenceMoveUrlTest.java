@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.cli.fence.DriverDataSource;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.JdbcFence;
+import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.testing.PostgresServer;
 import java.nio.file.Path;
@@ -30,10 +31,25 @@ class FenceMoveUrlTest {
   }
 
   @Test
-  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path folder) throws Exception {
+  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path folder)
+      throws Exception {
     String url = "jdbc:h2:" + folder.resolve("fence") + ";USER=app";
     createScope(url + ";PASSWORD=secret", "");
     assertMoves(url, Map.of("INCUMBENT_JDBC_PASSWORD", "secret"));
+  }
+
+  @Test
+  void movesAFenceInTheNamedSchema(@TempDir Path folder) throws Exception {
+    String url = "jdbc:h2:" + folder.resolve("fence");
+    JdbcFence fence =
+        JdbcFence.of(
+            JdbcFenceConfig.of(new DriverDataSource(url, "", ""), "orders", "db")
+                .schema("billing")
+                .build());
+    fence.create();
+    fence.createScope(new TokenSpace("old", new ElectionName("orders")));
+    assertMoves(url + " --schema billing", Map.of());
+    assertThat(fence.findRecord().orElseThrow().space().cluster()).isEqualTo("new");
   }
 
   @Test

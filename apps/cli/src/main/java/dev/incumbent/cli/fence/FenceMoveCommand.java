@@ -10,6 +10,7 @@ import dev.incumbent.election.NodeReport;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.JdbcFence;
+import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fencing.TokenSpace;
 import java.time.Duration;
 import java.util.Objects;
@@ -39,6 +40,12 @@ public final class FenceMoveCommand implements Runnable {
 
   @Option(names = "--user", paramLabel = "NAME", description = "Who to connect as.")
   private @Nullable String user;
+
+  @Option(
+      names = "--schema",
+      paramLabel = "NAME",
+      description = "The schema of the fence's table; else the connection's current schema.")
+  private @Nullable String schema;
 
   @Option(names = "--scope", required = true, paramLabel = "SCOPE", description = "The fence.")
   private String scope = "";
@@ -75,10 +82,13 @@ public final class FenceMoveCommand implements Runnable {
     String password = options.surroundings().environment().getOrDefault(PASSWORD, "");
     DriverDataSource database =
         new DriverDataSource(url, Objects.requireNonNullElse(user, ""), password);
+    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database, scope, "fence");
+    Optional.ofNullable(schema).ifPresent(config::schema);
+    JdbcFence fence = JdbcFence.of(config.build());
     TokenSpace to = cluster == null ? spaceOf(name) : new TokenSpace(cluster, name);
     Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
     try {
-      long set = JdbcFence.of(database, scope, "fence").move(to, wanted, timeout);
+      long set = fence.move(to, wanted, timeout);
       options.output().answer(() -> text(to, set), () -> object(to, set));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
