@@ -51,7 +51,7 @@ final class PostgresConnectionUseTest extends ConnectionUseContract {
     List<String> warnings = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(ClaimSurvey.class.getName());
     log.setFilter(
-        it -> it.getMessage().contains("schema rival.") && !warnings.add(it.getMessage()));
+        it -> !it.getMessage().contains("schema rival.") || !warnings.add(it.getMessage()));
     try {
       claimTwice(builder(url).schema("rival"), 1);
       claimTwice(builder(url).schema("public"), 1);

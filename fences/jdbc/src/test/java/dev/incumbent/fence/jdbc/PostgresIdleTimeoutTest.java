@@ -8,13 +8,17 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PgBouncer;
+import java.io.OutputStream;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.logging.Handler;
 import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -79,14 +83,22 @@ final class PostgresIdleTimeoutTest {
     database.run(grants.replace("{peer}", "peer_" + id));
     List<String> warnings = new CopyOnWriteArrayList<>();
     Logger log = Logger.getLogger(ClaimSurvey.class.getName());
-    log.setFilter(it -> it.getMessage().contains("peer_" + id) && !warnings.add(it.getMessage()));
+    // Other tests' fences see this peer too; a claim's thread has the name of its fence.
+    Handler handler = new StreamHandler(OutputStream.nullOutputStream(), new SimpleFormatter());
+    handler.setFilter(
+        it ->
+            Thread.currentThread().getName().endsWith(id)
+                && it.getMessage().contains("peer_" + id)
+                && warnings.add(it.getMessage()));
+    log.addHandler(handler);
     Connection replica = peer.getConnection();
     try (replica) {
-      JdbcFence fence = JdbcFence.of(config(scene, own).keepIdleTimeout(keepsLimit).build());
+      JdbcFenceConfig.Builder config = JdbcFenceConfig.of(own, scene.scope(), id);
+      JdbcFence fence = JdbcFence.of(config.keepIdleTimeout(keepsLimit).build());
       fence.rehearse();
       fence.claim(Scene.claim(6));
     } finally {
-      log.setFilter(null);
+      log.removeHandler(handler);
     }
     assertThat(warnings).hasSize(warns ? 1 : 0).allMatch(it -> it.contains("keepIdleTimeout"));
   }
