@@ -135,7 +135,7 @@ final class ObstaclesTest {
             .start();
     String url = "jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/./obstructed;USER=sa;PASSWORD=";
     try (Connection first = DriverManager.getConnection(url + "right");
-        Incumbent replica = Incumbent.connect(url + "wrong")) {
+        Incumbent replica = Incumbent.connect(url + "not-to-be-shown")) {
       replica.lead("mail", leadership -> {});
 
       Await.until(
@@ -146,7 +146,7 @@ final class ObstaclesTest {
           .singleElement()
           .asString()
           .contains("Wrong user name or password")
-          .doesNotContain("PASSWORD=wrong");
+          .doesNotContain("not-to-be-shown");
     } finally {
       server.stop();
     }

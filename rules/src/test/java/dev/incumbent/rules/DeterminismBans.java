@@ -43,6 +43,7 @@ final class DeterminismBans {
       Set.of(
           "java.net.URI",
           "java.net.URISyntaxException",
+          "java.net.URLDecoder",
           "java.util.concurrent.Callable",
           "java.util.concurrent.CancellationException",
           "java.util.concurrent.CompletableFuture",

@@ -27,6 +27,8 @@ final class DeterminismRules {
       List.of(
           // Those who write this machine's name and those who compare it must mean the same.
           "dev.incumbent.spi.ThisHost",
+          // Adapters read password files with it: nothing in core does.
+          "dev.incumbent.spi.Secrets",
           // The user's work waits, on the user's thread: nothing in core calls it.
           "dev.incumbent.election.AsyncLeaderTask",
           // A user's thread has it: nothing in core asks.

@@ -3,9 +3,11 @@ package dev.incumbent.rules;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.spring.IncumbentProperties;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 class SpringApiTest {
@@ -30,6 +32,9 @@ class SpringApiTest {
   @Test
   void everyConfigurationWrittenForAReleasedVersionIsUnderstood() throws Exception {
     Promises actual = bound(IncumbentProperties.class);
+    // This default depends on the coordinator, so no annotation has it.
+    Duration ttl = new Binder(List.of()).bindOrCreate("incumbent", IncumbentProperties.class).ttl();
+    actual.add("incumbent.ttl", List.of("defaults to " + ttl.toSeconds() + "s"));
     for (String file : ProjectFiles.list()) {
       if (file.matches("spring/.*/src/main/.*spring-configuration-metadata\\.json")) {
         SpringApi.addDocumented(actual, ProjectFiles.read(file));

@@ -25,7 +25,8 @@ final class FilesProviderTest {
   void refusesAUriThatNamesNoFolder(String uri) {
     assertThatThrownBy(() -> Coordinators.connect(uri, ClientConfig.of("test")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining(uri)
+        // Settings are left out of errors, because they may hold a secret.
+        .hasMessageContaining(uri.replace("?a=b", ""))
         .hasMessageContaining("files:/path/to/folder");
   }
 
