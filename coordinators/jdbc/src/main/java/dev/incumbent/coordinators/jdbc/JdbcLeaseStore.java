@@ -311,10 +311,11 @@ final class JdbcLeaseStore implements LeaseStore {
 
   /**
    * Keeps a connection that merely refused a statement: replacing it costs the server, and may take
-   * long in the application's pool. One that leads to a standby would stay there, so it is dropped.
+   * long in the application's pool. One that would keep failing, on a standby for example, is
+   * dropped.
    */
   private void failed(PooledConnection session, SQLException failure) {
-    if (!dialect.isReadOnly(failure) && isUsable(session.connection(), failure)) {
+    if (!dialect.needsNewConnection(failure) && isUsable(session.connection(), failure)) {
       sessions.giveBack(session);
     } else {
       sessions.discard(session);

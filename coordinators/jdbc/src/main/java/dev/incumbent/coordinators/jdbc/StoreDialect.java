@@ -130,6 +130,11 @@ interface StoreDialect {
     return false;
   }
 
+  /** Whether this connection would repeat the error even after its cause is gone. */
+  default boolean needsNewConnection(SQLException failure) {
+    return isReadOnly(failure);
+  }
+
   boolean isNoTable(SQLException failure);
 
   /** A row, or a table, is there already. */

@@ -188,6 +188,10 @@ abstract class MysqlContract extends StoreContract {
       assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
           .isInstanceOf(StoreDeniedException.class)
           .hasMessageContaining("INSERT command denied");
+
+      // A session keeps the database privileges that it had when it connected.
+      Stores.execute(url, "GRANT INSERT ON " + database + ".* TO " + reader);
+      assertThat(store.compareAndSet(ORDERS, 0, Stores.record(1, "first"))).isTrue();
     }
   }
 
