@@ -59,13 +59,18 @@ record ElectionConditions(
 
   /**
    * The same with the pause and the notes of conditions that were seen before a rollback, unless an
-   * operator has acted here since: then the newest note is one that they lack.
+   * operator has acted here since: then the newest note is one that they lack. They also lack a
+   * note that they have dropped for its age. Only wall clocks can tell that one apart, so they are
+   * the last resort, and never undo a pause.
    */
   ElectionConditions withOperatorActsOf(ElectionConditions seen) {
     boolean actedSince =
         !notes.isEmpty()
             && !seen.notes.contains(notes.get(0))
-            && (seen.notes.isEmpty() || notes.get(0).atMillis() >= seen.notes.get(0).atMillis());
+            && (paused
+                || notes.stream().anyMatch(seen.notes::contains)
+                || seen.notes.isEmpty()
+                || notes.get(0).atMillis() >= seen.notes.get(0).atMillis());
     return actedSince
         ? this
         : new ElectionConditions(

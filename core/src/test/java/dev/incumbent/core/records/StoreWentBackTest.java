@@ -76,6 +76,39 @@ final class StoreWentBackTest {
   }
 
   @Test
+  void healingKeepsALaterPauseOfAnOperatorWhoseClockIsBehind() {
+    lead();
+    Optional<StoredRecord> old = world.stored();
+    operate(two, new OperatorAct.Pause());
+    operate(two, new OperatorAct.Resume());
+    operateAfterRollbackWithASlowClock(old, new OperatorAct.Pause());
+    assertThat(world.view().conditions().paused()).isTrue();
+  }
+
+  @Test
+  void healingKeepsALaterResumptionOfAnOperatorWhoseClockIsBehind() {
+    lead();
+    operate(two, new OperatorAct.Pause());
+    Optional<StoredRecord> old = world.stored();
+    world.run(StoreWorld.TTL_MILLIS);
+    operateAfterRollbackWithASlowClock(old, new OperatorAct.Resume());
+    assertThat(world.view().conditions().paused()).isFalse();
+  }
+
+  private void operateAfterRollbackWithASlowClock(Optional<StoredRecord> old, OperatorAct act) {
+    one.stop();
+    two.stop();
+    world.put(old);
+    StoreClient operator = world.client("operator");
+    operator.wallClockIsAhead(-60_000);
+    operator.open();
+    operate(operator, act);
+    one.resume();
+    world.run(100);
+    assertThat(one.logged).anyMatch(line -> line.contains("gone back"));
+  }
+
+  @Test
   void s1_writesADeletedRecordAnew() {
     lead();
     world.put(Optional.empty());
