@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
@@ -68,6 +69,7 @@ final class ClientRequests {
   private final RequestWindow window;
   private final TreeMap<Long, PendingRequest> pending = new TreeMap<>();
   private final TreeMap<Long, PendingRequest> bySequence = new TreeMap<>();
+  private final TreeSet<Long> watching = new TreeSet<>();
   private Optional<SessionId> session = Optional.empty();
   private long lastId;
   private long lastSequence;
@@ -135,7 +137,9 @@ final class ClientRequests {
     if (request == null) {
       return false;
     }
-    window.answered(request, step.nanos());
+    if (!watching.contains(request.sequence())) {
+      window.answered(request, step.nanos());
+    }
     if (request.isAskedAnewAfter(message.result())) {
       remove(request);
       request.anew(++lastId);
@@ -172,6 +176,7 @@ final class ClientRequests {
     session = Optional.empty();
     List<PendingRequest> all = new ArrayList<>(pending.values());
     bySequence.clear();
+    watching.clear();
     for (PendingRequest request : all) {
       if (request.isOwn()) {
         pending.remove(request.id());
@@ -213,16 +218,29 @@ final class ClientRequests {
           .forEach(request -> send(link, request));
     }
     for (PendingRequest request : pending.tailMap(firstUnnumbered(), true).values()) {
-      if (bySequence.size() >= window.size()
+      if (bySequence.size() - watching.size() >= window.size()
           || lastSequence - acknowledged() >= RequestWindow.MAX) {
         return;
       }
       if (request.sequence() == 0) {
         request.number(++lastSequence);
         bySequence.put(lastSequence, request);
+        if (mayWatch(request.operation()) && watching.size() < RequestWindow.FIRST) {
+          watching.add(lastSequence);
+        }
         send(link, request);
       }
     }
+  }
+
+  /**
+   * Whether a store's node may hold it while it watches a dead holder's lease or lock delay. That
+   * is no sign of overload, so up to {@value RequestWindow#FIRST} of these bypass the window.
+   */
+  private boolean mayWatch(Operation operation) {
+    return !step.settings().suspects()
+        && (operation instanceof Operation.Remove
+            || (operation instanceof Operation.Campaign campaign && campaign.onlyIfVacant()));
   }
 
   private long firstUnnumbered() {
@@ -301,7 +319,9 @@ final class ClientRequests {
 
   private void remove(PendingRequest request) {
     pending.remove(request.id());
-    bySequence.remove(request.sequence(), request);
+    if (bySequence.remove(request.sequence(), request)) {
+      watching.remove(request.sequence());
+    }
     step.timers().cancel(request.timer());
   }
 

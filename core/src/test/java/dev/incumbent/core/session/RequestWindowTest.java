@@ -4,14 +4,19 @@ import static dev.incumbent.core.session.ClientRig.A;
 import static dev.incumbent.core.session.ClientRig.ELECTION;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.session.ClientRequests.RequestWindow;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.lease.LeaseTimings;
 import java.util.List;
+import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
 /** How much a session has under way. */
@@ -63,6 +68,44 @@ class RequestWindowTest {
 
     assertThat(rig.sent(ClientMessage.Request.class))
         .hasSize(RequestWindow.FIRST + RequestWindow.FIRST / 2);
+  }
+
+  /** Over a store, a campaign can stay unanswered for a lease, or for a lock delay of an hour. */
+  @Test
+  void requestThatWatchesADeadHolderDoesNotBlockOtherElections() {
+    OptionalLong none = OptionalLong.empty();
+    ClientRig rig =
+        new ClientRig(
+            new ClientSettings(LeaseTimings.defaults(), "rig", List.of(A), none, none, false), 7);
+    rig.welcome(A);
+    rig.leads(A, 1);
+    for (int call = 1; call <= 6; call++) {
+      rig.tell(
+          new ClientEvent.Change(call, new Operation.Revoke(ELECTION, new FencingToken(call))));
+      if (call == 1) {
+        rig.open(A);
+      }
+      rig.keepAlive(1_000);
+      rig.answer(A, last(rig), new OperationResult.Done());
+      rig.advance(1);
+    }
+    Operation.Campaign ifVacant =
+        new Operation.Campaign(
+            new ElectionName("stalled"),
+            ClientRig.CANDIDATE,
+            0,
+            Revocation.AFTER_LEASE,
+            List.of(),
+            "i",
+            Bytes.EMPTY,
+            true,
+            0);
+    rig.tell(new ClientEvent.Campaign(1, ifVacant, none, true));
+    assertThat(last(rig).operation()).isEqualTo(ifVacant);
+
+    rig.campaign(2, Revocation.AFTER_LEASE);
+
+    assertThat(last(rig).operation().election()).isEqualTo(ELECTION);
   }
 
   @Test
