@@ -90,7 +90,7 @@ final class Participation {
 
   /** A renewal that arrived then is to be acknowledged. */
   void renew(long renewal) {
-    renewalStamp = renewal;
+    renewalStamp = Math.max(renewalStamp, renewal);
   }
 
   /** The session closes: nothing is entered any more, and what the record knows of it ends. */
@@ -109,7 +109,7 @@ final class Participation {
   }
 
   /** Whether the session holds the election, or may come to hold it by a write under way. */
-  private boolean binds(Optional<KnownRecord> known) {
+  boolean binds(Optional<KnownRecord> known) {
     return told.held().isPresent()
         || doubts.mayGrant(session.id())
         || known.filter(it -> it.state().heldBy(session.id()).isPresent()).isPresent();

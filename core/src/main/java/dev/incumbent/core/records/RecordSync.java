@@ -338,7 +338,8 @@ final class RecordSync {
         denied ? Failure.of(FailureCode.NO_QUORUM, failure.message()) : step.unavailable(failure);
     // Whatever became of that call: it was none of what is not in doubt.
     part.ifPresent(it -> it.unavailable(told));
-    if (denied && part.flatMap(it -> it.told().held()).isEmpty()) {
+    // A grant in doubt holds up the renewals of all elections, as a leadership does.
+    if (denied && part.filter(it -> it.binds(knowledge.known())).isEmpty()) {
       retries.denied();
     } else if (part.isPresent()) {
       retries.failed(longestCallNanos());

@@ -158,6 +158,36 @@ final class StoreFastFailoverTest {
   }
 
   @Test
+  void aRenewalThatArrivedEarlierDoesNotCancelTheWithdrawalOfALock() {
+    // No poll or notification may get between these calls.
+    world.saysThatItPushes(10_000);
+    world.notifies(false);
+    StoreClient leader = leader();
+    leader.request(campaign(new ElectionName("slow"), "leader", true));
+    world.run(100);
+    leader.renewEvery(0);
+    world.run(10);
+    // The first round of renewals ends only after the lock is lost, and while a write is under way.
+    leader.callsTake(20);
+    leader.request(metadata(new ElectionName("slow"), 1));
+    leader.callsTake(1);
+    leader.renew();
+    world.run(5);
+    leader.renew();
+    leader.callsTake(40);
+    leader.request(metadata(StoreWorld.ELECTION, 2));
+    leader.callsTake(1);
+    lose(leader, LOCK);
+    world.run(GRACE_MILLIS - 1);
+    assertThat(AdvertisedLock.of(world.record())).isEmpty();
+  }
+
+  private static Operation metadata(ElectionName election, int bytes) {
+    return new Operation.UpdateMetadata(
+        election, new CandidateName("leader"), Bytes.copyOf(new byte[bytes]));
+  }
+
+  @Test
   void aRestartOfTheStoreIsNoCrashEvenIfNoCallFailed() {
     world.servedBy("first");
     StoreClient leader = leader();

@@ -3,9 +3,14 @@ package dev.incumbent.core.records;
 import static dev.incumbent.core.records.StoreWorld.TTL_MILLIS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.time.Duration;
@@ -129,6 +134,49 @@ final class StoreLoadTest {
     assertThat(client.denials).containsExactly(Optional.of("permission denied"));
     world.run(8_000);
     assertThat(client.writes()).isLessThanOrEqualTo(16);
+  }
+
+  /** A grant in doubt holds up every renewal of the session, so it is resolved without delay. */
+  @Test
+  void lostReplyAfterADenialDoesNotCostTheLeadershipOfAnotherElection() {
+    StoreClient client = join("holder");
+    ElectionName other = new ElectionName("other");
+    int[] writes = {0};
+    client
+        .wire()
+        .rejects(
+            call -> {
+              if (!(call instanceof StoreAction.CompareAndSet write
+                  && write.election().equals(other))) {
+                return Optional.empty();
+              }
+              if (++writes[0] == 1) {
+                return Optional.of(
+                    new StoreEvent.Failed(write.call(), DENIED, true, Duration.ZERO));
+              }
+              client.fate(StoreWire.Fate.LOST);
+              return Optional.empty();
+            });
+    client.request(
+        new Operation.Campaign(
+            other,
+            new CandidateName("holder"),
+            0,
+            Revocation.AFTER_LEASE,
+            List.of(),
+            "",
+            Bytes.EMPTY,
+            false,
+            0));
+    while (writes[0] < 2 && world.nowMillis() < 5 * TTL_MILLIS) {
+      world.run(1);
+    }
+    assertThat(writes[0]).isEqualTo(2);
+    client.wire().rejects(call -> Optional.empty());
+    world.run(1);
+    long renewal = client.renew();
+    world.run(TTL_MILLIS / 4);
+    assertThat(client.renewed()).isGreaterThanOrEqualTo(renewal);
   }
 
   @Test
