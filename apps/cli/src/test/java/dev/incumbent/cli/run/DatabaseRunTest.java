@@ -191,7 +191,7 @@ final class DatabaseRunTest {
     assertThat(waited.exitCode()).isZero();
     assertThat(waited.out().strip()).matches("b [0-9]+");
     assertThat(waited.err()).contains("last renewal");
-    assertThat(command("status").out()).contains("quorum, ready leader jdbc:sqlite:");
+    assertThat(command("status").out()).startsWith("jdbc:sqlite:").contains("available");
     String token = Files.readAllLines(folder.resolve("b")).get(0);
     CommandLineRun revoked = command("revoke", "job", "--token", token, "--timeout", "60s");
     assertThat(revoked.exitCode()).as(revoked.err() + logs()).isZero();
