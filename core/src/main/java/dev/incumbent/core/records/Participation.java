@@ -8,6 +8,7 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.records.PendingWrite.Asked;
 import dev.incumbent.error.Failure;
+import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -15,22 +16,32 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.TreeMap;
 
 /**
  * The client's part in one election: what it asked for, and which write comes next.
  *
  * <p>Guarantees: S-1 (a new token is above the largest that this process has seen), S-9 ({@link
  * UnconfirmedWrites}), lease rule 1 (a renewal counts once a write that began after it had arrived
- * has taken effect), L-4 ({@link TakeoverOrder}).
+ * has taken effect), L-4 ({@link TakeoverOrder}), L-1 without candidates ({@link
+ * DeadProcessWatch}).
  */
 final class Participation {
   /** A version lasts for four thousand million writes. */
   private static final long MAX_VERSION_STEP = 1L << 30;
 
+  /**
+   * How much of a record's reserve a rejoining waiter may use: the counters in a full record grow
+   * by a few bytes, which must not cost a live waiter its place at a roll call.
+   */
+  private static final int REJOIN_BYTES = 512;
+
   private final RecordStep desk;
   private final LocalSession session;
   private final ReportedState told;
   private final UnconfirmedWrites doubts;
+  private final DeadProcessWatch dead;
+  private final SuccessorWindow window;
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private long renewalStamp;
   private long writtenStamp;
@@ -39,7 +50,9 @@ final class Participation {
     this.desk = desk;
     this.session = session;
     this.told = new ReportedState(session);
+    this.window = new SuccessorWindow(desk);
     this.doubts = new UnconfirmedWrites();
+    this.dead = new DeadProcessWatch(desk, session);
   }
 
   LocalSession session() {
@@ -51,7 +64,17 @@ final class Participation {
   }
 
   boolean isActive() {
-    return told.hasPart() || !asked.isEmpty() || !doubts.isEmpty();
+    return told.hasPart() || !asked.isEmpty() || !doubts.isEmpty() || dead.isRevoking();
+  }
+
+  /**
+   * A record was accepted.
+   *
+   * @param granting whether a write of this process made it
+   */
+  void accepted(RecordState state, boolean granting) {
+    told.sync(state, granting);
+    dead.see(state);
   }
 
   void ask(Command command, long sequence, Optional<Operation> operation) {
@@ -73,6 +96,8 @@ final class Participation {
   /** The session closes: nothing is entered any more, and what the record knows of it ends. */
   void close(boolean known) {
     told.forgetStanding();
+    // No write has carried such a request, and its waiters have not had their time.
+    asked.removeIf(it -> dead.awaitsRollCall(it) && !doubts.contain(it));
     if (known || isActive()) {
       ask(new Command.CloseSession(session.id()), 0, Optional.empty());
     }
@@ -97,20 +122,37 @@ final class Participation {
     }
     TakeoverOrder turn = turn(known, watches, guardNanos);
     OptionalLong decided =
-        told.hasPart() ? watches.next(known.state(), session.id()) : OptionalLong.empty();
+        decides(known, watches) ? watches.next(known.state(), session.id()) : OptionalLong.empty();
     if (decided.isPresent()) {
       decided = OptionalLong.of(decided.getAsLong() + patience(turn));
     }
-    boolean waits = !told.queued().isEmpty() || !asked.isEmpty();
+    boolean waits = !told.queued().isEmpty() || entersIfVacant();
     OptionalLong own = waits ? turn.atNanos() : OptionalLong.empty();
-    return MonotonicTimes.earlier(decided, own);
+    OptionalLong rollCall = asked.isEmpty() ? OptionalLong.empty() : dead.wakeAt(asked.getFirst());
+    OptionalLong deferred =
+        asked.isEmpty() ? rollCall : MonotonicTimes.earlier(rollCall, window.wakeAt());
+    return MonotonicTimes.earlier(MonotonicTimes.earlier(decided, own), deferred);
+  }
+
+  /** Whether this session ends the leases and delays that it has watched to their end. */
+  private boolean decides(KnownRecord known, ObservedDeadlines watches) {
+    return told.hasPart() || entersIfVacant() || dead.isRevoking() || isDeferred(known, watches);
+  }
+
+  private boolean entersIfVacant() {
+    return !asked.isEmpty() && asked.getFirst().isOnlyIfVacant();
+  }
+
+  private boolean isDeferred(KnownRecord known, ObservedDeadlines watches) {
+    return !asked.isEmpty()
+        && dead.defers(asked.getFirst(), asked.size() == 1, known.state(), watches);
   }
 
   /** The write that is due now, if any is. */
   Optional<PendingWrite> next(KnownRecord known, ObservedDeadlines watches, WriteContext now) {
     while (true) {
       TakeoverOrder turn = turn(known, watches, now.guardNanos());
-      Optional<Asked> first = ready(known, turn);
+      Optional<Asked> first = isDeferred(known, watches) ? Optional.empty() : ready(known, turn);
       RecordEntry entry = withRoom(known, entry(known, watches, turn, now, first));
       if (!isDue(known, turn, now, entry)) {
         return Optional.empty();
@@ -118,12 +160,17 @@ final class Participation {
       RecordWrite write = known.state().apply(entry);
       boolean isDueAnyway = !entry.decided().isEmpty() || now.mustHeal();
       Optional<Failure> tooLong =
-          first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after()));
+          first.filter(Asked::enlarges).flatMap(it -> excess(known, write.after(), 0));
+      Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
+      Optional<PendingWrite> rollCall =
+          first.filter(it -> failed.isPresent()).flatMap(it -> rollCall(known, entry, it));
+      if (rollCall.isPresent()) {
+        return rollCall;
+      }
       if (tooLong.isPresent() && isDueAnyway) {
         RecordWrite others = known.state().apply(entry.withoutAsked());
         return Optional.of(attempt(known, others, Optional.empty()));
       }
-      Optional<Failure> failed = tooLong.or(() -> first.flatMap(it -> failure(write)));
       boolean isShown = tooLong.isPresent() || isShownByReads(known);
       if (failed.isEmpty() || isDueAnyway || !isShown) {
         return Optional.of(attempt(known, write, first));
@@ -134,6 +181,31 @@ final class Participation {
       }
       settle(first.get(), new OperationResult.Failed(failed.get()));
     }
+  }
+
+  /** The write that drops all other waiters, if they alone obstruct the request. */
+  private Optional<PendingWrite> rollCall(KnownRecord known, RecordEntry entry, Asked request) {
+    RecordState state = known.state();
+    List<Command> drops = new ArrayList<>();
+    for (SessionId waiter : state.turns()) {
+      if (!waiter.equals(session.id()) && state.heldBy(waiter).isEmpty()) {
+        drops.add(new Command.ExpireSession(waiter, state.nextTerm()));
+      }
+    }
+    if (drops.isEmpty() || !dead.mayCallRoll(request)) {
+      return Optional.empty();
+    }
+    RecordEntry cleared = entry.alsoDeciding(drops);
+    RecordWrite trial = state.apply(cleared);
+    if (failure(trial).isPresent() || excess(known, trial.after(), 0).isPresent()) {
+      return Optional.empty();
+    }
+    dead.callsRoll(
+        request.isRemoval()
+            ? state.longestWaiterTtlMillis() * 1_000_000
+            : TakeoverOrder.turnNanos(session, desk.pollNanos()));
+    return Optional.of(
+        attempt(known, state.apply(cleared.withoutAsked()), Optional.empty()).asRollCall(request));
   }
 
   /**
@@ -156,7 +228,7 @@ final class Participation {
             && known.state().isOpen()
             && !turn.ahead().isEmpty()
             && !turn.hasCome(desk.nanos());
-    return waits ? Optional.empty() : first;
+    return waits ? Optional.empty() : first.filter(it -> !window.defers(it, known.state(), turn));
   }
 
   private boolean isDue(
@@ -179,16 +251,15 @@ final class Participation {
       TakeoverOrder turn,
       WriteContext now,
       Optional<Asked> first) {
-    boolean entersNow = first.filter(Asked::isOnlyIfVacant).isPresent();
     List<Command> decided = new ArrayList<>();
     if (told.isGhost(known.state())) {
       decided.add(new Command.ExpireSession(session.id(), known.state().nextTerm()));
     }
-    if (told.hasPart() || entersNow) {
+    if (decides(known, watches)) {
       long past = desk.nanos() - patience(turn);
       decided.addAll(watches.decided(known.state(), session.id(), past));
     }
-    if ((isWaiting() || entersNow) && turn.hasCome(desk.nanos())) {
+    if ((isWaiting() || entersIfVacant()) && turn.hasCome(desk.nanos())) {
       decided.addAll(turn.passesOver(known.state().nextTerm()));
     }
     return new RecordEntry(
@@ -210,7 +281,21 @@ final class Participation {
 
   /** What the record says about this session while it holds the election. */
   private Map<String, String> hints() {
-    return Map.of(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
+    Map<String, String> hints = new TreeMap<>();
+    hints.put(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
+    desk.lock().hint(campaigns()).ifPresent(it -> hints.put(AdvertisedLock.HINT, it));
+    return hints;
+  }
+
+  /** This session's campaigns in the election, entered or asked for. */
+  List<Operation.Campaign> campaigns() {
+    List<Operation.Campaign> campaigns = new ArrayList<>(told.campaigns());
+    for (Asked one : asked) {
+      if (one.operation().orElse(null) instanceof Operation.Campaign campaign) {
+        campaigns.add(campaign);
+      }
+    }
+    return campaigns;
   }
 
   /** Who holds the election decides at once; of those who wait each in its turn. */
@@ -222,7 +307,8 @@ final class Participation {
   private RecordEntry withRoom(KnownRecord known, RecordEntry entry) {
     boolean fits =
         entry.rejoins().isEmpty()
-            || excess(known, known.state().apply(entry.withoutAsked()).after()).isEmpty();
+            || excess(known, known.state().apply(entry.withoutAsked()).after(), REJOIN_BYTES)
+                .isEmpty();
     return fits ? entry : entry.withoutRejoins();
   }
 
@@ -239,10 +325,10 @@ final class Participation {
    * Why a record may not grow to that, if it may not: renewals and releases must always fit. One
    * that another client, told of a larger bound, has made too long already may shrink.
    */
-  private Optional<Failure> excess(KnownRecord known, RecordState after) {
+  private Optional<Failure> excess(KnownRecord known, RecordState after, int slackBytes) {
     int largest = desk.capabilities().largestBodyBytes();
     int needed = after.neededBytes();
-    return needed <= largest || needed <= known.state().neededBytes()
+    return needed <= largest + slackBytes || needed <= known.state().neededBytes()
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(
@@ -262,7 +348,7 @@ final class Participation {
         after.view().flatMap(view -> view.holder().map(it -> it.candidate().value())).orElse("");
     StoredRecord next = new StoredRecord(version, after.lastToken(), holder, fitted.body());
     RecordWrite write = new RecordWrite(after, whole.mark(), whole.results());
-    return new PendingWrite(known.version(), next, write, first, desk.stamp());
+    return new PendingWrite(known.version(), next, write, first, desk.stamp(), Optional.empty());
   }
 
   /**
@@ -288,6 +374,7 @@ final class Participation {
   void confirmed(PendingWrite attempt) {
     writtenStamp = Math.max(writtenStamp, attempt.stamp());
     doubts.clear();
+    attempt.rollCall().ifPresent(dead::calledRoll);
     attempt
         .asked()
         .ifPresent(
@@ -322,6 +409,8 @@ final class Participation {
   private void settle(Asked it, OperationResult result) {
     asked.remove(it);
     if (it.operation().isPresent()) {
+      dead.applied(it.operation().get(), result);
+      window.applied(it.operation().get());
       session.answer(it.sequence(), result);
     }
   }

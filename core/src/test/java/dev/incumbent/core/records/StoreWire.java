@@ -2,10 +2,14 @@ package dev.incumbent.core.records;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -37,6 +41,10 @@ final class StoreWire implements StoreAction.Cases {
   private final ArrayDeque<Fate> fates = new ArrayDeque<>();
   private long callMillis = 1;
   private long writes;
+  private long reads;
+  private long lists;
+  private Function<StoreAction, Optional<StoreEvent>> rejection = action -> Optional.empty();
+  private long probes;
   private Optional<Optional<StoredRecord>> old = Optional.empty();
 
   StoreWire(StoreWorld world, StoreClient client) {
@@ -52,6 +60,29 @@ final class StoreWire implements StoreAction.Cases {
     callMillis = millis;
   }
 
+  long reads() {
+    return reads;
+  }
+
+  long lists() {
+    return lists;
+  }
+
+  long calls() {
+    return reads + writes + lists;
+  }
+
+  /** From now on a call is not made if that has an answer for it. */
+  void rejects(Function<StoreAction, Optional<StoreEvent>> answers) {
+    rejection = answers;
+  }
+
+  private boolean isRejected(StoreAction call) {
+    Optional<StoreEvent> rejected = rejection.apply(call);
+    rejected.ifPresent(it -> answer(world.nowNanos(), it));
+    return rejected.isPresent();
+  }
+
   /** From now on each read shows that; or what is there, if it is empty. */
   void shows(Optional<Optional<StoredRecord>> record) {
     old = record;
@@ -64,11 +95,18 @@ final class StoreWire implements StoreAction.Cases {
 
   @Override
   public void identify(StoreAction.Identify action) {
+    if (isRejected(action)) {
+      return;
+    }
     answer(world.nowNanos(), new StoreEvent.Identified(action.call(), "cluster"));
   }
 
   @Override
   public void read(StoreAction.Read action) {
+    reads++;
+    if (isRejected(action)) {
+      return;
+    }
     long call = action.call();
     Failure unheard = Failure.of(FailureCode.UNAVAILABLE, "no answer");
     call(
@@ -87,6 +125,9 @@ final class StoreWire implements StoreAction.Cases {
   @Override
   public void compareAndSet(StoreAction.CompareAndSet action) {
     writes++;
+    if (isRejected(action)) {
+      return;
+    }
     long call = action.call();
     Failure unheard = Failure.of(FailureCode.OUTCOME_UNKNOWN, "no answer");
     Supplier<StoreEvent> write = () -> new StoreEvent.WasSet(call, world.set(action));
@@ -95,6 +136,10 @@ final class StoreWire implements StoreAction.Cases {
 
   @Override
   public void list(StoreAction.ListNames action) {
+    lists++;
+    if (isRejected(action)) {
+      return;
+    }
     boolean away = world.isAway();
     long call = action.call();
     StoreEvent answer =
@@ -108,6 +153,28 @@ final class StoreWire implements StoreAction.Cases {
                     .limit(action.limit())
                     .toList());
     answer(world.nowNanos() + callMillis * StoreWorld.MILLI, answer);
+  }
+
+  long probes() {
+    return probes;
+  }
+
+  @Override
+  public void probeLocks(StoreAction.ProbeLocks action) {
+    probes++;
+    Supplier<StoreEvent> probe =
+        () -> {
+          Set<Long> held = new TreeSet<>(action.keys());
+          held.retainAll(world.locks());
+          return new StoreEvent.LocksProbed(
+              action.call(), Optional.of(new LivenessLocks.Probe(world.server().orElse(""), held)));
+        };
+    call(new StoreEvent.Failed(action.call(), refused()), probe, probe);
+  }
+
+  @Override
+  public void reportDenial(StoreAction.ReportDenial action) {
+    client.denials.add(action.cause());
   }
 
   @Override

@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -29,13 +30,14 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param claimsDataSource the bean of a separate data source for the fence's claims
  * @param keepIdleTimeout whether PostgreSQL ends a fenced transaction that is idle for a lease
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
+ * @param fastFailover whether a crashed leader on PostgreSQL is replaced before its lease ends
  */
 @ConfigurationProperties("incumbent")
 public record IncumbentProperties(
     @Nullable String coordinator,
     @Nullable String dataSource,
     @Nullable String candidate,
-    @DefaultValue("5s") Duration ttl,
+    Duration ttl,
     @DefaultValue("true") boolean fenced,
     @DefaultValue("true") boolean createTables,
     @DefaultValue("true") boolean campaign,
@@ -44,7 +46,8 @@ public record IncumbentProperties(
     @Nullable String schema,
     @Nullable String claimsDataSource,
     @DefaultValue("false") boolean keepIdleTimeout,
-    @DefaultValue("false") boolean downOnOutage) {
+    @DefaultValue("false") boolean downOnOutage,
+    @DefaultValue("false") boolean fastFailover) {
   /** The coordinator that is the application's own database. */
   public static final String DATA_SOURCE = "datasource";
 
@@ -58,7 +61,9 @@ public record IncumbentProperties(
               + DATA_SOURCE
               + " for the application's own database, or a URI such as etcd://HOST:PORT/PREFIX");
     }
-    check("incumbent.ttl", () -> LeaseTimings.ofTtl(ttl));
+    Duration chosen = ttl == null ? defaultTtl(coordinator) : ttl;
+    check("incumbent.ttl", () -> LeaseTimings.ofTtl(chosen));
+    ttl = chosen;
     if (candidate != null) {
       check("incumbent.candidate", () -> new CandidateName(candidate));
     }
@@ -96,6 +101,7 @@ public record IncumbentProperties(
         null,
         null,
         false,
+        false,
         false);
   }
 
@@ -110,6 +116,15 @@ public record IncumbentProperties(
       making.run();
     } catch (IllegalArgumentException e) {
       throw new IllegalArgumentException(property + ": " + e.getMessage());
+    }
+  }
+
+  private static Duration defaultTtl(@Nullable String coordinator) {
+    try {
+      return Coordinators.defaultTtl(coordinator == null ? DATA_SOURCE : coordinator);
+    } catch (IllegalArgumentException e) {
+      // No URI, or one without a provider, which connecting reports.
+      return LeaseTimings.defaults().ttl();
     }
   }
 
