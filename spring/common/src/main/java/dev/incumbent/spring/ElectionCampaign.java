@@ -57,6 +57,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   private final String election;
   private final PendingAnswer answer;
   private final boolean isGuest;
+  private final Runnable onLeading;
   private final RenewalDetector renewals = new RenewalDetector();
   private final AtomicBoolean seeksSuccessor = new AtomicBoolean();
   private final CompletableFuture<Candidacy> candidacy = new CompletableFuture<>();
@@ -71,8 +72,12 @@ final class ElectionCampaign implements AsyncLeaderTask {
   private volatile Optional<CandidateName> name = Optional.empty();
   private volatile boolean stopping;
 
+  /**
+   * @param onLeading runs whenever methods can run under a new leadership, and must not block
+   */
   ElectionCampaign(
-      Environment environment, String election, PendingAnswer answer, boolean isGuest) {
+      Environment environment, String election, PendingAnswer answer, boolean isGuest, Runnable onLeading) {
+    this.onLeading = onLeading;
     this.environment = environment;
     this.election = election;
     this.answer = answer;
@@ -143,6 +148,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
       IN_LISTENER.remove();
       answer.answer();
     }
+    onLeading.run();
     // When this completes, the client keeps renewing until the running calls have returned (S-5).
     return leadership.stopSignal().asStage();
   }

@@ -26,6 +26,7 @@ final class ElectionCandidate {
   private final IncumbentProperties properties;
   private final PendingAnswer answer;
   private final FailureStreaks failures;
+  private final SkippedCalls skippedCalls;
   private final Set<LeaderOnlyMethod> methods = new CopyOnWriteArraySet<>();
 
   /** Methods whose skipped call was logged since this replica last knew of a leader. */
@@ -42,7 +43,8 @@ final class ElectionCandidate {
   private volatile boolean called;
   private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
-  ElectionCandidate(String election, IncumbentProperties properties) {
+  ElectionCandidate(String election, IncumbentProperties properties, SkippedCalls skippedCalls) {
+    this.skippedCalls = skippedCalls;
     this.election = election;
     this.properties = properties;
     answer = new PendingAnswer(properties.effectiveStartupWait());
@@ -59,6 +61,10 @@ final class ElectionCandidate {
           method.name(),
           method.listener().get());
     }
+  }
+
+  SkippedCalls skippedCalls() {
+    return skippedCalls;
   }
 
   boolean hasListener() {
@@ -110,7 +116,7 @@ final class ElectionCandidate {
     if (campaign.isPresent() || environment.isEmpty()) {
       return;
     }
-    ElectionCampaign next = new ElectionCampaign(environment.get(), election, answer, isGuest());
+    ElectionCampaign next = new ElectionCampaign(environment.get(), election, answer, isGuest(), skippedCalls::catchUp);
     answer.expect();
     if (left.isDone()) {
       next.start();

@@ -15,6 +15,9 @@ import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
+import org.springframework.scheduling.TaskScheduler;
+import org.springframework.scheduling.annotation.SchedulingConfigurer;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
@@ -27,7 +30,7 @@ import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
  *
  * <p>Threads: safe for use by any thread.
  */
-final class LeaderElections implements SmartLifecycle, DisposableBean {
+final class LeaderElections implements SmartLifecycle, DisposableBean, SchedulingConfigurer {
   private final ObjectProvider<Incumbent> incumbent;
   private final ObjectProvider<LeadOptions> options;
   private final ApplicationEventPublisher events;
@@ -35,6 +38,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean {
   private final ConcurrentSkipListMap<String, ElectionCandidate> candidates =
       new ConcurrentSkipListMap<>();
   private final ScheduledThreadPoolExecutor timer = newTimer();
+  private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
   private volatile boolean running;
 
@@ -69,7 +73,17 @@ final class LeaderElections implements SmartLifecycle, DisposableBean {
   }
 
   ElectionCandidate candidate(String election) {
-    return candidates.computeIfAbsent(election, it -> new ElectionCandidate(it, properties));
+    return candidates.computeIfAbsent(election, it -> new ElectionCandidate(it, properties, new SkippedCalls(this::findScheduler)));
+  }
+
+  /** Only to learn the scheduler, which the application's own configurers can still replace. */
+  @Override
+  public void configureTasks(ScheduledTaskRegistrar tasks) {
+    registrar = Optional.of(tasks);
+  }
+
+  private Optional<TaskScheduler> findScheduler() {
+    return registrar.map(ScheduledTaskRegistrar::getScheduler);
   }
 
   /** The elections that methods name, in order. */

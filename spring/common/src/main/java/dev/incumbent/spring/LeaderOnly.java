@@ -19,7 +19,9 @@ import java.lang.annotation.Target;
  * does each run of a scheduled one. Any other method throws {@link NotLeadingException}.
  *
  * <p>Calls right after startup wait until this replica knows who leads. A replica campaigns for a
- * scheduled method only if it schedules it.
+ * scheduled method only if it schedules it. A replica that becomes the leader catches up on the
+ * latest call of a {@code fixedDelay} or {@code fixedRate} job, a runner or a startup listener, if
+ * that call was skipped. It does not catch up on a cron tick.
  *
  * <p>Guarantees: S-5 (the election goes to nobody else before the method has returned, unless its
  * lease runs out), and S-3 for the transactions of the application's data source. What the method

@@ -5,6 +5,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import java.lang.reflect.Array;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
@@ -19,6 +20,7 @@ import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
 import org.springframework.util.function.SingletonSupplier;
 
 /**
@@ -70,11 +72,14 @@ final class LeaderOnlyInterceptor {
       return call.call().orElse(null);
     }
     LeaderOnlyMethod method = declared.get();
+    ElectionCandidate candidate = elections.obtain().candidate(method.election());
+    Object proxy = ((ProxyMethodInvocation) invocation).getProxy();
     Optional<Leadership> own = findOwn(method);
     if (own.isPresent()) {
+      candidate.skippedCalls().forget(proxy, method);
       return callNested(own.get(), call).orElse(null);
     }
-    ElectionCandidate candidate = elections.obtain().candidate(method.election());
+    candidate.skippedCalls().awaitTurn(proxy, method);
     Optional<Leadership> leadership = candidate.awaitLeadership();
     if (leadership.isPresent()) {
       try {
@@ -92,11 +97,28 @@ final class LeaderOnlyInterceptor {
       throw new NotLeadingException(method.name(), method.election());
     }
     candidate.skipped(method);
+    if (method.catchUp() != CatchUp.NEVER) {
+      candidate.skippedCalls().keep(proxy, method, again(proxy, invocation));
+      if (candidate.findLeadership().filter(it -> !leadership.equals(Optional.of(it))).isPresent()) {
+        // Elected since this call looked.
+        candidate.skippedCalls().catchUp();
+      }
+    }
     Class<?> returned = target.getReturnType();
     // A proxy must not return null for a primitive.
     return returned.isPrimitive() && returned != void.class
         ? Array.get(Array.newInstance(returned, 1), 0)
         : null;
+  }
+
+  /** The same call, through all of the bean's advice. */
+  private static Runnable again(Object proxy, MethodInvocation invocation) {
+    Method method = invocation.getMethod();
+    @Nullable Object[] arguments = invocation.getArguments().clone();
+    return () -> {
+      ReflectionUtils.makeAccessible(method);
+      Object unused = ReflectionUtils.invokeMethod(method, proxy, arguments);
+    };
   }
 
   /** Runs even after the stop signal, so that work that has begun can finish as a whole. */

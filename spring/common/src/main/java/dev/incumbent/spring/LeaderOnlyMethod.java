@@ -2,13 +2,22 @@ package dev.incumbent.spring;
 
 import java.lang.reflect.Method;
 import java.lang.reflect.Modifier;
+import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.Flow;
 import java.util.concurrent.Future;
+import java.util.stream.Stream;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.CommandLineRunner;
+import org.springframework.boot.context.event.ApplicationReadyEvent;
+import org.springframework.boot.context.event.ApplicationStartedEvent;
+import org.springframework.context.event.ContextRefreshedEvent;
+import org.springframework.context.event.EventListener;
 import org.springframework.core.KotlinDetector;
 import org.springframework.core.ReactiveAdapterRegistry;
 import org.springframework.core.annotation.AnnotatedElementUtils;
@@ -24,6 +33,7 @@ import org.springframework.scheduling.config.TaskManagementConfigUtils;
  *
  * @param isSkipped whether a call on a standby does nothing, because no caller needs its result
  * @param isJob whether its failures are the replica's own, and not caused by a caller's arguments
+ * @param scheduler the qualifier of the scheduler that runs it, or empty for the default one
  * @param listener the name of the annotation that delivers messages to it
  */
 record LeaderOnlyMethod(
@@ -32,6 +42,8 @@ record LeaderOnlyMethod(
     Schedule schedule,
     boolean isSkipped,
     boolean isJob,
+    CatchUp catchUp,
+    String scheduler,
     Optional<String> listener) {
 
   /** By simple name: none of these libraries has to be present, and some have moved packages. */
@@ -52,6 +64,14 @@ record LeaderOnlyMethod(
           "SqsHandler",
           "SqsListener");
 
+  /** What Spring passes to the listeners and runners that it calls at startup. */
+  private static final Set<Class<?>> STARTUP_TYPES =
+      Set.of(
+          ApplicationArguments.class,
+          ApplicationReadyEvent.class,
+          ApplicationStartedEvent.class,
+          ContextRefreshedEvent.class);
+
   /** Whether Spring's scheduler calls a method in this replica. */
   enum Schedule {
     /** It has no {@code @Scheduled}. */
@@ -59,6 +79,16 @@ record LeaderOnlyMethod(
     /** It has, but scheduling is not enabled or its cron expression is {@code -}. */
     OFF,
     ON
+  }
+
+  /** Whether a replica repeats a skipped call when it becomes the leader. */
+  enum CatchUp {
+    /** No. This includes a cron tick, which the leader at that time has run too. */
+    NEVER,
+    /** Yes: its schedule counts from this replica's start. */
+    SCHEDULED,
+    /** Yes: it is called once, when this replica starts. */
+    STARTUP
   }
 
   /**
@@ -74,7 +104,12 @@ record LeaderOnlyMethod(
     requireOverridable(method, "@LeaderOnly");
     requireDoneOnReturn(method, beans);
     String election = beans.resolveEmbeddedValue(annotation.value());
-    Schedule schedule = schedule(method, beans);
+    Set<Scheduled> declared =
+        AnnotatedElementUtils.findMergedRepeatableAnnotations(
+            method, Scheduled.class, Schedules.class);
+    List<Scheduled> active = active(declared, beans);
+    Schedule schedule =
+        declared.isEmpty() ? Schedule.NONE : active.isEmpty() ? Schedule.OFF : Schedule.ON;
     return Optional.of(
         new LeaderOnlyMethod(
             name(method),
@@ -82,6 +117,8 @@ record LeaderOnlyMethod(
             schedule,
             method.getReturnType() == void.class || schedule != Schedule.NONE,
             method.getParameterCount() == 0,
+            catchUp(method, active, beans),
+            active.isEmpty() ? "" : active.get(0).scheduler(),
             listener(method)));
   }
 
@@ -129,23 +166,42 @@ record LeaderOnlyMethod(
         || ReactiveAdapterRegistry.getSharedInstance().getAdapter(returned) != null;
   }
 
-  private static Schedule schedule(Method method, ConfigurableListableBeanFactory beans) {
-    Set<Scheduled> schedules =
-        AnnotatedElementUtils.findMergedRepeatableAnnotations(
-            method, Scheduled.class, Schedules.class);
-    if (schedules.isEmpty()) {
-      return Schedule.NONE;
-    }
+  /** The schedules that Spring follows in this replica. */
+  private static List<Scheduled> active(
+      Set<Scheduled> declared, ConfigurableListableBeanFactory beans) {
     boolean isEnabled =
         beans.getBeanNamesForType(ScheduledAnnotationBeanPostProcessor.class, true, false).length
             > 0;
-    EmbeddedValueResolver values = new EmbeddedValueResolver(beans);
-    return isEnabled
-            && schedules.stream()
-                .anyMatch(
-                    it -> !Scheduled.CRON_DISABLED.equals(values.resolveStringValue(it.cron())))
-        ? Schedule.ON
-        : Schedule.OFF;
+    return declared.stream()
+        .filter(it -> isEnabled && !Scheduled.CRON_DISABLED.equals(cron(it, beans)))
+        .toList();
+  }
+
+  private static String cron(Scheduled schedule, ConfigurableListableBeanFactory beans) {
+    return Objects.requireNonNullElse(
+        new EmbeddedValueResolver(beans).resolveStringValue(schedule.cron()), "");
+  }
+
+  private static CatchUp catchUp(
+      Method method, List<Scheduled> active, ConfigurableListableBeanFactory beans) {
+    if (active.isEmpty()) {
+      return isCalledAtStartup(method) ? CatchUp.STARTUP : CatchUp.NEVER;
+    }
+    return active.stream().allMatch(it -> cron(it, beans).isEmpty())
+        ? CatchUp.SCHEDULED
+        : CatchUp.NEVER;
+  }
+
+  private static boolean isCalledAtStartup(Method method) {
+    EventListener listener =
+        AnnotatedElementUtils.findMergedAnnotation(method, EventListener.class);
+    Class<?>[] types =
+        listener != null && listener.classes().length > 0
+            ? listener.classes()
+            : method.getParameterTypes();
+    return Stream.of(types).anyMatch(STARTUP_TYPES::contains)
+        || (CommandLineRunner.class.isAssignableFrom(method.getDeclaringClass())
+            && method.getName().equals("run"));
   }
 
   private static Optional<String> listener(Method method) {

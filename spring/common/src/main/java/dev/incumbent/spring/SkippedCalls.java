@@ -1,0 +1,136 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Supplier;
+import org.springframework.core.task.SimpleAsyncTaskExecutor;
+import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * The calls of one election that this replica repeats when it becomes the leader. In a rolling
+ * deployment every replica starts as a standby, so its first calls would otherwise run nowhere.
+ *
+ * <p>Only the latest call of each method is kept, so a method never runs more often than it is
+ * called.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class SkippedCalls {
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+
+  /** In the order of their first calls. */
+  private final List<LatestCall> calls = new CopyOnWriteArrayList<>();
+
+  private final Supplier<Optional<TaskScheduler>> scheduler;
+
+  SkippedCalls(Supplier<Optional<TaskScheduler>> scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Keeps a call that was skipped. {@code again} calls the method through the bean's proxy. */
+  void keep(Object bean, LeaderOnlyMethod method, Runnable again) {
+    synchronized (this) {
+      if (find(bean, method).isEmpty()) {
+        calls.add(new LatestCall(bean, method));
+      }
+    }
+    find(bean, method).orElseThrow().skipped.set(Optional.of(again));
+  }
+
+  /** Forgets the kept call, because a newer one replaces it. */
+  void forget(Object bean, LeaderOnlyMethod method) {
+    find(bean, method).ifPresent(it -> it.skipped.set(Optional.empty()));
+  }
+
+  /** Forgets it too, and waits if it is being repeated: a job must not overlap with itself. */
+  void awaitTurn(Object bean, LeaderOnlyMethod method) {
+    find(bean, method).ifPresent(LatestCall::awaitTurn);
+  }
+
+  private Optional<LatestCall> find(Object bean, LeaderOnlyMethod method) {
+    return calls.stream().filter(it -> it.isOf(bean, method)).findFirst();
+  }
+
+  /** Starts the kept calls: jobs on their scheduler, and the others in order on a new thread. */
+  void catchUp() {
+    Optional<TaskScheduler> jobs = scheduler.get();
+    List<LatestCall> kept = calls.stream().filter(it -> it.skipped.get().isPresent()).toList();
+    List<LatestCall> others =
+        kept.stream()
+            .filter(it -> jobs.isEmpty() || it.method.catchUp() != CatchUp.SCHEDULED)
+            .toList();
+    if (!others.isEmpty()) {
+      new SimpleAsyncTaskExecutor("incumbent-catch-up-")
+          .execute(() -> others.forEach(LatestCall::run));
+    }
+    try {
+      for (LatestCall call : kept) {
+        if (!others.contains(call)) {
+          var unused = jobs.orElseThrow().schedule(call, Instant.now());
+        }
+      }
+    } catch (RejectedExecutionException e) {
+      LOG.log(Level.DEBUG, "The scheduler is shutting down", e);
+    }
+  }
+
+  private static final class LatestCall implements SchedulingAwareRunnable {
+    private final Object bean;
+    private final LeaderOnlyMethod method;
+    private final AtomicReference<Optional<Runnable>> skipped =
+        new AtomicReference<>(Optional.empty());
+    private final ReentrantLock repeating = new ReentrantLock();
+
+    LatestCall(Object bean, LeaderOnlyMethod method) {
+      this.bean = bean;
+      this.method = method;
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Two beans can be equal.
+    boolean isOf(Object otherBean, LeaderOnlyMethod otherMethod) {
+      return bean == otherBean && method.equals(otherMethod);
+    }
+
+    void awaitTurn() {
+      repeating.lock();
+      try {
+        skipped.set(Optional.empty());
+      } finally {
+        repeating.unlock();
+      }
+    }
+
+    @Override
+    public void run() {
+      repeating.lock();
+      try {
+        skipped.getAndSet(Optional.empty()).ifPresent(this::repeat);
+      } finally {
+        repeating.unlock();
+      }
+    }
+
+    private void repeat(Runnable again) {
+      LOG.log(Level.INFO, "Catching up on the skipped call of {0}", method.name());
+      try {
+        again.run();
+      } catch (RuntimeException e) {
+        LOG.log(Level.ERROR, "The catch-up call of " + method.name() + " failed", e);
+      }
+    }
+
+    @Override
+    public String getQualifier() {
+      return method.scheduler();
+    }
+  }
+}
