@@ -148,7 +148,8 @@ final class ElectionCampaign implements AsyncLeaderTask {
       IN_LISTENER.remove();
       answer.answer();
     }
-    onLeading.run();
+    // On another thread: a TaskDecorator must not pass this one's leadership on.
+    later(0, onLeading);
     // When this completes, the client keeps renewing until the running calls have returned (S-5).
     return leadership.stopSignal().asStage();
   }

@@ -73,7 +73,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
   }
 
   ElectionCandidate candidate(String election) {
-    return candidates.computeIfAbsent(election, it -> new ElectionCandidate(it, properties, new SkippedCalls(this::findScheduler)));
+    return candidates.computeIfAbsent(election, it -> new ElectionCandidate(it, properties, new SkippedCalls(this::findScheduler, System::nanoTime)));
   }
 
   /** Only to learn the scheduler, which the application's own configurers can still replace. */

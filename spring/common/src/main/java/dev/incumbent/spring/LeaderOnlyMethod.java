@@ -87,7 +87,7 @@ record LeaderOnlyMethod(
     NEVER,
     /** Yes: its schedule counts from this replica's start. */
     SCHEDULED,
-    /** Yes: it is called once, when this replica starts. */
+    /** Yes, for an hour: it is called once, when this replica starts. */
     STARTUP
   }
 

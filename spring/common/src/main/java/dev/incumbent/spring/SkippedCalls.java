@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
@@ -10,6 +11,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.springframework.core.task.SimpleAsyncTaskExecutor;
 import org.springframework.scheduling.SchedulingAwareRunnable;
@@ -27,12 +29,19 @@ import org.springframework.scheduling.TaskScheduler;
 final class SkippedCalls {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
+  /** Longer than a deployment. The next one must not repeat the startup of the old version. */
+  private static final long STARTUP_NANOS = Duration.ofHours(1).toNanos();
+
   /** In the order of their first calls. */
   private final List<LatestCall> calls = new CopyOnWriteArrayList<>();
 
   private final Supplier<Optional<TaskScheduler>> scheduler;
+  private final LongSupplier nanos;
+  private final long startNanos;
 
-  SkippedCalls(Supplier<Optional<TaskScheduler>> scheduler) {
+  SkippedCalls(Supplier<Optional<TaskScheduler>> scheduler, LongSupplier nanos) {
+    this.nanos = nanos;
+    this.startNanos = nanos.getAsLong();
     this.scheduler = scheduler;
   }
 
@@ -63,7 +72,8 @@ final class SkippedCalls {
   /** Starts the kept calls: jobs on their scheduler, and the others in order on a new thread. */
   void catchUp() {
     Optional<TaskScheduler> jobs = scheduler.get();
-    List<LatestCall> kept = calls.stream().filter(it -> it.skipped.get().isPresent()).toList();
+    boolean isStartup = nanos.getAsLong() - startNanos < STARTUP_NANOS;
+    List<LatestCall> kept = calls.stream().filter(it -> it.skipped.get().isPresent()).filter(it -> isStartup || it.method.catchUp() == CatchUp.SCHEDULED).toList();
     List<LatestCall> others =
         kept.stream()
             .filter(it -> jobs.isEmpty() || it.method.catchUp() != CatchUp.SCHEDULED)
