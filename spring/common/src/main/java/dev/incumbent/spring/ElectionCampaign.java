@@ -76,7 +76,11 @@ final class ElectionCampaign implements AsyncLeaderTask {
    * @param onLeading runs whenever methods can run under a new leadership, and must not block
    */
   ElectionCampaign(
-      Environment environment, String election, PendingAnswer answer, boolean isGuest, Runnable onLeading) {
+      Environment environment,
+      String election,
+      PendingAnswer answer,
+      boolean isGuest,
+      Runnable onLeading) {
     this.onLeading = onLeading;
     this.environment = environment;
     this.election = election;

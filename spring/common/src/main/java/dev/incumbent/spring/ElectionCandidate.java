@@ -116,7 +116,8 @@ final class ElectionCandidate {
     if (campaign.isPresent() || environment.isEmpty()) {
       return;
     }
-    ElectionCampaign next = new ElectionCampaign(environment.get(), election, answer, isGuest(), skippedCalls::catchUp);
+    ElectionCampaign next =
+        new ElectionCampaign(environment.get(), election, answer, isGuest(), skippedCalls::catchUp);
     answer.expect();
     if (left.isDone()) {
       next.start();

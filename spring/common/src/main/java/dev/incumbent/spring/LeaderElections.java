@@ -17,9 +17,9 @@ import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.scheduling.TaskScheduler;
 import org.springframework.scheduling.annotation.SchedulingConfigurer;
-import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+import org.springframework.scheduling.config.ScheduledTaskRegistrar;
 
 /**
  * The elections that {@link LeaderOnly} methods name, for as long as the application context runs.
@@ -73,7 +73,11 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
   }
 
   ElectionCandidate candidate(String election) {
-    return candidates.computeIfAbsent(election, it -> new ElectionCandidate(it, properties, new SkippedCalls(this::findScheduler, System::nanoTime)));
+    return candidates.computeIfAbsent(
+        election,
+        it ->
+            new ElectionCandidate(
+                it, properties, new SkippedCalls(this::findScheduler, System::nanoTime)));
   }
 
   /** Only to learn the scheduler, which the application's own configurers can still replace. */

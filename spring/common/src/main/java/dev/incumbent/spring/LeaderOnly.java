@@ -20,7 +20,8 @@ import java.lang.annotation.Target;
  *
  * <p>Calls right after startup wait until this replica knows who leads. A replica campaigns for a
  * scheduled method only if it schedules it. A replica that becomes the leader catches up on the
- * latest call of a {@code fixedDelay} or {@code fixedRate} job, if that call was skipped, and in its first hour on skipped runners and startup listeners. It does not catch up on a cron tick.
+ * latest call of a {@code fixedDelay} or {@code fixedRate} job, if that call was skipped, and in
+ * its first hour on skipped runners and startup listeners. It does not catch up on a cron tick.
  *
  * <p>Guarantees: S-5 (the election goes to nobody else before the method has returned, unless its
  * lease runs out), and S-3 for the transactions of the application's data source. What the method

@@ -99,7 +99,10 @@ final class LeaderOnlyInterceptor {
     candidate.skipped(method);
     if (method.catchUp() != CatchUp.NEVER) {
       candidate.skippedCalls().keep(proxy, method, again(proxy, invocation));
-      if (candidate.findLeadership().filter(it -> !leadership.equals(Optional.of(it))).isPresent()) {
+      if (candidate
+          .findLeadership()
+          .filter(it -> !leadership.equals(Optional.of(it)))
+          .isPresent()) {
         // Elected since this call looked.
         candidate.skippedCalls().catchUp();
       }

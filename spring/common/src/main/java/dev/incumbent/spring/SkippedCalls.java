@@ -6,6 +6,7 @@ import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.RejectedExecutionException;
@@ -73,7 +74,11 @@ final class SkippedCalls {
   void catchUp() {
     Optional<TaskScheduler> jobs = scheduler.get();
     boolean isStartup = nanos.getAsLong() - startNanos < STARTUP_NANOS;
-    List<LatestCall> kept = calls.stream().filter(it -> it.skipped.get().isPresent()).filter(it -> isStartup || it.method.catchUp() == CatchUp.SCHEDULED).toList();
+    List<LatestCall> kept =
+        calls.stream()
+            .filter(LatestCall::isKept)
+            .filter(it -> isStartup || it.method.catchUp() == CatchUp.SCHEDULED)
+            .toList();
     List<LatestCall> others =
         kept.stream()
             .filter(it -> jobs.isEmpty() || it.method.catchUp() != CatchUp.SCHEDULED)
@@ -110,6 +115,10 @@ final class SkippedCalls {
       return bean == otherBean && method.equals(otherMethod);
     }
 
+    boolean isKept() {
+      return Objects.requireNonNull(skipped.get()).isPresent();
+    }
+
     void awaitTurn() {
       repeating.lock();
       try {
@@ -123,7 +132,7 @@ final class SkippedCalls {
     public void run() {
       repeating.lock();
       try {
-        skipped.getAndSet(Optional.empty()).ifPresent(this::repeat);
+        Objects.requireNonNull(skipped.getAndSet(Optional.empty())).ifPresent(this::repeat);
       } finally {
         repeating.unlock();
       }
