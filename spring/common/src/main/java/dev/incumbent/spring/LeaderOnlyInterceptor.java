@@ -97,7 +97,7 @@ final class LeaderOnlyInterceptor {
       throw new NotLeadingException(method.name(), method.election());
     }
     candidate.skipped(method);
-    if (method.catchUp() != CatchUp.NEVER) {
+    if (method.catchUp() != CatchUp.NEVER && candidate.campaigns()) {
       candidate.skippedCalls().keep(proxy, method, again(proxy, invocation));
       if (candidate
           .findLeadership()
