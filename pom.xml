@@ -507,6 +507,7 @@
             <systemPropertyVariables>
               <!-- Else an H2 server asks for the machine's own name, which not every machine can resolve. -->
               <h2.bindAddress>127.0.0.1</h2.bindAddress>
+              <h2.clientTraceDirectory>${project.build.directory}/trace.db/</h2.clientTraceDirectory>
             </systemPropertyVariables>
             <properties>
               <configurationParameters>

@@ -46,8 +46,8 @@ final class FenceRefusals {
         "the leader of election '"
             + election.value()
             + "' has not claimed the fence of the data source that it writes through: name it in"
-            + " fencedBy(dataSource.fence()) when the candidate stands; what needs no fence goes"
-            + " through unfenced()",
+            + " fencedBy(dataSource.fence()) when you campaign, or use unfenced() for work that"
+            + " needs no fence. If you do name it, its row in incumbent_fence has been deleted",
         election.value(),
         "an election whose candidates claim this fence");
   }
