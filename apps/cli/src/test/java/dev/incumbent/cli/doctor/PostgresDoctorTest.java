@@ -90,6 +90,17 @@ final class PostgresDoctorTest {
   }
 
   @Test
+  void reportsARoleThatIsReadOnlyByDefaultAndEndsItsJob() throws Exception {
+    sql("CREATE USER reader; ALTER ROLE reader SET default_transaction_read_only = on");
+    assertFails(
+        CommandLineRun.at(as("reader"), "doctor"),
+        "ok +reachable.*\nFAIL +login .*default_transaction_read_only");
+    CommandLineRun job = CommandLineRun.at(as("reader"), "run", "x", "--every", "1d", "--", "true");
+    assertThat(job.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
+    assertThat(job.err()).contains("'x' is not run", "default_transaction_read_only");
+  }
+
+  @Test
   void reportsAStandby() throws Exception {
     PostgresServer standby = server.standby("reader");
     try {

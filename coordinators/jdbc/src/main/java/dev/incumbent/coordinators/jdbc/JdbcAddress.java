@@ -328,7 +328,7 @@ record JdbcAddress(
     Properties properties = dialect.properties(connecting);
     password.ifPresent(it -> properties.setProperty("password", it));
     dialect.reach(server, connecting);
-    Connection connection = driver().connect(dialect.url(server, connecting), properties);
+    Connection connection = dialect.connect(driver(), dialect.url(server, connecting), properties);
     if (connection == null) {
       throw new SQLException("the driver does not take the URL", "08001");
     }

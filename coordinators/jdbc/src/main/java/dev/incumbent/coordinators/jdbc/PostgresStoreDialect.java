@@ -5,6 +5,7 @@ import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
+import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -94,6 +95,11 @@ final class PostgresStoreDialect implements StoreDialect {
   private static final Set<String> DENIED =
       Set.of("08004", READ_ONLY, "28000", "28P01", "3D000", "42501");
 
+  /** Not the server's own setting, which a switchover or a full disk turns on for a while. */
+  private static final String READ_ONLY_LOGIN =
+      "SELECT source FROM pg_settings WHERE name = 'default_transaction_read_only' AND setting = 'on'"
+          + " AND source IN ('user', 'database user', 'client') AND NOT pg_is_in_recovery()";
+
   private static final AtomicBoolean WARNED_OF_FSYNC = new AtomicBoolean();
 
   private final PostgresSchema schema;
@@ -145,6 +151,42 @@ final class PostgresStoreDialect implements StoreDialect {
   @Override
   public String url(String given, StoreTimeouts timeouts) {
     return given;
+  }
+
+  /** The driver takes a primary for a standby if the user's transactions are read-only. */
+  @Override
+  public @Nullable Connection connect(Driver driver, String url, Properties properties)
+      throws SQLException {
+    try {
+      return driver.connect(url, properties);
+    } catch (SQLException e) {
+      if (isNoPrimary(e) && isReadOnlyLogin(driver, url, properties)) {
+        throw new SQLException(
+            "default_transaction_read_only is on for this user, so it cannot write", "42501", e);
+      }
+      throw e;
+    }
+  }
+
+  private static boolean isReadOnlyLogin(Driver driver, String url, Properties properties) {
+    Properties any = new Properties();
+    any.putAll(properties);
+    any.setProperty("targetServerType", "any");
+    String anyUrl = url.replace("targetServerType=primary", "targetServerType=any");
+    try (Connection connection = driver.connect(anyUrl, any)) {
+      PostgresConnections.leaveNothingBehind(connection);
+      try (Statement statement = connection.createStatement();
+          ResultSet rows = statement.executeQuery(READ_ONLY_LOGIN)) {
+        return rows.next();
+      }
+    } catch (SQLException e) {
+      return false;
+    }
+  }
+
+  /** The driver has no code of its own for this; the setting's name is in every translation. */
+  private static boolean isNoPrimary(SQLException failure) {
+    return String.valueOf(failure.getMessage()).contains("targetServerType");
   }
 
   @Override
@@ -294,8 +336,7 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public String hint(SQLException failure) {
-    // The driver has no code of its own for this; the setting's name is in every translation.
-    if (String.valueOf(failure.getMessage()).contains("targetServerType")) {
+    if (isNoPrimary(failure)) {
       return "it is a standby or read-only, and elections need the primary";
     }
     return isReadOnly(failure) ? "elections need the primary, and transactions that may write" : "";

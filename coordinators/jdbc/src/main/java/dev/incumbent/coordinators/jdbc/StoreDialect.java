@@ -4,11 +4,13 @@ import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import java.sql.Connection;
+import java.sql.Driver;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
 import java.util.Properties;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What one database does in its own way. A record's change is one statement that commits itself, so
@@ -128,6 +130,12 @@ interface StoreDialect {
 
   /** Whether the login or a privilege was refused: nothing was done, and a retry will not help. */
   boolean isDenied(SQLException failure);
+
+  /** Opens a connection to one server. */
+  default @Nullable Connection connect(Driver driver, String url, Properties properties)
+      throws SQLException {
+    return driver.connect(url, properties);
+  }
 
   /** Whether the error shows that the connection leads to a server that takes no writes. */
   default boolean isReadOnly(SQLException failure) {
