@@ -24,7 +24,7 @@ public final class ElectionText {
         view.holder()
             .map(
                 h ->
-                    (listed.isOverdue() ? "overdue: held by " : "led by ")
+                    (listed.isOverdue() ? "lease overdue: held by " : "led by ")
                         + h.candidate()
                         + " with token "
                         + h.token()

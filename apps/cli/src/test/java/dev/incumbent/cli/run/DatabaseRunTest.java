@@ -207,7 +207,7 @@ final class DatabaseRunTest {
   @Test
   void l1_showsADeadHolderAsOverdueAndReplacesItDespiteAShortWait() throws Exception {
     crashTheOnlyCandidate();
-    Await.until(() -> command("list").out().contains("overdue: held by a with token 1"));
+    Await.until(() -> command("list").out().contains("lease overdue: held by a with token 1"));
     assertThat(command("show", "job").out()).contains(" s ago (probably dead)");
     assertThat(command("list", "--json").out())
         .contains("\"overdue\":true")
