@@ -32,6 +32,7 @@ public final class Main {
 
   /** Runs the command line with this process's own surroundings, and exits. */
   public static void main(String[] args) {
+    long startNanos = System.nanoTime();
     // All words are English here, and so are their numbers and times: scripts read them.
     Locale.setDefault(Locale.ROOT);
     // Else the JVM starts programs through a helper in its folder. Once a package's update has
@@ -39,7 +40,7 @@ public final class Main {
     System.getProperties().putIfAbsent("jdk.lang.Process.launchMechanism", "FORK");
     HostNames.believeBriefly();
     LogLevels.configure();
-    Surroundings surroundings = Surroundings.ofProcess();
+    Surroundings surroundings = Surroundings.ofProcess().startedAt(startNanos);
     String[] arguments = ProcessText.arguments(args);
     LogLine.redactWith(new Redactor(surroundings.environment(), arguments));
     System.exit(execute(surroundings, arguments));

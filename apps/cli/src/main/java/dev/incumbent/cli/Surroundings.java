@@ -6,13 +6,31 @@ import java.io.PrintWriter;
 import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
-/** What a command meets outside itself: its standard streams and its environment. */
+/**
+ * What a command meets outside itself: its standard streams and its environment.
+ *
+ * @param startNanos when the command was started, on {@code System.nanoTime}
+ */
 public record Surroundings(
-    InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
+    InputStream in,
+    PrintStream out,
+    PrintStream err,
+    Map<String, String> environment,
+    long startNanos) {
+  /** The surroundings of a command that starts now. */
+  public Surroundings(
+      InputStream in, PrintStream out, PrintStream err, Map<String, String> environment) {
+    this(in, out, err, environment, System.nanoTime());
+  }
+
   /** This process's own, in UTF-8 whatever the locale is. */
   public static Surroundings ofProcess() {
     return new Surroundings(
         System.in, utf8(System.out), utf8(System.err), ProcessText.environment());
+  }
+
+  Surroundings startedAt(long nanos) {
+    return new Surroundings(in, out, err, environment, nanos);
   }
 
   private static PrintStream utf8(PrintStream stream) {

@@ -123,7 +123,12 @@ public final class RunCommand implements Callable<Integer> {
     coordinator =
         http.watch(coordinator, config.campaign().election(), config.campaign().candidate());
     LeaderCommandRunner runner =
-        new LeaderCommandRunner(config, coordinator, options.coordinatorUri(), options.output());
+        new LeaderCommandRunner(
+            config,
+            coordinator,
+            options.coordinatorUri(),
+            options.output(),
+            options.surroundings().startNanos());
     int code = runner.run();
     if (runner.mustNotRelease()) {
       Runtime.getRuntime().halt(code);

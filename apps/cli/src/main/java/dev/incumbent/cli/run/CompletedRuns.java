@@ -44,10 +44,12 @@ final class CompletedRuns {
   private final ElectionName election;
   private final Repetition repetition;
   private final Set<FencingToken> own = ConcurrentHashMap.newKeySet();
-  private final long startNanos = System.nanoTime();
+  private final long startNanos;
   private volatile long tokenAtStart;
 
-  CompletedRuns(Elections elections, ElectionName election, Repetition repetition) {
+  CompletedRuns(
+      Elections elections, ElectionName election, Repetition repetition, long startNanos) {
+    this.startNanos = startNanos;
     this.elections = elections;
     this.election = election;
     this.repetition = repetition;
@@ -213,7 +215,8 @@ final class CompletedRuns {
   }
 
   /**
-   * When this process began to wait, by the wall clock as it is now: it may have been set since.
+   * When this process started, by the wall clock as it is now: it may have been set since. Loading
+   * and connecting take seconds on a busy host, which must not shorten the next period.
    */
   private Instant askedAt() {
     return Instant.now().minusNanos(System.nanoTime() - startNanos);

@@ -133,6 +133,11 @@ final class LeaderCommand implements LeaderTask {
     return announced;
   }
 
+  /** Whether it gave up its turn. */
+  boolean isCalledOff() {
+    return turn.get() == Turn.CALLED_OFF;
+  }
+
   /** Gives up its turn, unless that has come; whether it did. */
   boolean callOff() {
     return turn.compareAndSet(Turn.AWAITED, Turn.CALLED_OFF);
@@ -481,7 +486,7 @@ final class LeaderCommand implements LeaderTask {
     boolean notRun = end.exitCode() >= CommandEnd.FAILED && end.exitCode() <= CommandEnd.NOT_FOUND;
     if (!why.isEmpty()) {
       output.warn(words + "; " + why);
-    } else if (notRun || (end.exitCode() != 0 && config.repetition().isLimited())) {
+    } else if (notRun || (end.exitCode() != 0 && config.isScheduled())) {
       // Cron mails output, not exit codes.
       output.warn(words);
     } else {

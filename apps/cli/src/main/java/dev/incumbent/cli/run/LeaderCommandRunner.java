@@ -6,6 +6,7 @@ import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
 import dev.incumbent.client.Daemon;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.OverdueWatch;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
@@ -47,12 +48,20 @@ public final class LeaderCommandRunner {
   /** The exit code: whoever completes it first ends the wait. */
   private final CompletableFuture<Integer> end = new CompletableFuture<>();
 
+  /**
+   * @param startNanos when the scheduler started this process, on {@code System.nanoTime}
+   */
   public LeaderCommandRunner(
-      RunConfig config, Coordinator coordinator, String coordinatorUri, Output output) {
+      RunConfig config,
+      Coordinator coordinator,
+      String coordinatorUri,
+      Output output,
+      long startNanos) {
     this.config = config;
     this.coordinator = coordinator;
     Repetition repetition = config.repetition();
-    this.runs = new CompletedRuns(coordinator.elections(), config.election(), repetition);
+    this.runs =
+        new CompletedRuns(coordinator.elections(), config.election(), repetition, startNanos);
     this.job = new LeaderCommand(config, coordinatorUri, runs, output, this::settled);
     this.notices = new WaitNotices(config, coordinator, job, output, new Noticed());
     this.limit = new TurnLimit(config, coordinator, output);
@@ -117,6 +126,10 @@ public final class LeaderCommandRunner {
               .finished()
               .whenComplete(
                   (reason, failure) -> {
+                    if (job.isCalledOff()) {
+                      // A late grant is released unused. The reason for leaving sets the exit code.
+                      return;
+                    }
                     if (failure == null) {
                       end.complete(
                           job.outcome().map(this::exitCode).orElse(ExitCode.LEADERSHIP_LOST));
@@ -174,9 +187,9 @@ public final class LeaderCommandRunner {
   private Failure waitedInVain(Duration patience) {
     CoordinatorHealth health = coordinator.health();
     String what =
-        "'" + config.election() + "' was not to be had within " + patience.toMillis() + " ms";
+        "'" + config.election() + "' is not run: not granted within " + JobSchedule.text(patience);
     return switch (health.state()) {
-      case AVAILABLE -> Failure.of(FailureCode.NOT_FOUND, what + notices.whoLeads());
+      case AVAILABLE -> Failure.of(FailureCode.NOT_FOUND, what + limit.obstacle());
       case DEGRADED -> Failure.of(FailureCode.NO_QUORUM, what + ": " + health.why());
       case UNREACHABLE, CLOSED -> Failure.of(FailureCode.UNAVAILABLE, what + ": " + health.why());
     };

@@ -92,4 +92,9 @@ public record RunConfig(
       return once || schedule.isPresent();
     }
   }
+
+  /** Whether the options are those of a scheduler's line, whose problems must reach its mail. */
+  boolean isScheduled() {
+    return repetition.isLimited() || patience.turn().isPresent();
+  }
 }

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.cli.output.ConditionsText;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
@@ -43,6 +44,7 @@ final class TurnLimit {
   private Optional<Duration> free = Optional.empty();
   private Duration nextRead = Duration.ZERO;
   private boolean saidStalled;
+  private Optional<ElectionView> seen = Optional.empty();
 
   TurnLimit(RunConfig config, Coordinator coordinator, Output output) {
     this.config = config;
@@ -68,15 +70,27 @@ final class TurnLimit {
     }
     nextRead = now.plus(READ_EVERY);
     Optional<Elections.Listed> listed = find();
+    seen = listed.map(Elections.Listed::view);
     if (listed.filter(Elections.Listed::stalled).isPresent()) {
       free = Optional.empty();
       return !outwaits(listed.get().view(), beyond);
     }
-    if (listed.map(Elections.Listed::view).filter(TurnLimit::isTaken).isPresent()) {
+    if (seen.filter(TurnLimit::isTaken).isPresent()) {
       return true;
     }
     free = free.or(() -> Optional.of(now));
     return now.minus(free.orElseThrow()).compareTo(EXTRA) >= 0;
+  }
+
+  /** What blocked the election at the limit, as the end of a sentence; empty if unknown. */
+  String obstacle() {
+    return seen.filter(TurnLimit::isTaken)
+        .map(
+            view ->
+                view.holder()
+                    .map(it -> ": '" + it.candidate() + "' leads with token " + it.token())
+                    .orElse(": " + ConditionsText.brief(view)))
+        .orElse("");
   }
 
   private boolean outwaits(ElectionView view, Duration beyond) {

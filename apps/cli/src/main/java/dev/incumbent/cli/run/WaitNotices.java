@@ -127,11 +127,6 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
     }
   }
 
-  /** Who leads, as an ending to a sentence; empty if nobody is known to. */
-  synchronized String whoLeads() {
-    return leader.map(it -> ": " + it).orElse("");
-  }
-
   private void leads(Optional<Leader> now) {
     synchronized (this) {
       leader = now;
@@ -186,8 +181,8 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
     } else if (health.problem() == CoordinatorHealth.Problem.DENIED) {
       deniedMillis += LOOK_MILLIS;
       boolean login = health.state() == CoordinatorHealth.State.UNREACHABLE;
-      boolean isJob = config.repetition().isLimited() || config.patience().turn().isPresent();
-      if (isJob && deniedMillis >= (login ? DENIED_LOGIN : DENIED_CALLS).toMillis()) {
+      if (config.isScheduled()
+          && deniedMillis >= (login ? DENIED_LOGIN : DENIED_CALLS).toMillis()) {
         listener.gaveUp(
             CommandFailedException.of(
                 Failure.of(

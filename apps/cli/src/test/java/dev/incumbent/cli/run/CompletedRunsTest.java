@@ -133,7 +133,7 @@ class CompletedRunsTest {
   }
 
   private CompletedRuns runs(Repetition repetition) {
-    return new CompletedRuns(coordinator.elections(), ELECTION, repetition);
+    return new CompletedRuns(coordinator.elections(), ELECTION, repetition, System.nanoTime());
   }
 
   private static long minutesAgo(long minutes) {

@@ -148,7 +148,7 @@ class RunProcessTest {
     node.close();
     try (RunProcess run = job("a", "echo ran > ran", "--wait", "1s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.UNREACHABLE);
-      assertThat(run.text()).contains("not to be had within 1000 ms").doesNotContain("\tat ");
+      assertThat(run.text()).contains("not granted within 1s").doesNotContain("\tat ");
       assertThat(folder.resolve("ran")).doesNotExist();
     }
   }

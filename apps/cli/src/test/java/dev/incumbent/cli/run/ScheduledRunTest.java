@@ -7,11 +7,16 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.cli.Main;
+import dev.incumbent.cli.Surroundings;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
+import java.io.PrintStream;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -21,6 +26,9 @@ import java.time.LocalTime;
 import java.time.ZoneOffset;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -83,6 +91,47 @@ class ScheduledRunTest {
   }
 
   @Test
+  void aSlowStartDoesNotCancelTheNextRun() throws Exception {
+    long anHourAgo = System.nanoTime() - Duration.ofHours(1).toNanos();
+    assertThat(runHere("--every 1h", System.err, anHourAgo)).isZero();
+
+    exit(start("b", "--every 1h", "true"), 0);
+    assertThat(runs()).containsExactly("b");
+  }
+
+  @Test
+  void aWaiterThatIsGrantedWhileItLeavesKeepsItsExitCode() throws Exception {
+    String options = "-q --every 1h --max-attempts 1";
+    start("a", options, "until [ -e end ]; do sleep 0.1; done; exit 77");
+    RunProcess.awaitIn(folder.resolve("runs"), "a");
+    CompletableFuture<String> leaving = new CompletableFuture<>();
+    CompletableFuture<Boolean> granted = new CompletableFuture<>();
+    PrintStream slow =
+        new PrintStream(OutputStream.nullOutputStream(), true, StandardCharsets.UTF_8) {
+          @Override
+          public void println(String line) {
+            leaving.complete(line);
+            granted.join();
+          }
+        };
+    CompletableFuture<Integer> waiter =
+        CompletableFuture.supplyAsync(() -> runHere(options, slow, System.nanoTime()));
+    try {
+      Await.until(() -> command("list").contains("1 waiting"));
+      command("pause", "job");
+      Files.createFile(folder.resolve("end"));
+      assertThat(leaving.get(60, TimeUnit.SECONDS)).contains("1 of 1 attempts");
+      command("resume", "job");
+      Await.until(() -> json().getAsJsonArray("history").size() == 2);
+    } finally {
+      // The waiter learns of its release a moment after the store shows it.
+      granted.completeOnTimeout(true, 1, TimeUnit.SECONDS).join();
+    }
+
+    assertThat(waiter.get(60, TimeUnit.SECONDS)).isEqualTo(ExitCode.NO);
+  }
+
+  @Test
   void aJobThatExitsWithZeroAfterASignalWasCutShort() throws Exception {
     RunProcess run =
         start("a", "--every 1h", "", UNTIL_TERM.replace("while", "echo a >> runs; while"));
@@ -123,6 +172,20 @@ class ScheduledRunTest {
     RunProcess.awaitIn(folder.resolve("runs"), "a");
 
     assertThat(exit(start("a", "--wait 0", "true"), ExitCode.NO)).contains("'a' leads");
+  }
+
+  @Test
+  void aJobThatGivesUpOnAPausedElectionSaysSo() throws Exception {
+    exit(start("a", "-q", "true"), 0);
+    command("pause", "job");
+
+    assertThat(exit(start("b", "-q --wait 0", "true"), ExitCode.NO))
+        .contains("'job' is not run", "paused");
+  }
+
+  @Test
+  void aQuietJobWithoutAPeriodReportsItsFailure() throws Exception {
+    assertThat(exit(start("a", "-q --wait 0", "exit 5"), 5)).contains("exited with 5");
   }
 
   @Test
@@ -197,6 +260,15 @@ class ScheduledRunTest {
     RunProcess process = RunProcess.start(said, line.toArray(String[]::new));
     started.add(process);
     return process;
+  }
+
+  /** Runs {@code true} from this JVM; returns the exit code. */
+  private int runHere(String options, PrintStream err, long startNanos) {
+    List<String> line = new ArrayList<>(List.of("run", "job", "--coordinator", uri));
+    line.addAll(List.of((options + " -- true").split(" ", -1)));
+    return Main.execute(
+        new Surroundings(InputStream.nullInputStream(), System.out, err, Map.of(), startNanos),
+        line.toArray(String[]::new));
   }
 
   /** Asserts the exit code; returns what Incumbent printed. */
