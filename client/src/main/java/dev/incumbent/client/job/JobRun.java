@@ -44,7 +44,7 @@ public record JobRun(
     return how
         + (showsCode ? " with exit code " + exitCode.getAsInt() : "")
         + duration
-            .map(it -> it.toMinutes() > 0 ? it.withNanos(0) : it)
+            .map(it -> it.toMinutes() > 0 ? Duration.ofSeconds(it.toSeconds()) : it)
             .map(it -> " after " + JobSchedule.text(it))
             .orElse("");
   }
