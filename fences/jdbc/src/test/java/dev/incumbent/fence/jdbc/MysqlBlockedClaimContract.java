@@ -12,8 +12,10 @@ import java.util.Set;
 import java.util.concurrent.FutureTask;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
 
 /** By either driver. */
+@Isolated("its LOCK TABLES deadlocks with the transactions of other classes")
 abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
   private static final int LOCK_WAIT_TIMEOUT = 1205;
 
@@ -114,7 +116,7 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
     Scene scene = Scene.claimed(database(), 5);
     try (Connection other = database().dataSource().getConnection();
         Statement statement = other.createStatement()) {
-      lockTables(statement);
+      statement.execute("LOCK TABLES incumbent_fence READ, ledger WRITE");
       assertThatThrownBy(() -> scene.fence().claim(claimOf6(() -> Duration.ofSeconds(2))))
           .isInstanceOfAny(givenUp());
       scene.write(other, "unharmed", 5);
@@ -122,23 +124,5 @@ abstract class MysqlBlockedClaimContract extends BlockedClaimContract {
     }
     assertThat(scene.ledger()).containsExactly("unharmed");
     assertThat(scene.fenceToken()).isEqualTo(5);
-  }
-
-  /**
-   * Who waits for a table has everybody else wait behind it: also a claim of another test's, for
-   * which the transaction that has the table waits.
-   */
-  private static void lockTables(Statement statement) throws SQLException {
-    statement.execute("SET lock_wait_timeout = 1");
-    while (true) {
-      try {
-        statement.execute("LOCK TABLES incumbent_fence READ, ledger WRITE");
-        return;
-      } catch (SQLException e) {
-        if (e.getErrorCode() != LOCK_WAIT_TIMEOUT) {
-          throw e;
-        }
-      }
-    }
   }
 }
