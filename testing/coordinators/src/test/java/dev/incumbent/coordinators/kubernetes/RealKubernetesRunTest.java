@@ -17,7 +17,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class RealKubernetesRunTest extends RunContract {
   @Override
   protected StoreServer begin() throws Exception {
-    return ApiServer.begin();
+    return ApiServer.another();
   }
 
   @Test
