@@ -1,6 +1,6 @@
 <?xml version="1.0" encoding="UTF-8"?>
 <!-- The contents of incumbent-VERSION.tar.gz. Modes are explicit, so that the builder's umask locks no user out. -->
-<assembly xmlns="http://maven.apache.org/ASSEMBLY/2.2.0">
+<assembly>
   <id>distribution</id>
   <formats>
     <format>tar.gz</format>
