@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.cli.dev.SignalledJvm;
 import dev.incumbent.hosts.ChildProcess;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -54,8 +55,12 @@ final class CommandProcesses implements AutoCloseable {
     Stream<String> common = Stream.of(Main.class.getName(), "--coordinator", uri);
     BlockingQueue<String> lines = new LinkedBlockingQueue<>();
     ChildProcess child =
-        children.java(
-            name, options, Stream.concat(common, Stream.of(arguments)).toList(), lines::add);
+        SignalledJvm.start(
+            children,
+            name,
+            options,
+            Stream.concat(common, Stream.of(arguments)).toList(),
+            lines::add);
     return new Running(child, lines, children.log(name));
   }
 

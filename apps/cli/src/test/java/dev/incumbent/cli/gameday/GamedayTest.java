@@ -10,6 +10,7 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.cli.dev.LocalCluster;
+import dev.incumbent.cli.dev.SignalledJvm;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.testing.Await;
@@ -247,6 +248,6 @@ class GamedayTest {
     call.addAll(List.of(arguments));
     int at = call.contains("--") ? call.indexOf("--") : call.size();
     call.addAll(at, List.of("--coordinator", cluster.uri()));
-    return children.java(name, SMALL, call, lines::add);
+    return SignalledJvm.start(children, name, SMALL, call, lines::add);
   }
 }

@@ -8,6 +8,7 @@ import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.DevOnHosts;
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.cli.dev.SignalledJvm;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.testing.Await;
 import java.nio.file.Files;
@@ -145,6 +146,6 @@ class PartitionScenarioTest {
     List<String> call =
         new ArrayList<>(List.of("dev.incumbent.cli.Main", "--coordinator", dev.uri()));
     call.addAll(List.of(String.join(" ", words).split(" ", -1)));
-    return children.java(name, SMALL, call, lines::add);
+    return SignalledJvm.start(children, name, SMALL, call, lines::add);
   }
 }
