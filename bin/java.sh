@@ -88,7 +88,7 @@ read_arguments() {
       server)
         # On two processors the optimizing compiler takes them from the server for most of a minute of full
         # load, and what a server usually has to do is short, seldom and waited for. New memory costs more
-        # there than to collect garbage in the old (docs/benchmarks.md).
+        # there than to collect garbage in the old (docs/reference/benchmarks.md).
         vm=
         [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -gt 2 ] ||
           vm='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -Xmn32m'

@@ -1,4 +1,4 @@
-# Alert rules for the metrics of `incumbent exporter`. See docs/monitoring.md.
+# Alert rules for the metrics of `incumbent exporter`. See docs/operations/monitoring.md.
 groups:
   - name: incumbent-elections
     rules:

@@ -35,7 +35,7 @@ import java.util.function.Consumer;
  * dev.incumbent.error.StoreDeniedException} for a rejected login or a missing privilege, and {@link
  * dev.incumbent.error.StoreThrottledException} for a request to wait.
  *
- * <p>How to write one, with a class to begin from: {@code docs/new-coordinator.md}. What it must
+ * <p>How to write one, with a class to begin from: {@code docs/internals/adapters.md}. What it must
  * pass: the {@code LeaseStoreKit}.
  */
 public interface LeaseStore extends AutoCloseable {

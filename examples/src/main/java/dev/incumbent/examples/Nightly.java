@@ -14,7 +14,7 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The example of {@code docs/embedded.md}: a replica that carries its own coordinator node, and
+ * The example of {@code docs/guides/embedded.md}: a replica that carries its own coordinator node, and
  * leads when elected.
  *
  * <p>Arguments: this replica's address, its data folder, and the addresses of all replicas.

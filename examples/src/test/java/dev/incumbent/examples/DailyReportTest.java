@@ -82,7 +82,7 @@ final class DailyReportTest {
             .map(line -> line.isBlank() ? "" : line.substring(2))
             .collect(Collectors.joining("\n"));
 
-    assertThat(Files.readString(root.resolve("docs/java.md")))
+    assertThat(Files.readString(root.resolve("docs/guides/java.md")))
         .contains("```java\n" + snippet + "\n```");
   }
 }

@@ -58,7 +58,7 @@ class NightlyTest {
             .map(line -> line.isBlank() ? "" : line.substring(2))
             .collect(Collectors.joining("\n"));
 
-    assertThat(Files.readString(root.resolve("docs/embedded.md")))
+    assertThat(Files.readString(root.resolve("docs/guides/embedded.md")))
         .contains("```java\n" + snippet + "\n```");
     assertThat(snippet.lines()).hasSizeLessThanOrEqualTo(25);
   }

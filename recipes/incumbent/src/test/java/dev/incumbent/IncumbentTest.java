@@ -232,7 +232,7 @@ final class IncumbentTest {
     assertThat(Duration.ofNanos(three - two)).isGreaterThan(Duration.ofMillis(3_750));
   }
 
-  /** An earlier version's session in the record is enough for that (docs/upgrade.md). */
+  /** An earlier version's session in the record is enough for that (docs/operations/upgrading.md). */
   @Test
   void repeatsNoRunThatCannotBeRecorded() throws Exception {
     Failure refusal = Failure.rejected("completed run", "of 'report'", "none yet");

@@ -15,7 +15,7 @@ import java.util.regex.Pattern;
  * files are there and few; a page is worth reading while its lines fit beside the code.
  */
 final class TourRules {
-  static final String PAGE = "docs/tour.md";
+  static final String PAGE = "docs/internals/tour.md";
   static final int MAX_LINE = 120;
 
   /** Each way by its heading, and how many files a reader may have to open on it. */

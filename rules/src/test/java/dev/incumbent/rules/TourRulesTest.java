@@ -18,7 +18,7 @@ class TourRulesTest {
   @Test
   void noPageHasALongLine() {
     List<String> pages = ProjectFiles.list().stream().filter(TourRules::isPage).toList();
-    assertThat(pages).contains("README.md", TourRules.PAGE, "docs/fences/jdbc.md");
+    assertThat(pages).contains("README.md", TourRules.PAGE, "docs/guides/database-fence.md");
     assertThat(pages).flatMap(page -> TourRules.longLines(page, ProjectFiles.read(page))).isEmpty();
   }
 
@@ -30,7 +30,7 @@ class TourRulesTest {
   @Test
   void convictsAFileThatDoesNotExist() {
     assertThat(TourRules.faults(tour(2), file -> !file.equals("core/T1.java")))
-        .containsExactly("docs/tour.md names core/T1.java, which does not exist");
+        .containsExactly("docs/internals/tour.md names core/T1.java, which does not exist");
   }
 
   @Test

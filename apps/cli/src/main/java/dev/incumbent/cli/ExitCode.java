@@ -2,7 +2,7 @@ package dev.incumbent.cli;
 
 import dev.incumbent.error.FailureCode;
 
-/** What the command line's exit codes mean; {@code docs/cli.md} says the same to users. */
+/** What the command line's exit codes mean; {@code docs/reference/cli.md} says the same to users. */
 public final class ExitCode {
   /** Done. */
   public static final int DONE = 0;

@@ -33,7 +33,7 @@ public final class GlobalOptions {
       description = {
         "The coordinator; else $INCUMBENT_COORDINATOR, else " + DEFAULT_COORDINATOR + ".",
         "Also etcd://, zookeeper:// or consul://HOST:PORT/PATH,",
-        "and a database's jdbc:… (docs/cli.md#coordinators)."
+        "and a database's jdbc:… (docs/reference/cli.md#coordinators)."
       })
   private @Nullable String coordinator;
 

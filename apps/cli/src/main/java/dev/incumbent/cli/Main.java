@@ -21,7 +21,7 @@ import picocli.CommandLine.TypeConversionException;
     footer = {
       "",
       "Exit codes: 0 done, 1 the answer is no, 2 bad input, 3 no coordinator or no quorum,"
-          + " 4 outcome unknown; 'run' passes on its command's. See docs/cli.md."
+          + " 4 outcome unknown; 'run' passes on its command's. See docs/reference/cli.md."
     })
 public final class Main {
   @Mixin private GlobalOptions options = new GlobalOptions();

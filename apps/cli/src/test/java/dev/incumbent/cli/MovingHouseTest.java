@@ -25,7 +25,7 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
-/** A live election goes from one coordinator to another, by the steps of {@code docs/moving.md}. */
+/** A live election goes from one coordinator to another, by the steps of {@code docs/operations/changing-coordinators.md}. */
 @Tag("cli")
 @Timeout(180)
 class MovingHouseTest {

@@ -1,6 +1,6 @@
 /**
  * Elections in the plain files of a folder: a coordinator of one's own, as {@code
- * docs/new-coordinator.md} tells to write one.
+ * docs/internals/adapters.md} tells to write one.
  */
 @NullMarked
 package dev.incumbent.examples.files;

@@ -19,9 +19,9 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/new-coordinator.md shows compiles, and passes the checks that it tells of. */
+/** What docs/internals/adapters.md shows compiles, and passes the checks that it tells of. */
 final class NewCoordinatorPageTest {
-  private static final Path PAGE = Path.of("../../docs/new-coordinator.md");
+  private static final Path PAGE = Path.of("../../docs/internals/adapters.md");
   private static final Pattern SOURCE = Pattern.compile("(?s)```java\n(.*?)```");
   private static final Pattern NAME = Pattern.compile("final class (\\w+)");
   private static final String SERVICE = "META-INF/services/dev.incumbent.spi.CoordinatorProvider";

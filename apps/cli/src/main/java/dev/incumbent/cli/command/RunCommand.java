@@ -41,7 +41,7 @@ import picocli.CommandLine.Parameters;
     footer = {
       "Exits with the command's code (128+n for a signal). Its own: 124 --max-runtime, or lost with --on-loss exit,",
       "125 Incumbent failed, 126 cannot execute, 127 not found; 1 --wait or --max-attempts, 3 no coordinator or login rejected.",
-      "Everything about it: docs/run.md"
+      "Everything about it: docs/guides/commands.md"
     })
 public final class RunCommand implements Callable<Integer> {
   /** What to do when the leadership is lost. */

@@ -5,7 +5,7 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.output.Output;
 import java.util.List;
 
-/** A game day as programs read it; fields are documented in {@code docs/gameday.md}. */
+/** A game day as programs read it; fields are documented in {@code docs/operations/game-days.md}. */
 final class GameDayJson {
   private GameDayJson() {}
 

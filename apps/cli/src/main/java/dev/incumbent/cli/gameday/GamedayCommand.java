@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
       "",
       "Scenarios: leader-crash, leader-pause, handover, coordinator-crash, partition,",
       "split-brain-attempt. Exits with 0 if clean, 1 if a rule was violated, could not be judged, or",
-      "an SLO broken, 2 if refused, 3 without a coordinator. See docs/gameday.md."
+      "an SLO broken, 2 if refused, 3 without a coordinator. See docs/operations/game-days.md."
     })
 public final class GamedayCommand implements Callable<Integer> {
   @Parameters(index = "0", paramLabel = "SCENARIO", description = "What is done.")

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "exporter",
     description = "Serves Prometheus metrics for each election and scheduled job.",
-    footer = "Metrics and alert rules: docs/monitoring.md")
+    footer = "Metrics and alert rules: docs/operations/monitoring.md")
 public final class ExporterCommand implements Callable<Integer> {
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 

@@ -24,7 +24,7 @@ import java.util.Base64;
 import java.util.OptionalLong;
 
 /**
- * The JSON form of each answer. Fields are documented in {@code docs/cli.md} and only ever added
+ * The JSON form of each answer. Fields are documented in {@code docs/reference/cli.md} and only ever added
  * to.
  */
 public final class Json {

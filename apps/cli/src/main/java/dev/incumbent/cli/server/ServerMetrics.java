@@ -9,7 +9,7 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node's state and counters as Prometheus reads them; {@code docs/monitoring.md} has the names.
+ * A node's state and counters as Prometheus reads them; {@code docs/operations/monitoring.md} has the names.
  */
 final class ServerMetrics {
   private static final double MILLIS_PER_SECOND = 1_000;

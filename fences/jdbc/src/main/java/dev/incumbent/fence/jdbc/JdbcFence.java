@@ -59,7 +59,7 @@ import javax.sql.DataSource;
  * checkpoint, if the user is an administrator; SQLite: a synchronous commit), and on PostgreSQL's
  * synchronous standby, too: until that has confirmed it, the claim is unknown. Restore, and
  * failover to a copy that lags: the fence goes back with the data; a leader whose token is above it
- * is told {@code LEADERSHIP_LOST}, see {@code docs/fences/jdbc.md}.
+ * is told {@code LEADERSHIP_LOST}, see {@code docs/guides/database-fence.md}.
  *
  * <p>Counts {@value #CLAIMS}, {@value #MOVES}, {@value #REFUSED_CLAIMS}, {@value #SESSIONS_ENDED}
  * and {@value FenceRowCheck#REFUSED_WRITES}.
