@@ -8,6 +8,8 @@ import com.tngtech.archunit.base.DescribedPredicate;
 import com.tngtech.archunit.core.domain.Dependency;
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.lang.ArchRule;
+import com.tngtech.archunit.library.dependencies.SliceAssignment;
+import com.tngtech.archunit.library.dependencies.SliceIdentifier;
 import dev.incumbent.rules.Layout.Module;
 import java.lang.module.ModuleFinder;
 import java.util.EnumMap;
@@ -15,6 +17,7 @@ import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /** Who may depend on whom. */
@@ -120,6 +123,29 @@ final class ArrowRules {
 
   static ArchRule corePackagesRunInNoCircle(Layout layout) {
     return slices().matching(layout.base() + ".core.(*)..").should().beFreeOfCycles();
+  }
+
+  /** No cycle among the source files of the given packages of {@code core}. */
+  static ArchRule filesRunInNoCircle(Layout layout, String... corePackages) {
+    Set<String> packages =
+        Stream.of(corePackages)
+            .map(it -> layout.base() + ".core." + it)
+            .collect(Collectors.toSet());
+    SliceAssignment byFile =
+        new SliceAssignment() {
+          @Override
+          public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return packages.contains(type.getPackageName())
+                ? SliceIdentifier.of(type.getName().replaceFirst("\\$.*", ""))
+                : SliceIdentifier.ignore();
+          }
+
+          @Override
+          public String getDescription() {
+            return "the files of " + packages;
+          }
+        };
+    return slices().assignedFrom(byFile).should().beFreeOfCycles();
   }
 
   static ArchRule noFenceSeesAnother(Layout layout) {

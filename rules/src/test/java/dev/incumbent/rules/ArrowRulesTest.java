@@ -51,6 +51,20 @@ class ArrowRulesTest {
   }
 
   @Test
+  void theFilesOfTheClientAndNodeProtocolsRunInNoCircle() {
+    ArrowRules.filesRunInNoCircle(Layout.PROJECT, "session", "node").check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsFilesThatRunInACircle() {
+    assertThat(
+            ArrowRules.filesRunInNoCircle(SEEDED, "session", "machine")
+                .evaluate(SEEDS)
+                .hasViolation())
+        .isTrue();
+  }
+
+  @Test
   void commandsUsePorts() {
     ArrowRules.commandsUsePorts(Layout.PROJECT).check(Classes.PROJECT);
   }

@@ -1,6 +1,5 @@
 package dev.incumbent.core.node;
 
-import dev.incumbent.core.node.SessionHost.HostRoles;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.error.Failure;

@@ -4,7 +4,6 @@ import dev.incumbent.core.machine.ApplyResult;
 import dev.incumbent.core.machine.StateView;
 import dev.incumbent.core.node.ProposalQueue.CommandKinds;
 import dev.incumbent.core.node.ProposalQueue.ConfirmationWaiters;
-import dev.incumbent.core.node.SessionHost.HostRoles;
 import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.PeerMessage;

@@ -5,7 +5,6 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.core.session.ClientRequests.AnyAnswer;
 import dev.incumbent.core.session.ClientRequests.CallSink;
 import dev.incumbent.core.session.ClientRequests.IgnoredAnswer;
@@ -25,7 +24,7 @@ import java.util.Optional;
  * new campaign before the work of the last leadership has returned, nor ahead of its release), L-5.
  * Not for use by several threads.
  */
-final class CandidacyProtocol implements QueuePlace.Listener {
+final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol.Owner {
   private static final long BACKOFF_BASE_NANOS = 50_000_000;
 
   private final long id;
@@ -55,7 +54,8 @@ final class CandidacyProtocol implements QueuePlace.Listener {
     preference = new PriorityTakeover(context, id, settings.preference());
   }
 
-  long id() {
+  @Override
+  public long id() {
     return id;
   }
 
@@ -63,7 +63,8 @@ final class CandidacyProtocol implements QueuePlace.Listener {
     return entry.campaign();
   }
 
-  CandidacySettings settings() {
+  @Override
+  public CandidacySettings settings() {
     return settings;
   }
 
@@ -76,8 +77,9 @@ final class CandidacyProtocol implements QueuePlace.Listener {
     return leadership.filter(LeadershipProtocol::isWorking).isPresent();
   }
 
-  ClientTimers.Key timer() {
-    return new ClientTimers.Key(ClientTimers.Kind.CANDIDACY, id);
+  @Override
+  public ClientTimers.Key timer() {
+    return CandidacyContext.timer(id);
   }
 
   /** It takes the place of one whose release was not answered. */
@@ -109,7 +111,7 @@ final class CandidacyProtocol implements QueuePlace.Listener {
     state = CandidacyState.LEADING;
     entry.storedAs(grant.election());
     leadership = Optional.of(new LeadershipProtocol(this, context, grant));
-    context.holds(this, grant.token());
+    context.holds(id, grant.token());
     leadership.get().begin();
   }
 
@@ -149,13 +151,26 @@ final class CandidacyProtocol implements QueuePlace.Listener {
       case IDLE, ASIDE -> finish(Optional.empty());
       case WAITING -> leaveQueue();
       case LEADING, FINISHED -> leadership.ifPresent(LeadershipProtocol::leave);
-      case LEAVING -> context.boundLeaving(this);
+      case LEAVING -> context.boundLeaving(id);
     }
   }
 
   /** The user shows observers something else from now on. */
   void updateMetadata(ClientEvent.UpdateMetadata event) {
     entry.update(event, isWorking() || (state == CandidacyState.WAITING && !place.isUnanswered()));
+  }
+
+  /** The user asks to hand over the current leadership. */
+  void handOver(ClientEvent.HandOver event) {
+    leadership
+        .filter(LeadershipProtocol::isLeading)
+        .ifPresentOrElse(
+            it -> it.handOver(event.call(), event.to(), event.delayNanos()),
+            () ->
+                context
+                    .step()
+                    .act(
+                        new ClientAction.Fail(event.call(), HandOverRequests.notLed(operation()))));
   }
 
   void checked(ClientEvent.Checked event) {
@@ -170,8 +185,9 @@ final class CandidacyProtocol implements QueuePlace.Listener {
   }
 
   /** Its leadership never began, and has ended for a new one: it stands where it stood. */
-  void raised(boolean repeated) {
-    leadership.ifPresent(it -> context.holdsNoMore(this, it.token()));
+  @Override
+  public void raised(boolean repeated) {
+    leadership.ifPresent(it -> context.holdsNoMore(operation().election(), it.token()));
     leadership = Optional.empty();
     lastEnd = Optional.of(EndReason.PROMOTION_FAILED);
     state = CandidacyState.WAITING;
@@ -183,17 +199,19 @@ final class CandidacyProtocol implements QueuePlace.Listener {
   }
 
   /** Its work has returned by itself, and its release is sent: nobody waits for the answer. */
-  void returned(EndReason reason) {
+  @Override
+  public void returned(EndReason reason) {
     lastEnd = Optional.of(reason);
     conclude(Optional.empty());
   }
 
   /** Its leadership has ended: its work has returned or never began, and the coordinator knows. */
-  void leadershipEnded(LeadershipOutcome outcome) {
-    leadership.ifPresent(it -> context.holdsNoMore(this, it.token()));
+  @Override
+  public void leadershipEnded(LeadershipOutcome outcome) {
+    leadership.ifPresent(it -> context.holdsNoMore(operation().election(), it.token()));
     leadership = Optional.empty();
     if (state == CandidacyState.FINISHED) {
-      context.finished(this);
+      context.finished(id);
       return;
     }
     state = CandidacyState.IDLE;
@@ -313,7 +331,7 @@ final class CandidacyProtocol implements QueuePlace.Listener {
     if (!place.leave(operation())) {
       left();
     } else if (left) {
-      context.boundLeaving(this);
+      context.boundLeaving(id);
     }
   }
 
@@ -326,7 +344,7 @@ final class CandidacyProtocol implements QueuePlace.Listener {
 
   private void finish(Optional<Failure> failure) {
     conclude(failure);
-    context.finished(this);
+    context.finished(id);
   }
 
   private void conclude(Optional<Failure> failure) {

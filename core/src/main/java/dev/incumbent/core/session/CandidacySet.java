@@ -3,12 +3,10 @@ package dev.incumbent.core.session;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.ClientRequests.PendingRequest;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
-import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.FencingToken;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -76,18 +74,19 @@ final class CandidacySet {
     suspectable += isSuspectable(candidacy) ? 1 : 0;
   }
 
-  void remove(CandidacyProtocol candidacy) {
-    if (byId.remove(candidacy.id()) != null) {
-      left.remove(candidacy.id());
+  void remove(long id) {
+    CandidacyProtocol candidacy = byId.remove(id);
+    if (candidacy != null) {
+      left.remove(id);
       byPlace.remove(Place.of(candidacy), candidacy);
       suspectable -= isSuspectable(candidacy) ? 1 : 0;
     }
   }
 
   /** Nobody waits for it to close any more, though it still stands. */
-  void left(CandidacyProtocol candidacy) {
-    if (byId.containsKey(candidacy.id())) {
-      left.add(candidacy.id());
+  void left(long id) {
+    if (byId.containsKey(id)) {
+      left.add(id);
     }
   }
 
@@ -116,12 +115,12 @@ final class CandidacySet {
         .filter(leadership -> leadership.token().equals(token));
   }
 
-  void holds(CandidacyProtocol candidacy, FencingToken token) {
-    byHeld.put(new Held(candidacy.operation().election(), token), candidacy);
+  void holds(long id, FencingToken token) {
+    find(id).ifPresent(it -> byHeld.put(new Held(it.operation().election(), token), it));
   }
 
-  void holdsNoMore(CandidacyProtocol candidacy, FencingToken token) {
-    byHeld.remove(new Held(candidacy.operation().election(), token));
+  void holdsNoMore(ElectionName election, FencingToken token) {
+    byHeld.remove(new Held(election, token));
   }
 
   void forEach(Consumer<CandidacyProtocol> action) {
@@ -194,52 +193,5 @@ final class CandidacySet {
 
   private static boolean isSuspectable(CandidacyProtocol candidacy) {
     return candidacy.operation().revocation() == Revocation.ON_SUSPICION;
-  }
-
-  /** What a candidacy has from the client around it. */
-  interface CandidacyContext {
-    ClientStep step();
-
-    /** The session's lease, which is valid now, if there is one. */
-    Optional<RenewedLease> lease();
-
-    /** The generation that a leadership granted now lives by. */
-    long generation();
-
-    /** The cluster's id, known before anything is granted. */
-    String cluster();
-
-    /** Asks for a change until it is answered. */
-    PendingRequest submit(Operation operation, ClientRequests.Sink sink);
-
-    /** Asks for a change on a user's behalf, within the configured timeout. */
-    void submitForUser(Operation operation, ClientRequests.Sink sink);
-
-    boolean withdraw(PendingRequest request);
-
-    /** As {@link ClientReads#find} says. */
-    void find(ElectionName name, Consumer<ElectionName> found, Consumer<Failure> refused);
-
-    /** Asks to be told the session's whole state. */
-    void resync();
-
-    /** From now on events about this token of its election are the candidacy's. */
-    void holds(CandidacyProtocol candidacy, FencingToken token);
-
-    void holdsNoMore(CandidacyProtocol candidacy, FencingToken token);
-
-    /** Whoever waits for it to close waits no longer. */
-    void leaveReturns(CandidacyProtocol candidacy);
-
-    /** Whoever waits for it to close waits no longer than a call may take. */
-    default void boundLeaving(CandidacyProtocol candidacy) {
-      long most = step().settings().timeoutNanos().orElse(step().settings().ttlNanos());
-      step()
-          .timers()
-          .setUnlessEarlier(
-              candidacy.timer(), step().nanos() + most, () -> leaveReturns(candidacy));
-    }
-
-    void finished(CandidacyProtocol candidacy);
   }
 }

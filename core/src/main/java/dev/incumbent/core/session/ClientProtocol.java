@@ -4,12 +4,9 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.core.session.ClientRequests.CallSink;
 import dev.incumbent.core.session.ClientRequests.IgnoredAnswer;
 import dev.incumbent.core.session.ClientRequests.PendingRequest;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
-import dev.incumbent.core.session.NodeLinks.SilentStreamProbe;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -181,7 +178,7 @@ public final class ClientProtocol {
       candidacies
           .find(event.candidacy())
           .ifPresentOrElse(
-              it -> HandOverRequests.ask(it, step, event),
+              it -> it.handOver(event),
               () -> step.act(new ClientAction.Fail(event.call(), noCandidacy())));
       return true;
     }
@@ -367,25 +364,25 @@ public final class ClientProtocol {
     }
 
     @Override
-    public void holds(CandidacyProtocol candidacy, FencingToken token) {
+    public void holds(long candidacy, FencingToken token) {
       candidacies.holds(candidacy, token);
     }
 
     @Override
-    public void holdsNoMore(CandidacyProtocol candidacy, FencingToken token) {
-      candidacies.holdsNoMore(candidacy, token);
+    public void holdsNoMore(ElectionName election, FencingToken token) {
+      candidacies.holdsNoMore(election, token);
     }
 
     @Override
-    public void finished(CandidacyProtocol candidacy) {
+    public void finished(long candidacy) {
       candidacies.remove(candidacy);
       session.setFast(candidacies.anySuspectable());
       closeIfLeft();
     }
 
     @Override
-    public void leaveReturns(CandidacyProtocol candidacy) {
-      step.act(new ClientAction.LeaveReturns(candidacy.id()));
+    public void leaveReturns(long candidacy) {
+      step.act(new ClientAction.LeaveReturns(candidacy));
       candidacies.left(candidacy);
       closeIfLeft();
     }
@@ -487,22 +484,6 @@ public final class ClientProtocol {
     @Override
     public Boolean moving(ServerMessage.Moving message) {
       return links.moving(link);
-    }
-  }
-
-  /** The numbers by which reads and subscriptions are known on every stream: each is used once. */
-  static final class RequestIds {
-    static final long RETRY_NANOS = 200_000_000;
-
-    private long last;
-
-    long next() {
-      return ++last;
-    }
-
-    /** The timer after which refused subscriptions are tried again. */
-    ClientTimers.Key retryTimer() {
-      return new ClientTimers.Key(ClientTimers.Kind.READ_RETRY, 1);
     }
   }
 }

@@ -5,8 +5,6 @@ import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.session.ClientProtocol.RequestIds;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;

@@ -4,7 +4,6 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.session.SessionId;

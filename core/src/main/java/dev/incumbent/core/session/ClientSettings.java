@@ -22,13 +22,15 @@ public record ClientSettings(
     OptionalLong timeoutNanos,
     OptionalLong maxWallGainMillis,
     boolean suspects) {
+  static final int MAX_ADDRESSES = 64;
+
   private static final long MIN_WALL_GAIN_MILLIS = 100;
 
   public ClientSettings {
     addresses = List.copyOf(addresses);
-    if (addresses.isEmpty() || addresses.size() > NodeLinks.MAX_ADDRESSES) {
+    if (addresses.isEmpty() || addresses.size() > MAX_ADDRESSES) {
       throw new IllegalArgumentException(
-          addresses.size() + " addresses given: allowed 1 to " + NodeLinks.MAX_ADDRESSES);
+          addresses.size() + " addresses given: allowed 1 to " + MAX_ADDRESSES);
     }
   }
 

@@ -1,7 +1,6 @@
 package dev.incumbent.core.session;
 
 import dev.incumbent.core.protocol.ClientMessage;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
 import dev.incumbent.time.RandomSource;
 import java.util.ArrayList;
 import java.util.List;

@@ -133,14 +133,14 @@ final class EndReasonRules {
   }
 
   /** What the task is told. */
-  EndReason forTask(LeadershipProtocol.State state) {
+  EndReason forTask(LeadershipState state) {
     if (ended.isPresent()) {
       return ended.get();
     }
-    if (failure.isPresent() && state == LeadershipProtocol.State.PROMOTING) {
+    if (failure.isPresent() && state == LeadershipState.PROMOTING) {
       return EndReason.PROMOTION_FAILED;
     }
-    if (state == LeadershipProtocol.State.ABANDONED) {
+    if (state == LeadershipState.ABANDONED) {
       return EndReason.ABANDONED;
     }
     if (lost) {
@@ -150,11 +150,11 @@ final class EndReasonRules {
   }
 
   /** What the coordinator is told; empty if there is nothing to release. */
-  Optional<EndReason> forCoordinator(LeadershipProtocol.State state) {
+  Optional<EndReason> forCoordinator(LeadershipState state) {
     if (ended.isPresent()) {
       return Optional.empty();
     }
-    if (state == LeadershipProtocol.State.ABANDONED) {
+    if (state == LeadershipState.ABANDONED) {
       return Optional.of(EndReason.ABANDONED);
     }
     if (failure.isPresent() || (!started && lost)) {

@@ -3,7 +3,6 @@ package dev.incumbent.core.session;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -26,16 +25,6 @@ final class HandOverRequests {
   HandOverRequests(CandidacyContext context, SessionEvent.Granted grant) {
     this.context = context;
     this.grant = grant;
-  }
-
-  /** A user wishes to hand over what that candidacy leads. */
-  static void ask(CandidacyProtocol candidacy, ClientStep step, ClientEvent.HandOver event) {
-    candidacy
-        .leadership()
-        .filter(LeadershipProtocol::isLeading)
-        .ifPresentOrElse(
-            it -> it.handOver(event.call(), event.to(), event.delayNanos()),
-            () -> step.act(new ClientAction.Fail(event.call(), notLed(candidacy.operation()))));
   }
 
   /** Asks after a delay, unless the leadership is over by then. */
@@ -86,7 +75,7 @@ final class HandOverRequests {
   }
 
   /** Why nothing can be handed over. */
-  private static Failure notLed(Operation.Campaign campaign) {
+  static Failure notLed(Operation.Campaign campaign) {
     return Failure.of(
         FailureCode.LEADERSHIP_LOST,
         "candidate " + campaign.candidate() + " does not lead election " + campaign.election());

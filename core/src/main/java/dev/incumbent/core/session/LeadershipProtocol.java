@@ -4,7 +4,6 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.core.session.ClientRequests.IgnoredAnswer;
 import dev.incumbent.core.session.ClientRequests.PendingRequest;
 import dev.incumbent.election.CandidateName;
@@ -53,30 +52,20 @@ import java.util.OptionalLong;
  * </pre>
  */
 final class LeadershipProtocol {
-  /** How far it is. */
-  enum State {
-    PROMOTING,
-    LEADING,
-    STOPPING,
-    ABANDONED,
-    RELEASING
-  }
-
-  private final CandidacyProtocol candidacy;
+  private final Owner candidacy;
   private final CandidacyContext context;
   private final SessionEvent.Granted grant;
   private final WorkDeadline drain;
   private final ReleaseRequests releasing;
   private final HandOverRequests handOvers;
-  private State state = State.PROMOTING;
+  private LeadershipState state = LeadershipState.PROMOTING;
   private final EndReasonRules reasons = new EndReasonRules();
   private boolean isLoss;
   private boolean leaving;
   private boolean finishes;
   private EndReason endReason = EndReason.RESIGNED;
 
-  LeadershipProtocol(
-      CandidacyProtocol candidacy, CandidacyContext context, SessionEvent.Granted grant) {
+  LeadershipProtocol(Owner candidacy, CandidacyContext context, SessionEvent.Granted grant) {
     this.candidacy = candidacy;
     this.context = context;
     this.grant = grant;
@@ -92,11 +81,11 @@ final class LeadershipProtocol {
   }
 
   boolean isLeading() {
-    return state == State.LEADING;
+    return state == LeadershipState.LEADING;
   }
 
   boolean isWorking() {
-    return state != State.RELEASING;
+    return state != LeadershipState.RELEASING;
   }
 
   /** Begins the promotion; the lease is valid. */
@@ -121,12 +110,12 @@ final class LeadershipProtocol {
   }
 
   void claimed() {
-    if (state != State.PROMOTING) {
+    if (state != LeadershipState.PROMOTING) {
       workReturned();
       return;
     }
     drain.end();
-    state = State.LEADING;
+    state = LeadershipState.LEADING;
     reasons.started();
     candidacy
         .settings()
@@ -149,17 +138,18 @@ final class LeadershipProtocol {
 
   /** The work has returned, or it is known that it never begins. */
   void workReturned() {
-    if (state == State.RELEASING) {
+    if (state == LeadershipState.RELEASING) {
       return;
     }
     isLoss = reasons.isLoss();
-    finishes = leaving || (state == State.LEADING && !isLoss);
+    finishes = leaving || (state == LeadershipState.LEADING && !isLoss);
     endReason = reasons.forTask(state);
     drain.end();
     step().act(new ClientAction.Ended(candidacy.id(), token(), endReason));
     Optional<EndReason> release = reasons.forCoordinator(state);
-    OptionalLong refused = state == State.PROMOTING ? reasons.refused() : OptionalLong.empty();
-    state = State.RELEASING;
+    OptionalLong refused =
+        state == LeadershipState.PROMOTING ? reasons.refused() : OptionalLong.empty();
+    state = LeadershipState.RELEASING;
     release.ifPresentOrElse(reason -> giveBack(reason, refused), this::finish);
   }
 
@@ -188,7 +178,7 @@ final class LeadershipProtocol {
 
   /** Its lease is no longer valid (lease rule 4). */
   void leaseLost() {
-    if (state != State.RELEASING) {
+    if (state != LeadershipState.RELEASING) {
       reasons.lost();
       stop(Cause.LOST);
     }
@@ -196,14 +186,14 @@ final class LeadershipProtocol {
 
   /** The coordinator ended it, or no longer knows it. */
   void ended(EndReason reason) {
-    if (reasons.ended(reason) && state != State.RELEASING) {
+    if (reasons.ended(reason) && state != LeadershipState.RELEASING) {
       stop(Cause.LOST);
     }
   }
 
   /** The session is gone: no answer to a release will come. */
   void sessionGone() {
-    boolean waits = state == State.RELEASING;
+    boolean waits = state == LeadershipState.RELEASING;
     ended(EndReason.LOST);
     if (waits) {
       finish();
@@ -211,14 +201,14 @@ final class LeadershipProtocol {
   }
 
   void withdrawn(EndReason reason) {
-    if (state != State.RELEASING && reasons.withdrawn(reason)) {
+    if (state != LeadershipState.RELEASING && reasons.withdrawn(reason)) {
       step().act(new ClientAction.Freeze(candidacy.id(), token()));
       stop(Cause.WITHDRAWN);
     }
   }
 
   void handOverRequested(Operation.Successor to) {
-    if (state != State.RELEASING) {
+    if (state != LeadershipState.RELEASING) {
       reasons.handOverTo(to);
       stop(Cause.HANDOVER);
     }
@@ -230,7 +220,7 @@ final class LeadershipProtocol {
 
   /** Its health check failed. */
   void unhealthy(String why) {
-    if (state == State.PROMOTING || state == State.LEADING) {
+    if (state == LeadershipState.PROMOTING || state == LeadershipState.LEADING) {
       reasons.unhealthy(why);
       stop(Cause.UNHEALTHY);
     }
@@ -241,7 +231,7 @@ final class LeadershipProtocol {
   }
 
   private void tenureOver() {
-    if (state == State.LEADING) {
+    if (state == LeadershipState.LEADING) {
       reasons.detail("its maximum tenure is over");
       stop(Cause.HANDOVER);
     }
@@ -249,9 +239,9 @@ final class LeadershipProtocol {
 
   void leave() {
     leaving = true;
-    if (state == State.ABANDONED) {
-      context.leaveReturns(candidacy);
-    } else if (state == State.RELEASING) {
+    if (state == LeadershipState.ABANDONED) {
+      context.leaveReturns(candidacy.id());
+    } else if (state == LeadershipState.RELEASING) {
       finishes = true;
       completeLeaveByLeaseEnd();
     } else {
@@ -271,16 +261,16 @@ final class LeadershipProtocol {
 
   private void stop(Cause cause) {
     step().act(new ClientAction.Stop(candidacy.id(), token(), cause));
-    if (state == State.ABANDONED) {
+    if (state == LeadershipState.ABANDONED) {
       return;
     }
-    state = State.STOPPING;
+    state = LeadershipState.STOPPING;
     drain.begin(cause, context.lease());
   }
 
   /** The promotion or the drain overran its bound: nothing is released (S-5). */
   private void overrun() {
-    state = State.ABANDONED;
+    state = LeadershipState.ABANDONED;
     step().act(new ClientAction.Freeze(candidacy.id(), token()));
     step().act(new ClientAction.Stop(candidacy.id(), token(), Cause.WITHDRAWN));
     String what = "leadership " + token() + " of " + grant.candidate() + " in " + grant.election();
@@ -289,14 +279,14 @@ final class LeadershipProtocol {
       context.submit(new Operation.Abandon(grant.election(), token()), new IgnoredAnswer());
     }
     if (leaving) {
-      context.leaveReturns(candidacy);
+      context.leaveReturns(candidacy.id());
     }
   }
 
   /** Closing waits for the release to be answered, but not longer than the lease runs anyway. */
   private void completeLeaveByLeaseEnd() {
     long bound = context.lease().map(RenewedLease::deadlineNanos).orElseGet(() -> step().nanos());
-    step().timers().set(candidacy.timer(), bound, () -> context.leaveReturns(candidacy));
+    step().timers().set(candidacy.timer(), bound, () -> context.leaveReturns(candidacy.id()));
   }
 
   private void finish() {
@@ -305,6 +295,21 @@ final class LeadershipProtocol {
     handOvers.leadershipEnded(endReason == EndReason.HANDED_OVER);
     candidacy.leadershipEnded(
         new LeadershipOutcome(endReason, finishes, isLoss, reasons.failure()));
+  }
+
+  /** The candidacy that a leadership belongs to. */
+  interface Owner {
+    long id();
+
+    CandidacySettings settings();
+
+    ClientTimers.Key timer();
+
+    void returned(EndReason reason);
+
+    void raised(boolean repeated);
+
+    void leadershipEnded(LeadershipOutcome outcome);
   }
 
   private final class ReleasingListener implements ReleaseRequests.Listener {

@@ -2,9 +2,7 @@ package dev.incumbent.core.session;
 
 import dev.incumbent.core.codec.WireFormat;
 import dev.incumbent.core.protocol.ClientMessage;
-import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.session.ClientProtocol.RequestIds;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.util.ArrayList;
@@ -36,13 +34,10 @@ final class NodeLinks {
     void mainChanged();
   }
 
-  static final int MAX_ADDRESSES = 64;
-
   private static final ClientTimers.Key CONFIRMATION =
       new ClientTimers.Key(ClientTimers.Kind.LEADER, 0);
   private static final long BASE_NANOS = 20_000_000;
   private static final long CAP_NANOS = 1_000_000_000;
-  private static final long LONG_UP_NANOS = 1_000_000_000;
   private static final long MIN_GREETING_NANOS = 250_000_000;
   private static final long MAX_GREETING_NANOS = 2_000_000_000;
   private static final long MIN_BOUND_NANOS = 1_000_000;
@@ -96,7 +91,7 @@ final class NodeLinks {
 
   /** Whether every node has turned a connection down: mere silence may be a busy machine's. */
   boolean allTurnedDown() {
-    return !byAddress.isEmpty() && byAddress.values().stream().allMatch(link -> link.turnedDown);
+    return !byAddress.isEmpty() && byAddress.values().stream().allMatch(NodeLink::isTurnedDown);
   }
 
   Optional<NodeLink> mainOrAnyUp() {
@@ -125,11 +120,13 @@ final class NodeLinks {
 
   private String storeTrouble() {
     NodeLink store = byAddress.values().iterator().next();
-    return store.refusal.filter(it -> !store.isUp()).orElse(store.address() + " does not answer");
+    return store.refusal().filter(it -> !store.isUp()).orElse(store.address() + " does not answer");
   }
 
   void learn(String address) {
-    if (!closed && byAddress.size() < MAX_ADDRESSES && !byAddress.containsKey(address)) {
+    if (!closed
+        && byAddress.size() < ClientSettings.MAX_ADDRESSES
+        && !byAddress.containsKey(address)) {
       NodeLink link =
           new NodeLink(address, byAddress.size(), new Backoff(step.random(), BASE_NANOS));
       byAddress.put(address, link);
@@ -157,8 +154,7 @@ final class NodeLinks {
   boolean refused(NodeLink link, Failure failure) {
     boolean soon = failure.code() == FailureCode.UNAVAILABLE;
     String why = "refused: " + failure.message();
-    link.turnedDown = true;
-    link.refusal = Optional.of(failure.message());
+    link.refused(failure.message());
     if (!soon && !why.equals(link.lastError())) {
       step.warn("node " + link.address() + " " + why);
     }
@@ -214,7 +210,7 @@ final class NodeLinks {
   void disconnected(long connection, String why) {
     NodeLink link = byConnection.remove(connection);
     if (link != null) {
-      link.turnedDown = true;
+      link.turnDown();
       gone(link, why);
     }
   }
@@ -288,173 +284,6 @@ final class NodeLinks {
   long greetingNanos() {
     long quarter = step.settings().ttlNanos() / 4;
     return Math.min(Math.max(quarter, MIN_GREETING_NANOS), MAX_GREETING_NANOS);
-  }
-
-  /**
-   * One node's stream, over all its connections. Not for use by several threads.
-   *
-   * <pre>
-   * state      event                          next       done
-   * WAITING    its back-off is over           GREETING   connect, Hello
-   * GREETING   Welcome of the same cluster    UP         the roles are told
-   * GREETING   no Welcome in time             WAITING    disconnect
-   * GREETING   Refused, another cluster       WAITING    disconnect, longest back-off
-   * UP         Moving                         WAITING    disconnect, the roles are told
-   * any        disconnected                   WAITING    at once if it was up for long, else backed off
-   * </pre>
-   */
-  static final class NodeLink {
-    /** How far a connection is. */
-    enum State {
-      WAITING,
-      GREETING,
-      UP
-    }
-
-    private final String address;
-    private final long number;
-    private final Backoff backoff;
-    private State state = State.WAITING;
-    private long connection;
-    private long upSinceNanos;
-    private long heardAtNanos;
-    private int silences;
-    private boolean turnedDown;
-    private Optional<String> refusal = Optional.empty();
-    private String lastError = "not connected yet";
-
-    NodeLink(String address, long number, Backoff backoff) {
-      this.address = address;
-      this.number = number;
-      this.backoff = backoff;
-    }
-
-    String address() {
-      return address;
-    }
-
-    ClientTimers.Key timer() {
-      return new ClientTimers.Key(ClientTimers.Kind.LINK, number);
-    }
-
-    long connection() {
-      return connection;
-    }
-
-    boolean isUp() {
-      return state == State.UP;
-    }
-
-    boolean isGreeting() {
-      return state == State.GREETING;
-    }
-
-    boolean isWaiting() {
-      return state == State.WAITING;
-    }
-
-    /** Why the last connection failed, for people. */
-    String lastError() {
-      return lastError;
-    }
-
-    long heardAtNanos() {
-      return heardAtNanos;
-    }
-
-    void heard(long nowNanos) {
-      heardAtNanos = nowNanos;
-      silences = 0;
-    }
-
-    /** Counts that it was found silent; how often since it was heard last. */
-    int countSilence() {
-      return ++silences;
-    }
-
-    void greeting(long newConnection, long nowNanos) {
-      state = State.GREETING;
-      connection = newConnection;
-      heard(nowNanos);
-    }
-
-    void up(long nowNanos) {
-      state = State.UP;
-      turnedDown = false;
-      upSinceNanos = nowNanos;
-    }
-
-    /** How long to wait before it is opened again. */
-    Backoff backoff() {
-      return backoff;
-    }
-
-    /** Goes back to waiting; whether it was up for long, and may be opened again at once. */
-    boolean lost(String why, long nowNanos) {
-      boolean wasUpForLong = state == State.UP && nowNanos - upSinceNanos >= LONG_UP_NANOS;
-      state = State.WAITING;
-      lastError = why;
-      if (wasUpForLong) {
-        backoff.reset();
-      }
-      return wasUpForLong;
-    }
-  }
-
-  /**
-   * What is done about streams on which nothing comes while no node is known to lead: each may have
-   * been cut without a word, as when all nodes lost their power, and then none brings the next
-   * leader's word (L-2). Not for use by several threads.
-   *
-   * <pre>
-   * a stream that is up                          done
-   * silent for a greeting's time                 its node is asked how it is, which any node answers
-   * still silent at two more looks               replaced
-   * heard                                        nothing, until it is silent for so long again
-   * </pre>
-   */
-  static final class SilentStreamProbe {
-    private static final ClientTimers.Key LOOK =
-        new ClientTimers.Key(ClientTimers.Kind.SILENT_STREAMS, 0);
-
-    /** A process that was paused itself finds what arrived meanwhile after its first look. */
-    private static final int LOOKS = 3;
-
-    private final ClientStep step;
-    private final NodeLinks links;
-    private final SessionProtocol session;
-    private final RequestIds ids;
-
-    SilentStreamProbe(ClientStep step, NodeLinks links, SessionProtocol session, RequestIds ids) {
-      this.step = step;
-      this.links = links;
-      this.session = session;
-      this.ids = ids;
-    }
-
-    /** Asked after everything else in every turn. */
-    void assess() {
-      if (session.isLive() && links.main().isEmpty() && links.anyUp()) {
-        step.timers().setUnlessEarlier(LOOK, step.nanos() + links.greetingNanos() / 2, this::look);
-      } else {
-        step.timers().cancel(LOOK);
-      }
-    }
-
-    private void look() {
-      links.allUp().stream()
-          .filter(link -> step.nanos() - link.heardAtNanos() >= links.greetingNanos())
-          .forEach(this::askOrReplace);
-    }
-
-    private void askOrReplace(NodeLink link) {
-      int looks = link.countSilence();
-      if (looks == 1) {
-        step.send(link, new ClientMessage.Read(ids.next(), new Query.NodeStatus(), true));
-      } else if (looks >= LOOKS) {
-        links.drop(link, "nobody leads, and it says nothing");
-      }
-    }
   }
 
   /**

@@ -2,7 +2,6 @@ package dev.incumbent.core.session;
 
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.core.session.ClientRequests.PendingRequest;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;

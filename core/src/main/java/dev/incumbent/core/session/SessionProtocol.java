@@ -3,7 +3,6 @@ package dev.incumbent.core.session;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
 import dev.incumbent.error.Failure;
 import dev.incumbent.session.SessionId;
 

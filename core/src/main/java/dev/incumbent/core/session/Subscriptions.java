@@ -2,8 +2,6 @@ package dev.incumbent.core.session;
 
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.session.ClientProtocol.RequestIds;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;

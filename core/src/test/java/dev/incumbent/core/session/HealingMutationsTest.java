@@ -35,11 +35,11 @@ class HealingMutationsTest {
     return Stream.of(
         arguments(
             "waits for the transport when every stream is silent",
-            mutation("NodeLinks", "&& links.anyUp()", "&& false"),
+            mutation("SilentStreamProbe", "&& links.anyUp()", "&& false"),
             "l2_replacesEveryStreamWhenNobodyLeadsAndNoNodeSaysAnything"),
         arguments(
             "replaces a stream without asking",
-            mutation("NodeLinks", "link.countSilence()", "LOOKS"),
+            mutation("SilentStreamProbe", "link.countSilence()", "LOOKS"),
             "l2_leavesNodesAloneThatAnswerThoughNobodyLeads"));
   }
 

@@ -1,0 +1,134 @@
+package dev.incumbent.core.session;
+
+import java.util.Optional;
+
+/**
+ * One node's stream, over all its connections. Not for use by several threads.
+ *
+ * <pre>
+ * state      event                          next       done
+ * WAITING    its back-off is over           GREETING   connect, Hello
+ * GREETING   Welcome of the same cluster    UP         the roles are told
+ * GREETING   no Welcome in time             WAITING    disconnect
+ * GREETING   Refused, another cluster       WAITING    disconnect, longest back-off
+ * UP         Moving                         WAITING    disconnect, the roles are told
+ * any        disconnected                   WAITING    at once if it was up for long, else backed off
+ * </pre>
+ */
+final class NodeLink {
+  private static final long LONG_UP_NANOS = 1_000_000_000;
+
+  /** How far a connection is. */
+  enum State {
+    WAITING,
+    GREETING,
+    UP
+  }
+
+  private final String address;
+  private final long number;
+  private final Backoff backoff;
+  private State state = State.WAITING;
+  private long connection;
+  private long upSinceNanos;
+  private long heardAtNanos;
+  private int silences;
+  private boolean turnedDown;
+  private Optional<String> refusal = Optional.empty();
+  private String lastError = "not connected yet";
+
+  NodeLink(String address, long number, Backoff backoff) {
+    this.address = address;
+    this.number = number;
+    this.backoff = backoff;
+  }
+
+  String address() {
+    return address;
+  }
+
+  ClientTimers.Key timer() {
+    return new ClientTimers.Key(ClientTimers.Kind.LINK, number);
+  }
+
+  long connection() {
+    return connection;
+  }
+
+  boolean isUp() {
+    return state == State.UP;
+  }
+
+  boolean isGreeting() {
+    return state == State.GREETING;
+  }
+
+  boolean isWaiting() {
+    return state == State.WAITING;
+  }
+
+  /** Why the last connection failed, for people. */
+  String lastError() {
+    return lastError;
+  }
+
+  /** Whether the node has rejected or closed a connection since the link was last up. */
+  boolean isTurnedDown() {
+    return turnedDown;
+  }
+
+  void turnDown() {
+    turnedDown = true;
+  }
+
+  Optional<String> refusal() {
+    return refusal;
+  }
+
+  void refused(String why) {
+    turnDown();
+    refusal = Optional.of(why);
+  }
+
+  long heardAtNanos() {
+    return heardAtNanos;
+  }
+
+  void heard(long nowNanos) {
+    heardAtNanos = nowNanos;
+    silences = 0;
+  }
+
+  /** Counts that it was found silent; how often since it was heard last. */
+  int countSilence() {
+    return ++silences;
+  }
+
+  void greeting(long newConnection, long nowNanos) {
+    state = State.GREETING;
+    connection = newConnection;
+    heard(nowNanos);
+  }
+
+  void up(long nowNanos) {
+    state = State.UP;
+    turnedDown = false;
+    upSinceNanos = nowNanos;
+  }
+
+  /** How long to wait before it is opened again. */
+  Backoff backoff() {
+    return backoff;
+  }
+
+  /** Goes back to waiting; whether it was up for long, and may be opened again at once. */
+  boolean lost(String why, long nowNanos) {
+    boolean wasUpForLong = state == State.UP && nowNanos - upSinceNanos >= LONG_UP_NANOS;
+    state = State.WAITING;
+    lastError = why;
+    if (wasUpForLong) {
+      backoff.reset();
+    }
+    return wasUpForLong;
+  }
+}
