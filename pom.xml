@@ -36,6 +36,7 @@
     <module>fences/actions</module>
     <module>recipes/incumbent</module>
     <module>recipes/test</module>
+    <module>recipes/jobs</module>
     <module>recipes/micrometer</module>
     <module>spring/common</module>
     <module>spring/boot3</module>
@@ -102,6 +103,7 @@
     <clients.grpc.version>1.82.0</clients.grpc.version>
     <clients.netty.version>4.2.15.Final</clients.netty.version>
     <checker-qual.version>3.55.1</checker-qual.version>
+    <cron-utils.version>9.2.1</cron-utils.version>
     <curator.version>5.9.0</curator.version>
     <fabric8.version>7.8.0</fabric8.version>
     <gson.version>2.14.0</gson.version>
@@ -157,6 +159,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-jobs</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -28,6 +28,11 @@
       </dependency>
       <dependency>
         <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-jobs</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-test</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -49,6 +49,7 @@ final class ArrowRules {
     arrows.put(
         Module.SPRING, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER));
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
+    arrows.put(Module.JOBS, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API));
     arrows.put(Module.HISTORY, EnumSet.noneOf(Module.class));
     arrows.put(Module.KITS, EnumSet.of(Module.API));
@@ -75,6 +76,8 @@ final class ArrowRules {
             Module.FENCES,
             Module.RECIPES,
             Module.SPRING));
+    List.of(Module.SPRING, Module.CLI, Module.EXAMPLES)
+        .forEach(user -> arrows.get(user).add(Module.JOBS));
     return arrows;
   }
 

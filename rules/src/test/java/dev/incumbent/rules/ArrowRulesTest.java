@@ -87,6 +87,7 @@ class ArrowRulesTest {
     "CLUSTER, ClusterUsesCli",
     "COORDINATORS, CoordinatorUsesCluster",
     "RECIPES, RecipeUsesCluster",
+    "JOBS, JobsUseCluster",
     "TEST, TestUsesCluster",
     "MICROMETER, MetersUseCluster",
     "SPRING, SpringUsesCluster",

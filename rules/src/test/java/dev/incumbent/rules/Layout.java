@@ -26,6 +26,7 @@ record Layout(String base) {
     COORDINATORS("coordinators"),
     /** What applications begin with: the base package alone. */
     RECIPES(""),
+    JOBS("jobs"),
     /** What applications test themselves with. */
     TEST("test"),
     MICROMETER("micrometer"),

@@ -47,12 +47,14 @@ public final class FencedDataSource implements DataSource {
 
   private final DataSource application;
   private final String name;
+  private final Optional<String> schema;
   private final JdbcFence table;
   private final ElectionRows rows;
 
   private FencedDataSource(Builder builder) {
     this.application = builder.application;
     this.name = builder.name;
+    this.schema = builder.schema;
     this.table =
         JdbcFence.of(
             new JdbcFenceConfig(
@@ -143,6 +145,11 @@ public final class FencedDataSource implements DataSource {
   /** The application's own data source, for what needs no fence. */
   public DataSource unfenced() {
     return application;
+  }
+
+  /** The schema of the fence's table; empty for each connection's current schema. */
+  public Optional<String> schema() {
+    return schema;
   }
 
   @Override

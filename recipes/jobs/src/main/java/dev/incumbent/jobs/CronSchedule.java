@@ -1,0 +1,246 @@
+package dev.incumbent.jobs;
+
+import com.cronutils.model.CronType;
+import com.cronutils.model.definition.CronDefinitionBuilder;
+import com.cronutils.model.time.ExecutionTime;
+import com.cronutils.parser.CronParser;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.time.zone.ZoneOffsetTransition;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.regex.Pattern;
+
+/**
+ * A cron expression in a time zone. It needs no database and reads no clock.
+ *
+ * <p>Six fields (second, minute, hour, day of month, month, day of week) and macros such as {@code
+ * "@daily"} give the instants of Spring's {@code @Scheduled}: a day must match both day fields.
+ * Five fields, without the second, are read as in a crontab: if neither day field starts with
+ * {@code *}, a day must match one of them.
+ *
+ * <p>Every instant whose local time matches is scheduled. So a time that daylight saving time skips
+ * does not occur on that day, and a time that it repeats occurs twice.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+public final class CronSchedule {
+  private static final int MAX_LENGTH = 255;
+  private static final Pattern CHARACTERS = Pattern.compile("[-A-Z0-9*?,/#@ ]*");
+  private static final Pattern LATE_WEEKDAY = Pattern.compile("(29|30|31)W");
+  private static final CronParser PARSER =
+      new CronParser(CronDefinitionBuilder.instanceDefinitionFor(CronType.SPRING53));
+
+  private record Lookup(Instant after, Optional<Instant> next) {}
+
+  private final String expression;
+  private final ZoneId zone;
+
+  /** The schedule is their union. */
+  private final List<ExecutionTime> parts;
+
+  /** Every poll of an idle job asks the same question. */
+  private volatile Lookup lastLookup = new Lookup(Instant.MAX, Optional.empty());
+
+  private CronSchedule(String expression, ZoneId zone, List<ExecutionTime> parts) {
+    this.expression = expression;
+    this.zone = zone;
+    this.parts = parts;
+  }
+
+  /**
+   * Parses an expression.
+   *
+   * @throws IllegalArgumentException if it is malformed, or matches no date
+   */
+  public static CronSchedule parse(String expression, ZoneId zone) {
+    Objects.requireNonNull(zone, "zone");
+    String text = Objects.requireNonNull(expression, "expression").strip().replaceAll("\\s+", " ");
+    String upper = text.toUpperCase(Locale.ROOT);
+    if (text.length() > MAX_LENGTH) {
+      throw invalid(text.substring(0, 20) + "…", "it has more than 255 characters");
+    }
+    if (!CHARACTERS.matcher(upper).matches()) {
+      throw invalid(text.replaceAll("\\p{Cntrl}", "?"), "it has a character that cron lacks");
+    }
+    if (LATE_WEEKDAY.matcher(upper).find()) {
+      throw invalid(text, "not every month has the day before W (LW is the last weekday)");
+    }
+    CronSchedule schedule;
+    boolean matchesDate;
+    try {
+      List<ExecutionTime> parts =
+          split(upper).stream().map(it -> ExecutionTime.forCron(PARSER.parse(it))).toList();
+      schedule = new CronSchedule(text, zone, parts);
+      matchesDate = schedule.nextLocal(LocalDateTime.of(2000, 1, 1, 0, 0)).isPresent();
+    } catch (RuntimeException e) {
+      String reason = String.valueOf(e.getMessage());
+      throw invalid(text, reason.replace("Failed to parse cron expression. ", "").strip());
+    }
+    if (!matchesDate) {
+      throw invalid(text, "it matches no date");
+    }
+    return schedule;
+  }
+
+  private static IllegalArgumentException invalid(String expression, String reason) {
+    return new IllegalArgumentException(
+        "The cron expression '%s' is not valid: %s. Use [second] minute hour day month weekday, as in '0 2 * * MON-FRI'."
+            .formatted(expression, reason));
+  }
+
+  /** Rewrites an expression into ones that the library reads as Spring or a crontab does. */
+  private static List<String> split(String expression) {
+    if (expression.startsWith("@")) {
+      return List.of(expression.toLowerCase(Locale.ROOT));
+    }
+    List<String> fields = new ArrayList<>(Arrays.asList(expression.split(" ", -1)));
+    boolean isCrontab = fields.size() == 5;
+    if (isCrontab) {
+      fields.add(0, "0");
+    }
+    if (fields.size() != 6) {
+      throw new IllegalArgumentException("it does not have 5 or 6 fields");
+    }
+    String days = fields.get(3).replace('?', '*');
+    String weekdays = fields.get(5).replace('?', '*');
+    boolean eitherDay = isCrontab && !days.startsWith("*") && !weekdays.startsWith("*");
+    // The week starts on Sunday in a crontab, and on Monday in Spring.
+    weekdays = weekdays.replace("*/", isCrontab ? "0-6/" : "1-7/");
+    String template = String.join(" ", fields.subList(0, 3)) + " %s " + fields.get(4) + " %s";
+    List<String> parts = new ArrayList<>();
+    for (String day : alternatives(days)) {
+      for (String weekday : alternatives(weekdays)) {
+        if (eitherDay) {
+          parts.add(template.formatted(day, "*"));
+          parts.add(template.formatted("*", weekday));
+        } else {
+          parts.add(template.formatted(day, weekday));
+        }
+      }
+    }
+    return parts.stream().distinct().toList();
+  }
+
+  /** The library ignores L, W and # inside a list. */
+  private static List<String> alternatives(String field) {
+    return field.matches("[0-9,-]*") ? List.of(field) : Arrays.asList(field.split(",", -1));
+  }
+
+  /** The expression as it was given, with single spaces. */
+  public String expression() {
+    return expression;
+  }
+
+  public ZoneId zone() {
+    return zone;
+  }
+
+  /** The first scheduled instant strictly after {@code after}. Instants are whole seconds. */
+  public Optional<Instant> next(Instant after) {
+    Lookup lookup = lastLookup;
+    if (!lookup.after().equals(after)) {
+      lookup = new Lookup(after, search(after.truncatedTo(ChronoUnit.SECONDS)));
+      lastLookup = lookup;
+    }
+    return lookup.next();
+  }
+
+  /** Searches one UTC offset at a time, because the library drops some repeated times. */
+  private Optional<Instant> search(Instant after) {
+    Instant from = after;
+    Instant limit = after.plus(Duration.ofDays(100 * 365));
+    while (from.isBefore(limit)) {
+      Instant first = from.plusSeconds(1);
+      ZoneOffset offset = zone.getRules().getOffset(first);
+      Optional<Instant> match =
+          nextLocal(LocalDateTime.ofInstant(from, offset)).map(it -> it.toInstant(offset));
+      ZoneOffsetTransition change = zone.getRules().nextTransition(first);
+      if (match.isEmpty() || change == null || match.get().isBefore(change.getInstant())) {
+        return match;
+      }
+      from = change.getInstant().minusSeconds(1);
+    }
+    return Optional.empty();
+  }
+
+  private Optional<LocalDateTime> nextLocal(LocalDateTime after) {
+    return parts.stream()
+        .flatMap(part -> part.nextExecution(after.atZone(ZoneOffset.UTC)).stream())
+        .map(ZonedDateTime::toLocalDateTime)
+        .min(Comparator.naturalOrder());
+  }
+
+  /**
+   * The last scheduled instant that is strictly after {@code after} and not after {@code upTo}. Its
+   * cost does not depend on how many instants lie between them.
+   */
+  public Optional<Instant> latest(Instant after, Instant upTo) {
+    Optional<Instant> found = next(after).filter(it -> !it.isAfter(upTo));
+    // No instant lies after `high` and up to `upTo`.
+    long high = upTo.getEpochSecond();
+    while (found.isPresent() && found.get().getEpochSecond() < high) {
+      long middle = (found.get().getEpochSecond() + high) / 2;
+      Optional<Instant> later =
+          search(Instant.ofEpochSecond(middle)).filter(it -> !it.isAfter(upTo));
+      if (later.isPresent()) {
+        found = later;
+      } else {
+        high = middle;
+      }
+    }
+    return found;
+  }
+
+  /**
+   * Describes how daylight saving time skips or repeats a run in the year after {@code from}, for a
+   * warning. Empty if it does not, or if the job runs in the following hour too.
+   */
+  public Optional<String> findDaylightSavingProblem(Instant from) {
+    List<String> effects = new ArrayList<>();
+    Instant limit = from.plus(Duration.ofDays(365));
+    for (ZoneOffsetTransition change = zone.getRules().nextTransition(from);
+        change != null && change.getInstant().isBefore(limit);
+        change = zone.getRules().nextTransition(change.getInstant())) {
+      LocalDateTime start = change.isGap() ? change.getDateTimeBefore() : change.getDateTimeAfter();
+      LocalDateTime end = start.plus(change.getDuration().abs());
+      Optional<LocalDateTime> affected = nextLocal(start.minusSeconds(1)).filter(end::isAfter);
+      if (affected.isPresent()
+          && nextLocal(end.minusSeconds(1)).filter(end.plusHours(1)::isAfter).isEmpty()) {
+        effects.add((change.isGap() ? "skips " : "repeats ") + affected.get());
+      }
+    }
+    return effects.isEmpty()
+        ? Optional.empty()
+        : Optional.of(
+            "Daylight saving time %s in the schedule '%s'. Choose another hour, or the zone UTC."
+                .formatted(String.join(" and ", effects), this));
+  }
+
+  @Override
+  public boolean equals(Object other) {
+    return other instanceof CronSchedule that
+        && expression.equals(that.expression)
+        && zone.normalized().equals(that.zone.normalized());
+  }
+
+  @Override
+  public int hashCode() {
+    return Objects.hash(expression, zone.normalized());
+  }
+
+  @Override
+  public String toString() {
+    return expression + " " + zone;
+  }
+}

@@ -1,0 +1,100 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.StopSignal;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a job's code on its own thread, so that the leader can give up on code that hangs. A thread
+ * that is left behind has a leadership that has ended, and the fence rejects its writes (J-2).
+ */
+final class JobAttempt {
+  /** How long a cancelled attempt has to return before it is left behind. */
+  static final Duration CANCEL_GRACE = Duration.ofSeconds(5);
+
+  enum Ending {
+    RETURNED,
+    THREW,
+    TIMED_OUT,
+    /** By a shutdown or by the end of the leadership. */
+    STOPPED
+  }
+
+  private final JobRun run;
+  private final Thread thread;
+  private final CompletableFuture<Ending> ending = new CompletableFuture<>();
+  private final CountDownLatch ended = new CountDownLatch(1);
+  private volatile @Nullable Throwable error;
+
+  JobAttempt(JobRun run, JobTask task, @Nullable ClassLoader classLoader) {
+    this.run = run;
+    thread = new Thread(() -> execute(task), "incumbent-job-" + run.job());
+    thread.setDaemon(true);
+    thread.setContextClassLoader(classLoader);
+  }
+
+  private void execute(JobTask task) {
+    try {
+      end(
+          CurrentLeadership.call(
+              run.leadership(),
+              () -> {
+                task.run(run);
+                return Ending.RETURNED;
+              }));
+    } catch (Throwable t) {
+      error = t;
+      end(run.isStopping() ? Ending.STOPPED : Ending.THREW);
+    }
+  }
+
+  /** The first ending counts: code that returns after it was cancelled has not succeeded. */
+  private void end(Ending how) {
+    if (ending.complete(how)) {
+      ended.countDown();
+    }
+  }
+
+  /** Starts the code, and waits until it ends or has to be cancelled. */
+  Ending run(Optional<Duration> timeout) throws InterruptedException {
+    var unused =
+        run.leadership()
+            .stopSignal()
+            .asStage()
+            .thenAccept(
+                cause -> {
+                  // A planned hand-over waits for the attempt.
+                  if (cause != StopSignal.Cause.HANDOVER) {
+                    end(Ending.STOPPED);
+                  }
+                });
+    thread.start();
+    if (!ended.await(timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
+      end(Ending.TIMED_OUT);
+    }
+    Ending how = ending.join();
+    if (how == Ending.TIMED_OUT || how == Ending.STOPPED) {
+      run.cancel();
+      thread.interrupt();
+    }
+    thread.join(CANCEL_GRACE.toMillis());
+    return how;
+  }
+
+  void stop() {
+    end(Ending.STOPPED);
+  }
+
+  boolean isAlive() {
+    return thread.isAlive();
+  }
+
+  @Nullable Throwable error() {
+    return error;
+  }
+}

@@ -1,0 +1,69 @@
+package dev.incumbent.jobs;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+
+/** A borrowed connection that returns to its pool as it came, and without a transaction. */
+final class JobConnection implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(Jobs.class.getName());
+
+  private final Connection connection;
+  private final boolean wasAutoCommit;
+  private final int wasTimeoutMillis;
+  private boolean needsRollback;
+
+  private JobConnection(Connection connection) throws SQLException {
+    this.connection = connection;
+    wasAutoCommit = connection.getAutoCommit();
+    wasTimeoutMillis = connection.getNetworkTimeout();
+  }
+
+  /**
+   * @param timeoutMillis the network timeout, unless the connection has its own; 0 for none
+   */
+  static JobConnection open(DataSource source, boolean autoCommit, int timeoutMillis)
+      throws SQLException {
+    Connection connection = source.getConnection();
+    try {
+      JobConnection borrowed = new JobConnection(connection);
+      if (borrowed.wasTimeoutMillis == 0 && timeoutMillis > 0) {
+        connection.setNetworkTimeout(Runnable::run, timeoutMillis);
+      }
+      connection.setAutoCommit(autoCommit);
+      borrowed.needsRollback = !autoCommit;
+      return borrowed;
+    } catch (SQLException | RuntimeException e) {
+      try (connection) {
+        throw e;
+      }
+    }
+  }
+
+  Connection get() {
+    return connection;
+  }
+
+  void commit() throws SQLException {
+    connection.commit();
+    needsRollback = false;
+  }
+
+  /** Never throws: an error here must not make a committed transaction look failed. */
+  @Override
+  public void close() {
+    try (connection) {
+      if (needsRollback) {
+        connection.rollback();
+      }
+      connection.setAutoCommit(wasAutoCommit);
+      if (connection.getNetworkTimeout() != wasTimeoutMillis) {
+        connection.setNetworkTimeout(Runnable::run, wasTimeoutMillis);
+      }
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "A connection could not be reset", e);
+    }
+  }
+}

@@ -1,0 +1,128 @@
+package dev.incumbent.jobs;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * How far a job's schedule has been worked off. It is stored apart from the history, so pruning
+ * reopens nothing (J-1).
+ *
+ * <p>A position alone would stay in the future after the clock has jumped ahead and back. So the
+ * cursor also keeps the ranges of time that are closed, which contain every instant that was ever
+ * started. The gaps between them were missed. If the clock returns into a gap, the job continues
+ * there, and later steps over the ranges that it closed during the jump.
+ *
+ * @param position in epoch seconds; the next instant is after it
+ * @param closed in order, disjoint, and at most {@value #MAX_RANGES}
+ */
+record JobCursor(long position, List<ClosedRange> closed) {
+  static final int MAX_RANGES = 8;
+
+  /** If the clock goes back by less, the job simply waits. */
+  private static final long TOLERANCE_SECONDS = 60;
+
+  /** Epoch seconds, both inclusive. */
+  record ClosedRange(long from, long to) {
+    boolean contains(long second) {
+      return from <= second && second <= to;
+    }
+  }
+
+  static JobCursor startingAt(Instant now) {
+    return new JobCursor(0, List.of()).close(now, now);
+  }
+
+  /** The instant after which the job owes runs; empty if the clock is before all that it knows. */
+  Optional<Instant> positionAt(Instant now) {
+    long second = now.getEpochSecond();
+    if (rangeOf(position).filter(it -> it.from() <= second + TOLERANCE_SECONDS).isPresent()) {
+      return Optional.of(Instant.ofEpochSecond(position));
+    }
+    return closed.stream()
+        .filter(it -> it.from() <= second)
+        .reduce((earlier, later) -> later)
+        .map(it -> Instant.ofEpochSecond(it.to()));
+  }
+
+  /** The first instant of the schedule after {@code after} that is not closed. */
+  Optional<Instant> next(CronSchedule schedule, Instant after) {
+    Optional<Instant> next = schedule.next(after);
+    for (ClosedRange range : closed) {
+      if (next.isPresent() && range.contains(next.get().getEpochSecond())) {
+        next = schedule.next(Instant.ofEpochSecond(range.to()));
+      }
+    }
+    return next;
+  }
+
+  /** The last instant after {@code after} and up to {@code upTo} that is not closed. */
+  Optional<Instant> latest(CronSchedule schedule, Instant after, Instant upTo) {
+    Optional<Instant> latest = schedule.latest(after, upTo);
+    for (int i = closed.size() - 1; i >= 0; i--) {
+      ClosedRange range = closed.get(i);
+      if (latest.isPresent() && range.contains(latest.get().getEpochSecond())) {
+        latest = schedule.latest(after, Instant.ofEpochSecond(range.from() - 1));
+      }
+    }
+    return latest;
+  }
+
+  /** Closes a range, and moves the position to its end. */
+  JobCursor close(Instant from, Instant to) {
+    ClosedRange merged = new ClosedRange(from.getEpochSecond(), to.getEpochSecond());
+    List<ClosedRange> ranges = new ArrayList<>();
+    for (ClosedRange range : closed) {
+      if (range.to() < merged.from() || merged.to() < range.from()) {
+        ranges.add(range);
+      } else {
+        merged =
+            new ClosedRange(Math.min(range.from(), merged.from()), Math.max(range.to(), merged.to()));
+      }
+    }
+    ranges.add(merged);
+    ranges.sort(Comparator.comparingLong(ClosedRange::from));
+    if (ranges.size() > MAX_RANGES) {
+      closeNarrowestGap(ranges, ranges.indexOf(merged));
+    }
+    return new JobCursor(to.getEpochSecond(), List.copyOf(ranges));
+  }
+
+  /** Spares the gaps on both sides of the current range: the job may still need them. */
+  private static void closeNarrowestGap(List<ClosedRange> ranges, int current) {
+    int narrowest = 0;
+    long width = Long.MAX_VALUE;
+    for (int i = 0; i + 1 < ranges.size(); i++) {
+      long gap = ranges.get(i + 1).from() - ranges.get(i).to();
+      if (i != current && i + 1 != current && gap < width) {
+        narrowest = i;
+        width = gap;
+      }
+    }
+    ClosedRange later = ranges.remove(narrowest + 1);
+    ranges.set(narrowest, new ClosedRange(ranges.get(narrowest).from(), later.to()));
+  }
+
+  private Optional<ClosedRange> rangeOf(long second) {
+    return closed.stream().filter(it -> it.contains(second)).findFirst();
+  }
+
+  /** The stored form: {@code POSITION FROM:TO FROM:TO …}. */
+  String format() {
+    return position
+        + closed.stream().map(it -> " " + it.from() + ":" + it.to()).collect(Collectors.joining());
+  }
+
+  static JobCursor parse(String text) {
+    long[] numbers = Arrays.stream(text.split("[ :]", -1)).mapToLong(Long::parseLong).toArray();
+    List<ClosedRange> ranges = new ArrayList<>();
+    for (int i = 1; i + 1 < numbers.length; i += 2) {
+      ranges.add(new ClosedRange(numbers[i], numbers[i + 1]));
+    }
+    return new JobCursor(numbers[0], List.copyOf(ranges));
+  }
+}

@@ -1,0 +1,194 @@
+package dev.incumbent.jobs;
+
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.function.Consumer;
+import java.util.regex.Pattern;
+
+/**
+ * A job's name, schedule and policies. Immutable: each method returns a new definition, and throws
+ * {@link IllegalArgumentException} for a value out of range.
+ *
+ * <pre>{@code
+ * JobDefinition.of("invoices", "0 0 4 * * *", ZoneId.of("Europe/Berlin")).catchUp(7)
+ * }</pre>
+ */
+public final class JobDefinition {
+  private static final Pattern NAME = Pattern.compile("[A-Za-z0-9][A-Za-z0-9._-]{0,99}");
+  private static final int MAX_COUNT = 1_000;
+  private static final Duration MAX_DURATION = Duration.ofDays(365);
+
+  // Assigned only before an instance is returned.
+  private String name = "";
+  private Optional<CronSchedule> schedule = Optional.empty();
+  private int catchUp = 1;
+  private Optional<Duration> skipAfter = Optional.empty();
+  private OptionalInt maxAttempts = OptionalInt.empty();
+  private Duration backoff = Duration.ofSeconds(10);
+  private Optional<Duration> timeout = Optional.empty();
+  private UnknownOutcome onUnknownOutcome = UnknownOutcome.RUN_AGAIN;
+  private boolean fastFailover = true;
+
+  private JobDefinition() {}
+
+  /**
+   * A job that runs at the instants of a {@linkplain CronSchedule cron expression}.
+   *
+   * @param name 1 to 100 of {@code A-Z a-z 0-9 . _ -}. It identifies the job across deployments
+   */
+  public static JobDefinition of(String name, String cron, ZoneId zone) {
+    JobDefinition job = onRequest(name);
+    job.schedule = Optional.of(CronSchedule.parse(cron, zone));
+    return job;
+  }
+
+  /** A job without a schedule, which only {@link Jobs#runNow} starts. */
+  public static JobDefinition onRequest(String name) {
+    JobDefinition job = new JobDefinition();
+    job.name = requireName(name);
+    return job;
+  }
+
+  static String requireName(String name) {
+    if (!NAME.matcher(Objects.requireNonNull(name, "name")).matches()) {
+      throw new IllegalArgumentException(
+          "The job name '%s' is not valid. Use 1 to 100 of A-Z a-z 0-9 . _ -, starting with a letter or digit."
+              .formatted(name.replaceAll("\\p{Cntrl}", "?")));
+    }
+    return name;
+  }
+
+  /**
+   * If several instants are due, runs the newest {@code instants} of them in order, and records the
+   * rest as missed. Default: 1.
+   *
+   * @param instants 1 to 1,000
+   */
+  public JobDefinition catchUp(int instants) {
+    requireCount("catchUp", instants);
+    return with(it -> it.catchUp = instants);
+  }
+
+  /**
+   * Records an instant as missed if it has not started within {@code delay}. Default: never.
+   *
+   * @param delay 1 s to 365 days
+   */
+  public JobDefinition skipAfter(Duration delay) {
+    requireDuration("skipAfter", delay, Duration.ofSeconds(1));
+    return with(it -> it.skipAfter = Optional.of(delay));
+  }
+
+  /**
+   * Gives an instant up after this many failed attempts. Default: 5, or 1 with {@link
+   * UnknownOutcome#SKIP}.
+   *
+   * @param attempts 1 to 1,000
+   */
+  public JobDefinition maxAttempts(int attempts) {
+    requireCount("maxAttempts", attempts);
+    return with(it -> it.maxAttempts = OptionalInt.of(attempts));
+  }
+
+  /**
+   * Sets the delay after the first failure. It doubles after each further one, up to an hour or its
+   * first value, whichever is longer. Default: 10 s.
+   *
+   * @param first 1 ms to 365 days
+   */
+  public JobDefinition backoff(Duration first) {
+    requireDuration("backoff", first, Duration.ofMillis(1));
+    return with(it -> it.backoff = first);
+  }
+
+  /**
+   * Cancels an attempt that takes longer, and counts it as failed. Default: no limit.
+   *
+   * @param limit 1 ms to 365 days
+   */
+  public JobDefinition timeout(Duration limit) {
+    requireDuration("timeout", limit, Duration.ofMillis(1));
+    return with(it -> it.timeout = Optional.of(limit));
+  }
+
+  /** Chooses what follows an attempt whose outcome is unknown (J-3). Default: run again. */
+  public JobDefinition onUnknownOutcome(UnknownOutcome policy) {
+    Objects.requireNonNull(policy, "policy");
+    return with(it -> it.onUnknownOutcome = policy);
+  }
+
+  /**
+   * Makes a standby wait for the lease of a transactional job's runner, as it does for other jobs.
+   * Use it if the job also has effects outside the database that must not overlap.
+   */
+  public JobDefinition withoutFastFailover() {
+    return with(it -> it.fastFailover = false);
+  }
+
+  public String name() {
+    return name;
+  }
+
+  /** Empty if the job runs only on request. */
+  public Optional<CronSchedule> schedule() {
+    return schedule;
+  }
+
+  JobDefinition withoutSchedule() {
+    return with(it -> it.schedule = Optional.empty());
+  }
+
+  int catchUp() {
+    return catchUp;
+  }
+
+  Optional<Duration> skipAfter() {
+    return skipAfter;
+  }
+
+  int maxAttempts() {
+    return maxAttempts.orElse(onUnknownOutcome == UnknownOutcome.SKIP ? 1 : 5);
+  }
+
+  Duration backoff() {
+    return backoff;
+  }
+
+  Optional<Duration> timeout() {
+    return timeout;
+  }
+
+  UnknownOutcome onUnknownOutcome() {
+    return onUnknownOutcome;
+  }
+
+  boolean fastFailover() {
+    return fastFailover;
+  }
+
+  private JobDefinition with(Consumer<JobDefinition> change) {
+    JobDefinition copy = new JobDefinition();
+    copy.name = name;
+    copy.schedule = schedule;
+    copy.catchUp = catchUp;
+    copy.skipAfter = skipAfter;
+    copy.maxAttempts = maxAttempts;
+    copy.backoff = backoff;
+    copy.timeout = timeout;
+    copy.onUnknownOutcome = onUnknownOutcome;
+    copy.fastFailover = fastFailover;
+    change.accept(copy);
+    return copy;
+  }
+
+  private static void requireCount(String option, int value) {
+    JobSettings.requireRange(option, value, 1, MAX_COUNT);
+  }
+
+  private static void requireDuration(String option, Duration value, Duration min) {
+    JobSettings.requireRange(option, value, min, MAX_DURATION);
+  }
+}

@@ -1,0 +1,26 @@
+package dev.incumbent.jobs;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * A job as the table shows it at one moment.
+ *
+ * @param schedule empty if the job runs only on request
+ * @param runRequested whether a request to run now is waiting for a replica
+ * @param nextRun the next scheduled instant in the future; empty while the job is paused
+ * @param overdue how long the oldest unfinished run has been due, including the time that it has
+ *     been running; zero if nothing is due
+ * @param lastSuccess when the last successful run finished
+ * @param lastRun the newest entry of the history
+ */
+public record JobInfo(
+    String name,
+    Optional<CronSchedule> schedule,
+    boolean paused,
+    boolean runRequested,
+    Optional<Instant> nextRun,
+    Duration overdue,
+    Optional<Instant> lastSuccess,
+    Optional<RunRecord> lastRun) {}

@@ -1,0 +1,16 @@
+package dev.incumbent.jobs;
+
+import org.jspecify.annotations.Nullable;
+
+/** Is notified of the jobs of one replica. Calls come from the jobs' threads and must not block. */
+public interface JobListener {
+  /** This replica has the job. Also called for existing jobs when the listener is added. */
+  default void scheduled(JobDefinition job) {}
+
+  /**
+   * This replica recorded the end of an attempt, or missed instants.
+   *
+   * @param error what the job threw on this replica, if anything
+   */
+  default void recorded(RunRecord run, @Nullable Throwable error) {}
+}

@@ -1,0 +1,106 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.election.Observation;
+import io.micrometer.core.instrument.Counter;
+import io.micrometer.core.instrument.Gauge;
+import io.micrometer.core.instrument.MeterRegistry;
+import io.micrometer.core.instrument.Timer;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.time.Duration;
+import java.util.List;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.ToDoubleFunction;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The Micrometer meters of a replica's jobs, each with the tag {@code name}.
+ *
+ * <p>The gauges show the table as of the last poll, so they agree on all replicas and cost no
+ * query. {@value #OVERDUE} keeps growing while the database is down. The timer and the counter show
+ * what this replica recorded.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+public final class JobMetrics implements MeterBinder, AutoCloseable {
+  /** Gauge, seconds: {@link JobInfo#overdue}. */
+  public static final String OVERDUE = "incumbent.job.overdue";
+
+  /** Gauge, epoch seconds: when the last successful run finished; 0 before the first. */
+  public static final String LAST_SUCCESS = "incumbent.job.last.success";
+
+  /** Gauge: 1 if the newest run failed permanently, was missed or has an unknown outcome. */
+  public static final String FAILED = "incumbent.job.failed";
+
+  /** Gauge: 1 while the job is paused. */
+  public static final String PAUSED = "incumbent.job.paused";
+
+  /** Timer: attempts, with the {@link RunState#label} that each led to as the tag {@code state}. */
+  public static final String ATTEMPTS = "incumbent.job.attempts";
+
+  /** Counter: how often a series of instants was recorded as missed. */
+  public static final String MISSES = "incumbent.job.misses";
+
+  private static final List<RunState> RESULTS =
+      List.of(RunState.SUCCEEDED, RunState.RETRYING, RunState.FAILED, RunState.UNKNOWN);
+
+  private final Jobs jobs;
+  private final List<Observation> observations = new CopyOnWriteArrayList<>();
+
+  public JobMetrics(Jobs jobs) {
+    this.jobs = jobs;
+  }
+
+  @Override
+  public void bindTo(MeterRegistry registry) {
+    observations.add(jobs.observe(new JobMeters(jobs, registry)));
+  }
+
+  @Override
+  public void close() {
+    observations.forEach(Observation::close);
+  }
+
+  /** The tag is not called {@code job}, because Prometheus sets that label itself. */
+  private record JobMeters(Jobs jobs, MeterRegistry registry) implements JobListener {
+    @Override
+    public void scheduled(JobDefinition job) {
+      gauge(OVERDUE, "seconds", job, it -> it.overdue().toMillis() / 1000.0);
+      gauge(LAST_SUCCESS, "seconds", job, it -> it.lastSuccess().map(at -> (double) at.getEpochSecond()).orElse(0.0));
+      gauge(FAILED, null, job, it -> it.lastRun().filter(JobMeters::isLost).isPresent() ? 1 : 0);
+      gauge(PAUSED, null, job, it -> it.paused() ? 1 : 0);
+      // Registered at zero, so that an alert on an increase sees the first event.
+      RESULTS.forEach(state -> attempts(job.name(), state));
+      Counter unused = misses(job.name());
+    }
+
+    private static boolean isLost(RunRecord run) {
+      return !run.isOpen() && run.state() != RunState.SUCCEEDED;
+    }
+
+    private void gauge(
+        String name, @Nullable String unit, JobDefinition job, ToDoubleFunction<JobInfo> value) {
+      Gauge.builder(name, () -> jobs.findPolled(job).map(value::applyAsDouble).orElse(Double.NaN))
+          .tag("name", job.name())
+          .baseUnit(unit)
+          .register(registry);
+    }
+
+    @Override
+    public void recorded(RunRecord run, @Nullable Throwable error) {
+      if (run.state() == RunState.MISSED) {
+        misses(run.job()).increment();
+      } else {
+        attempts(run.job(), run.state())
+            .record(Duration.between(run.startedAt(), run.finishedAt().orElseThrow()));
+      }
+    }
+
+    private Timer attempts(String job, RunState state) {
+      return registry.timer(ATTEMPTS, "name", job, "state", state.label());
+    }
+
+    private Counter misses(String job) {
+      return registry.counter(MISSES, "name", job);
+    }
+  }
+}

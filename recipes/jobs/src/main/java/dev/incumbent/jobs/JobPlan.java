@@ -1,0 +1,266 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.jobs.JobRow.Request;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * Every decision about one job, as a function of its row and the database's time: what is due, what
+ * is missed, and what follows a failure. It has no clock, thread or I/O.
+ */
+record JobPlan(JobDefinition job) {
+  /** Bounds a run that kills its process. */
+  static final int MAX_INTERRUPTIONS = 10;
+
+  /** After this many interruptions of one run, further ones are followed by the backoff. */
+  private static final int IMMEDIATE_TAKEOVERS = 3;
+
+  private static final Duration MAX_BACKOFF = Duration.ofHours(1);
+
+  /** Who writes a step. */
+  record Leader(String name, long token) {}
+
+  /**
+   * What a leader writes in one transaction, before it runs anything.
+   *
+   * @param runs the new or changed runs, in order; the leader runs the last if that is running
+   */
+  record Step(JobRow row, List<RunRecord> runs) {}
+
+  /** The row of a new job, which owes nothing from before now. */
+  JobRow created(long lastRun, Instant now) {
+    return new JobRow(
+        job.name(),
+        0,
+        JobRow.text(job.schedule()),
+        JobCursor.startingAt(now),
+        false,
+        Optional.empty(),
+        lastRun,
+        Optional.empty(),
+        Optional.empty());
+  }
+
+  /**
+   * The row after a deployment of this definition; empty if it stays as it is. A new schedule owes
+   * nothing from before now, unless the old one is behind as well.
+   */
+  Optional<JobRow> deployed(JobRow row, Instant now) {
+    String schedule = JobRow.text(job.schedule());
+    if (schedule.equals(row.schedule())) {
+      return Optional.empty();
+    }
+    boolean isBehind = firstOpen(row.parseSchedule(), row, now).filter(it -> isDue(it, now)).isPresent();
+    return Optional.of(
+        row.withSchedule(schedule, isBehind ? row.cursor() : row.cursor().close(now, now)));
+  }
+
+  /** The row of a job that was first deployed while the clock was ahead; otherwise empty. */
+  static Optional<JobRow> rewound(JobRow row, Instant now) {
+    return row.cursor().positionAt(now).isPresent()
+        ? Optional.empty()
+        : Optional.of(row.withSchedule(row.schedule(), row.cursor().close(now, now)));
+  }
+
+  /** From when on the job needs a leader, or a standby for its running attempt. */
+  Optional<Instant> dueAt(JobRow row, Instant now) {
+    if (row.openRun().isEmpty()) {
+      return row.request()
+          .map(it -> earlier(it.at(), now))
+          .or(() -> nextInstant(row, now));
+    }
+    RunRecord run = row.openRun().get();
+    if (row.isRunning()) {
+      return Optional.of(earlier(run.startedAt(), now));
+    }
+    if (requestsRetry(row)) {
+      return row.request().map(it -> earlier(it.at(), now));
+    }
+    if (row.paused() && !run.isManual() && row.request().isEmpty()) {
+      return Optional.empty();
+    }
+    // A retry that was planned while the clock was ahead must not wait for that time.
+    return now.isBefore(run.startedAt()) ? Optional.of(now) : run.retryAt();
+  }
+
+  /** The oldest scheduled instant that has not started; empty while the job is paused. */
+  Optional<Instant> nextInstant(JobRow row, Instant now) {
+    return row.paused() ? Optional.empty() : firstOpen(job.schedule(), row, now);
+  }
+
+  /** While a run waits for its next attempt, "run now" means that attempt. */
+  private static boolean requestsRetry(JobRow row) {
+    return row.request().filter(it -> it.scheduledFor().isEmpty()).isPresent();
+  }
+
+  /** What a new leader does; empty if nothing is due. */
+  Optional<Step> step(JobRow row, Instant now, Leader leader) {
+    if (dueAt(row, now).filter(it -> isDue(it, now)).isEmpty()) {
+      return Optional.empty();
+    }
+    if (row.openRun().isPresent()) {
+      RunRecord run = row.openRun().get();
+      if (row.isRunning()) {
+        // The fence is claimed, so that attempt can no longer commit (J-2).
+        String why = "The attempt on " + run.runner() + " ended without recording a result.";
+        return Optional.of(append(row, List.of(interrupted(run, now, why))));
+      }
+      JobRow answered = requestsRetry(row) ? row.withRequest(Optional.empty()) : row;
+      return Optional.of(
+          append(answered, List.of(run.restarted(now, leader.name(), leader.token()))));
+    }
+    if (row.request().isPresent()) {
+      Request request = row.request().get();
+      Instant instant = request.scheduledFor().orElse(request.at());
+      RunRecord run =
+          unstarted(row.lastRun() + 1, instant, Optional.of(request.at()), now, leader)
+              .restarted(now, leader.name(), leader.token());
+      return Optional.of(append(row.withRequest(Optional.empty()), List.of(run)));
+    }
+    return Optional.of(scheduled(row, now, leader));
+  }
+
+  private Step scheduled(JobRow row, Instant now, Leader leader) {
+    CronSchedule schedule = job.schedule().orElseThrow();
+    JobCursor cursor = row.cursor();
+    Instant position = cursor.positionAt(now).orElseThrow();
+    Instant first = cursor.next(schedule, position).orElseThrow();
+    Optional<Instant> chosen = choose(schedule, cursor, position, now);
+    List<RunRecord> runs = new ArrayList<>();
+    if (chosen.equals(Optional.of(first))) {
+      cursor = cursor.close(position, first);
+    } else {
+      Instant last =
+          cursor.latest(schedule, position, chosen.map(it -> it.minusSeconds(1)).orElse(now))
+              .orElseThrow();
+      String which =
+          first.equals(last) ? "Missed " + first : "Missed every instant from " + first + " to " + last;
+      runs.add(
+          unstarted(row.lastRun() + 1, first, Optional.empty(), now, leader)
+              .ended(RunState.MISSED, 0, now, Optional.empty(), which + "."));
+      cursor = cursor.close(chosen.orElse(now), chosen.orElse(now));
+    }
+    if (chosen.isPresent()) {
+      runs.add(
+          unstarted(row.lastRun() + runs.size() + 1, chosen.get(), Optional.empty(), now, leader)
+              .restarted(now, leader.name(), leader.token()));
+    }
+    return append(row.withSchedule(JobRow.text(job.schedule()), cursor), runs);
+  }
+
+  /** The oldest due instant that the policy for missed instants still runs. */
+  private Optional<Instant> choose(
+      CronSchedule schedule, JobCursor cursor, Instant position, Instant now) {
+    Instant after =
+        job.skipAfter().map(now::minus).filter(position::isBefore).orElse(position);
+    Optional<Instant> oldest = cursor.next(schedule, after).filter(it -> isDue(it, now));
+    Optional<Instant> beyondLimit = oldest;
+    for (int i = 0; i < job.catchUp() && beyondLimit.isPresent(); i++) {
+      beyondLimit = cursor.next(schedule, beyondLimit.get()).filter(it -> isDue(it, now));
+    }
+    if (beyondLimit.isEmpty()) {
+      return oldest;
+    }
+    Instant chosen = now.plusSeconds(1);
+    for (int i = 0; i < job.catchUp(); i++) {
+      chosen = cursor.latest(schedule, after, chosen.minusSeconds(1)).orElseThrow();
+    }
+    return Optional.of(chosen);
+  }
+
+  private RunRecord unstarted(
+      long number, Instant instant, Optional<Instant> requestedAt, Instant now, Leader leader) {
+    return new RunRecord(
+        job.name(),
+        number,
+        instant,
+        requestedAt,
+        RunState.RETRYING,
+        0,
+        0,
+        now,
+        Optional.empty(),
+        Optional.empty(),
+        leader.name(),
+        leader.token(),
+        "");
+  }
+
+  private static Step append(JobRow row, List<RunRecord> runs) {
+    return new Step(row.withLatest(runs.get(runs.size() - 1)), List.copyOf(runs));
+  }
+
+  /** The run after an attempt that failed. A requested run is not retried. */
+  RunRecord failed(RunRecord run, Instant now, String why) {
+    int failures = run.failures() + 1;
+    return run.isManual() || failures >= job.maxAttempts()
+        ? run.ended(RunState.FAILED, failures, now, Optional.empty(), why)
+        : run.ended(RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(failures))), why);
+  }
+
+  /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */
+  RunRecord interrupted(RunRecord run, Instant now, String why) {
+    int interruptions = run.attempts() - run.failures();
+    if (job.onUnknownOutcome() == UnknownOutcome.SKIP) {
+      return run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why);
+    }
+    if (interruptions >= MAX_INTERRUPTIONS) {
+      String total = "The run was interrupted " + interruptions + " times. " + why;
+      return run.ended(RunState.FAILED, run.failures(), now, Optional.empty(), total);
+    }
+    Duration delay =
+        interruptions <= IMMEDIATE_TAKEOVERS
+            ? Duration.ZERO
+            : backoff(interruptions - IMMEDIATE_TAKEOVERS);
+    return run.ended(RunState.RETRYING, run.failures(), now, Optional.of(now.plus(delay)), why);
+  }
+
+  private Duration backoff(int failures) {
+    Duration first = job.backoff();
+    Duration limit = first.compareTo(MAX_BACKOFF) > 0 ? first : MAX_BACKOFF;
+    Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, 30));
+    return doubled.compareTo(limit) > 0 ? limit : doubled;
+  }
+
+  static JobInfo info(Optional<CronSchedule> schedule, JobRow row, Instant now) {
+    Optional<CronSchedule> active = schedule.filter(it -> !row.paused());
+    Optional<Instant> firstOpen = firstOpen(active, row, now);
+    Optional<Instant> unfinished =
+        row.openRun()
+            .filter(it -> !row.paused() || row.isRunning() || it.isManual())
+            .map(it -> it.requestedAt().orElse(it.scheduledFor()));
+    Instant oldest =
+        Stream.of(firstOpen, unfinished, row.request().map(Request::at), Optional.of(now))
+            .flatMap(Optional::stream)
+            .min(Comparator.naturalOrder())
+            .orElseThrow();
+    return new JobInfo(
+        row.job(),
+        schedule,
+        row.paused(),
+        row.request().isPresent(),
+        firstOpen.filter(now::isBefore).or(() -> active.flatMap(it -> row.cursor().next(it, now))),
+        Duration.between(oldest, now),
+        row.lastSuccess(),
+        row.latest());
+  }
+
+  private static Optional<Instant> firstOpen(
+      Optional<CronSchedule> schedule, JobRow row, Instant now) {
+    return schedule.flatMap(
+        cron -> row.cursor().positionAt(now).flatMap(after -> row.cursor().next(cron, after)));
+  }
+
+  private static boolean isDue(Instant instant, Instant now) {
+    return !instant.isAfter(now);
+  }
+
+  private static Instant earlier(Instant one, Instant other) {
+    return one.isBefore(other) ? one : other;
+  }
+}

@@ -1,0 +1,87 @@
+package dev.incumbent.jobs;
+
+import java.time.DateTimeException;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
+
+/**
+ * A job's own row, together with its newest run.
+ *
+ * @param revision raised by every write, and compared by those that depend on an earlier read
+ * @param schedule as {@link #text} gives it
+ * @param lastRun the number of the newest run; 0 before the first
+ * @param earlierSuccess when the last success before the newest run finished
+ */
+record JobRow(
+    String job,
+    long revision,
+    String schedule,
+    JobCursor cursor,
+    boolean paused,
+    Optional<Request> request,
+    long lastRun,
+    Optional<Instant> earlierSuccess,
+    Optional<RunRecord> latest) {
+
+  /** A request to run now, optionally with the instant that the job is to see. */
+  record Request(Instant at, Optional<Instant> scheduledFor) {}
+
+  static String text(Optional<CronSchedule> schedule) {
+    return schedule.map(it -> it.expression() + " " + it.zone().normalized()).orElse("");
+  }
+
+  /** Empty also if this version or JDK cannot read it. */
+  Optional<CronSchedule> parseSchedule() {
+    int space = schedule.lastIndexOf(' ');
+    if (space < 0) {
+      return Optional.empty();
+    }
+    try {
+      String zone = schedule.substring(space + 1);
+      return Optional.of(
+          CronSchedule.parse(
+              schedule.substring(0, space), ZoneId.of(zone.equals("Z") ? "UTC" : zone)));
+    } catch (IllegalArgumentException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  Optional<Instant> lastSuccess() {
+    return latest
+        .filter(it -> it.state() == RunState.SUCCEEDED)
+        .flatMap(RunRecord::finishedAt)
+        .or(() -> earlierSuccess);
+  }
+
+  Optional<RunRecord> openRun() {
+    return latest.filter(RunRecord::isOpen);
+  }
+
+  boolean isRunning() {
+    return latest.filter(it -> it.state() == RunState.RUNNING).isPresent();
+  }
+
+  JobRow withSchedule(String newSchedule, JobCursor newCursor) {
+    return new JobRow(
+        job, revision, newSchedule, newCursor, paused, request, lastRun, earlierSuccess, latest);
+  }
+
+  JobRow withRequest(Optional<Request> newRequest) {
+    return new JobRow(
+        job, revision, schedule, cursor, paused, newRequest, lastRun, earlierSuccess, latest);
+  }
+
+  JobRow withLatest(RunRecord run) {
+    return new JobRow(
+        job,
+        revision,
+        schedule,
+        cursor,
+        paused,
+        request,
+        run.number(),
+        lastSuccess(),
+        Optional.of(run));
+  }
+}

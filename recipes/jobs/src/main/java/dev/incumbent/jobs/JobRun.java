@@ -1,0 +1,135 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.function.BooleanSupplier;
+
+/**
+ * One attempt of a job, as the job's code sees it.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+public final class JobRun {
+  private final RunRecord record;
+  private final Leadership leadership;
+  private final JobStore store;
+  private final BooleanSupplier shuttingDown;
+  private final long startNanos = System.nanoTime();
+  private volatile boolean cancelled;
+
+  JobRun(RunRecord record, Leadership leadership, JobStore store, BooleanSupplier shuttingDown) {
+    this.record = record;
+    this.leadership = leadership;
+    this.store = store;
+    this.shuttingDown = shuttingDown;
+  }
+
+  /** The job's name. */
+  public String job() {
+    return record.job();
+  }
+
+  /** The instant that this run is for. It is the same in every attempt, however late. */
+  public Instant scheduledFor() {
+    return record.scheduledFor();
+  }
+
+  /** Counts from 1, including attempts that were interrupted. */
+  public int attempt() {
+    return record.attempts();
+  }
+
+  /** Whether the run was requested with {@link Jobs#runNow} instead of scheduled. */
+  public boolean isManual() {
+    return record.isManual();
+  }
+
+  /** A key for outside systems that is the same in every attempt of this run, and in no other. */
+  public String idempotencyKey() {
+    String key = job() + "@" + scheduledFor();
+    return isManual() ? key + "#" + record.number() : key;
+  }
+
+  /** The leadership of this attempt, which has its fencing token. */
+  public Leadership leadership() {
+    return leadership;
+  }
+
+  /**
+   * Ends the attempt early if the replica is shutting down, the timeout has passed or the
+   * leadership is ending. Call it between the steps of a long job.
+   *
+   * @throws InterruptedException in these cases; let it propagate
+   */
+  public void throwIfStopping() throws InterruptedException {
+    if (isStopping()) {
+      throw new InterruptedException("Job '" + job() + "' was asked to stop.");
+    }
+  }
+
+  /**
+   * Writes the completion record in the transaction of {@code connection}. Only a job that was
+   * scheduled with {@link Jobs#scheduleWithOwnTransaction} calls this.
+   *
+   * @param connection from the jobs' fenced data source, and not in autocommit mode
+   * @throws dev.incumbent.error.IncumbentException if this attempt may no longer complete. Roll the
+   *     transaction back
+   */
+  public void complete(Connection connection) throws SQLException {
+    if (connection.getAutoCommit()) {
+      throw new IllegalStateException(
+          "Job '" + job() + "' cannot complete in autocommit mode. Start a transaction first.");
+    }
+    if (cancelled || !writeCompletion(connection)) {
+      throw new LeadershipLostException(
+          Failure.of(
+              FailureCode.LEADERSHIP_LOST,
+              "Attempt %d of %s was cancelled or has ended. Roll its transaction back."
+                  .formatted(attempt(), idempotencyKey())));
+    }
+  }
+
+  /** The fence checks this write on any thread, even if the job has opted out. */
+  private boolean writeCompletion(Connection connection) throws SQLException {
+    try {
+      return CurrentLeadership.call(
+          leadership,
+          () ->
+              FencedDataSource.withFence(
+                  () -> store.table(connection).updateRun(connection, record, record.succeeded(now()))));
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  RunRecord record() {
+    return record;
+  }
+
+  /** The database's time, continued by this process's monotonic clock. */
+  Instant now() {
+    return record.startedAt().plusMillis((System.nanoTime() - startNanos) / 1_000_000);
+  }
+
+  boolean isStopping() {
+    return cancelled || shuttingDown.getAsBoolean() || leadership.stopSignal().cause().isPresent();
+  }
+
+  void cancel() {
+    cancelled = true;
+  }
+
+  @Override
+  public String toString() {
+    return "attempt " + attempt() + " of " + idempotencyKey();
+  }
+}

@@ -1,0 +1,261 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.jobs.JobAttempt.Ending;
+import dev.incumbent.jobs.JobPlan.Step;
+import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.spi.Secrets;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What the leader of a job's election does after it has claimed the fence: it reads the job's row,
+ * records the start (J-3), runs one attempt and records how that ended. So every attempt has its
+ * own token, and every write here is fenced.
+ */
+final class JobRunner {
+  private static final Logger LOG = System.getLogger(Jobs.class.getName());
+
+  /** This replica stops campaigning for a job that has left so many threads behind. */
+  static final int MAX_HUNG_THREADS = 3;
+
+  /** Enough for a takeover and for conflicts with operators. The next poll continues. */
+  private static final int MAX_STEPS = 5;
+
+  /** How often the result of a job that is not transactional is written, a second apart. */
+  private static final int RESULT_WRITES = 30;
+
+  private final JobPlan plan;
+  private final boolean transactional;
+  private final JobTask task;
+  private final JobSettings settings;
+  private final JobListener listener;
+  private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
+  private final List<JobAttempt> hung = new CopyOnWriteArrayList<>();
+  private volatile Optional<JobAttempt> current = Optional.empty();
+  private volatile boolean shuttingDown;
+  private volatile boolean cancelled;
+
+  JobRunner(
+      JobDefinition job,
+      boolean transactional,
+      JobTask task,
+      JobSettings settings,
+      JobListener listener) {
+    this.plan = new JobPlan(job);
+    this.transactional = transactional;
+    this.task = task;
+    this.settings = settings;
+    this.listener = listener;
+  }
+
+  JobPlan plan() {
+    return plan;
+  }
+
+  String name() {
+    return plan.job().name();
+  }
+
+  boolean usesFastFailover() {
+    return transactional && plan.job().fastFailover();
+  }
+
+  boolean hasTooManyHungThreads() {
+    hung.removeIf(it -> !it.isAlive());
+    return hung.size() >= MAX_HUNG_THREADS;
+  }
+
+  /** Starts no further attempt, and lets {@link JobRun#throwIfStopping} throw. */
+  void shutDown() {
+    shuttingDown = true;
+  }
+
+  /** Cancels the running attempt. */
+  void cancel() {
+    cancelled = true;
+    current.ifPresent(JobAttempt::stop);
+  }
+
+  void lead(Leadership leadership) throws SQLException, InterruptedException {
+    for (int i = 0; i < MAX_STEPS && !shuttingDown; i++) {
+      Optional<List<RunRecord>> written =
+          settings
+              .store()
+              .transaction(
+                  settings.database(), (table, connection) -> step(table, connection, leadership));
+      if (written.isEmpty()) {
+        return;
+      }
+      for (RunRecord run : written.get()) {
+        if (run.state() == RunState.RUNNING) {
+          attempt(new JobRun(run, leadership, settings.store(), () -> shuttingDown));
+          return;
+        }
+        report(run, null);
+      }
+    }
+  }
+
+  /** Returns the runs that it wrote: none after a conflict, and empty if nothing is due. */
+  private Optional<List<RunRecord>> step(JobTable table, Connection connection, Leadership leader)
+      throws SQLException {
+    Reading reading = table.read(connection, name());
+    JobRow row = reading.rows().get(name());
+    if (row == null) {
+      return Optional.empty();
+    }
+    JobPlan.Leader self = new JobPlan.Leader(leader.candidate().value(), leader.token().value());
+    Optional<Step> step = plan.step(row, reading.now(), self);
+    if (step.isEmpty()) {
+      return Optional.empty();
+    }
+    if (!table.updateJob(connection, step.get().row())) {
+      return Optional.of(List.of());
+    }
+    for (RunRecord run : step.get().runs()) {
+      if (run.number() > row.lastRun()) {
+        table.insertRun(connection, run);
+      } else if (!table.updateRun(connection, row.latest().orElseThrow(), run)) {
+        throw new SQLException("Run " + run.number() + " was changed without the fence.");
+      }
+    }
+    long pruned = step.get().row().lastRun() - settings.historySize();
+    if (pruned > 0) {
+      table.prune(connection, name(), pruned);
+    }
+    return Optional.of(step.get().runs());
+  }
+
+  private void attempt(JobRun run) throws SQLException, InterruptedException {
+    LOG.log(Level.DEBUG, () -> "Starting " + run + " with token " + run.leadership().token());
+    JobAttempt attempt = new JobAttempt(run, task, classLoader);
+    current = Optional.of(attempt);
+    if (cancelled) {
+      attempt.stop();
+    }
+    Ending ending = attempt.run(plan.job().timeout());
+    current = Optional.empty();
+    if (attempt.isAlive()) {
+      hung.add(attempt);
+      LOG.log(
+          Level.WARNING,
+          "The thread of %s ignores its interrupt and is left behind. The fence rejects its writes."
+              .formatted(run));
+    }
+    RunRecord result = result(run, ending, attempt.error());
+    try {
+      report(record(run, result), attempt.error());
+    } catch (SQLException | IncumbentException e) {
+      LOG.log(
+          Level.WARNING,
+          "The result of %s could not be recorded, so the next leader decides: %s"
+              .formatted(run, describe(e)),
+          attempt.error());
+    }
+  }
+
+  /** What to record, unless the job's own transaction has recorded a success. */
+  private RunRecord result(JobRun run, Ending ending, @Nullable Throwable error) {
+    RunRecord started = run.record();
+    Instant now = run.now();
+    return switch (ending) {
+      case RETURNED ->
+          transactional
+              ? plan.failed(started, now, "The job returned, but its transaction did not commit.")
+              : started.succeeded(now);
+      case THREW -> plan.failed(started, now, describe(error));
+      case TIMED_OUT -> {
+        String why = "The attempt exceeded its timeout of " + plan.job().timeout().orElseThrow() + ".";
+        yield plan.job().onUnknownOutcome() == UnknownOutcome.SKIP
+            ? plan.interrupted(started, now, why)
+            : plan.failed(started, now, why);
+      }
+      case STOPPED -> {
+        String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
+        yield plan.interrupted(
+            started, now, "The attempt on " + started.runner() + " was stopped by " + cause + ".");
+      }
+    };
+  }
+
+  /**
+   * Writes the result if the run is still running, and returns what the table then has. This also
+   * settles a commit whose outcome is unknown: the update waits for that transaction, and changes
+   * nothing if it committed.
+   */
+  private RunRecord record(JobRun run, RunRecord result) throws SQLException, InterruptedException {
+    JobStore.TableWork<Optional<RunRecord>> read =
+        (table, connection) -> table.findRun(connection, name(), result.number());
+    for (int tries = 1; ; tries++) {
+      try {
+        Optional<RunRecord> stored = settings.store().autoCommit(read);
+        if (stored.filter(it -> it.state() == RunState.RUNNING).isPresent()) {
+          boolean written =
+              settings
+                  .store()
+                  .transaction(
+                      settings.database(),
+                      (table, connection) -> table.updateRun(connection, run.record(), result));
+          stored = written ? Optional.of(result) : settings.store().autoCommit(read);
+        }
+        return stored
+            .filter(it -> it.token() == result.token())
+            .filter(it -> it.state() == result.state() || it.state() == RunState.SUCCEEDED)
+            .orElseThrow(() -> new SQLException("The run was taken over or removed."));
+      } catch (SQLException | IncumbentException e) {
+        // A transactional job can be repeated safely, and the next claim ends its open session.
+        if (transactional
+            || cancelled
+            || tries == RESULT_WRITES
+            || run.leadership().stopSignal().await(Duration.ofSeconds(1))) {
+          throw e;
+        }
+      }
+    }
+  }
+
+  private void report(RunRecord run, @Nullable Throwable error) {
+    String which = "Job '%s' for %s".formatted(name(), run.scheduledFor());
+    switch (run.state()) {
+      case SUCCEEDED ->
+          LOG.log(
+              error == null ? Level.DEBUG : Level.WARNING,
+              which + (error == null ? " succeeded." : " committed, although it reported an error."),
+              error);
+      case RETRYING ->
+          LOG.log(
+              Level.WARNING,
+              "%s runs again at %s, after attempt %d: %s"
+                  .formatted(which, run.retryAt().orElseThrow(), run.attempts(), run.detail()),
+              error);
+      case FAILED ->
+          LOG.log(Level.ERROR, which + " failed and is not retried: " + run.detail(), error);
+      case UNKNOWN ->
+          LOG.log(Level.ERROR, which + " has an unknown outcome and is skipped: " + run.detail());
+      case MISSED -> LOG.log(Level.WARNING, "Job '" + name() + "': " + run.detail());
+      case RUNNING -> throw new IllegalArgumentException("The run has not ended.");
+    }
+    listener.recorded(run, error);
+  }
+
+  /** The error and its root cause, without passwords. */
+  static String describe(@Nullable Throwable error) {
+    Throwable root = error;
+    for (int depth = 0; root != null && root.getCause() != null && depth < 100; depth++) {
+      root = root.getCause();
+    }
+    String text = String.valueOf(error);
+    String cause = String.valueOf(root);
+    return Secrets.mask(text.contains(cause) ? text : text + "; caused by " + cause);
+  }
+}

@@ -1,0 +1,33 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fencing.Fence;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+
+/** What all jobs of one {@link Jobs} share. {@link Jobs.Builder} describes the values. */
+record JobSettings(
+    Coordinator coordinator,
+    FencedDataSource database,
+    List<Fence> fences,
+    JobStore store,
+    CandidateName candidate,
+    Duration pollInterval,
+    int maxConcurrentRuns,
+    int historySize,
+    Duration shutdownTimeout,
+    boolean createTables,
+    boolean cronEnabled) {
+  static final int MAX_HISTORY = 100_000;
+
+  static <T extends Comparable<T>> void requireRange(String option, T value, T min, T max) {
+    Objects.requireNonNull(value, option);
+    if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
+      throw new IllegalArgumentException(
+          "%s is %s, which is out of range. Use %s to %s.".formatted(option, value, min, max));
+    }
+  }
+}

@@ -1,0 +1,277 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.spi.Secrets;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Instant;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Reads and controls the jobs in a database. It needs no coordinator and none of the jobs' code.
+ * Replicas see a change at their next poll.
+ *
+ * <p>Each write is one statement in autocommit mode, so a caller that dies holds no lock.
+ *
+ * <p>Errors: an {@link IncumbentException} with the code {@code NOT_FOUND} if the job or the table
+ * does not exist, and {@code UNAVAILABLE} if a read fails. A write that fails gives {@code
+ * UNAVAILABLE} if the database refused it, and {@code OUTCOME_UNKNOWN} if the connection was lost.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+public final class JobStore {
+  private static final Pattern SCHEMA = Pattern.compile("[A-Za-z0-9_$-]{1,63}");
+  private static final Set<String> NO_SUCH_TABLE =
+      Set.of("42P01", "42S02", "42S03", "42S04", "3F000", "90079");
+  private static final int NETWORK_TIMEOUT_MILLIS = 30_000;
+
+  interface TableWork<T> {
+    T run(JobTable table, Connection connection) throws SQLException;
+  }
+
+  private final DataSource database;
+  private final Optional<String> schema;
+  private final Optional<String> clock;
+  private volatile @Nullable JobTable table;
+
+  JobStore(DataSource database, Optional<String> schema, Optional<String> clock) {
+    this.database = database instanceof FencedDataSource fenced ? fenced.unfenced() : database;
+    this.schema = schema;
+    this.clock = clock;
+  }
+
+  /** The jobs in the connection's current schema, or in that of a {@link FencedDataSource}. */
+  public static JobStore of(DataSource database) {
+    Objects.requireNonNull(database, "database");
+    Optional<String> schema =
+        database instanceof FencedDataSource fenced ? fenced.schema() : Optional.empty();
+    return new JobStore(database, schema, Optional.empty());
+  }
+
+  /**
+   * The jobs in a schema.
+   *
+   * @param schema 1 to 63 of {@code A-Z a-z 0-9 _ - $}; case-sensitive
+   */
+  public static JobStore of(DataSource database, String schema) {
+    Objects.requireNonNull(database, "database");
+    if (!SCHEMA.matcher(schema).matches()) {
+      throw new IllegalArgumentException(
+          "The schema '" + schema + "' is not valid. Use 1 to 63 of A-Z a-z 0-9 _ - $.");
+    }
+    return new JobStore(database, Optional.of(schema), Optional.empty());
+  }
+
+  /** The statement that creates the table if it is missing, for a migration. */
+  public static String ddl(SqlDialect dialect) {
+    return new JobTable(dialect, Optional.empty(), Optional.empty()).ddl();
+  }
+
+  /** Every job that was deployed and not {@linkplain #remove removed}, by name. */
+  public List<JobInfo> list() {
+    Reading reading = read(JobTable::readAll);
+    return reading.rows().values().stream()
+        .map(row -> JobPlan.info(row.parseSchedule(), row, reading.now()))
+        .toList();
+  }
+
+  /** One job. */
+  public JobInfo get(String job) {
+    Reading reading = read((table, connection) -> table.read(connection, job));
+    JobRow row = reading.rows().get(JobDefinition.requireName(job));
+    if (row == null) {
+      throw new IncumbentException(
+          Failure.of(
+              FailureCode.NOT_FOUND,
+              "There is no job '%s'. The database has these: %s"
+                  .formatted(job, read(JobTable::readAll).rows().keySet())));
+    }
+    return JobPlan.info(row.parseSchedule(), row, reading.now());
+  }
+
+  /**
+   * The job's newest runs, newest first.
+   *
+   * @param limit 1 to 100,000
+   */
+  public List<RunRecord> history(String job, int limit) {
+    JobSettings.requireRange("limit", limit, 1, JobSettings.MAX_HISTORY);
+    JobInfo unused = get(job);
+    return read((table, connection) -> table.history(connection, job, limit));
+  }
+
+  /**
+   * Requests one extra run, also of a paused job, and returns without waiting for it. It starts
+   * after the current run, sees the time of the request as its instant, and is not retried if it
+   * fails. If a run is waiting for a retry, that retry starts immediately instead.
+   *
+   * @return false if an earlier request is still waiting, which then stands for both
+   */
+  public boolean runNow(String job) {
+    return write(job, (table, connection) -> table.request(connection, job, Optional.empty()));
+  }
+
+  /**
+   * Requests one extra run that sees {@code scheduledFor} as its instant, for example to make up
+   * for a failed run. It runs even if that instant has succeeded before, and has its own
+   * idempotency key.
+   *
+   * @return false if an earlier request is still waiting; this one is then dropped
+   */
+  public boolean runNow(String job, Instant scheduledFor) {
+    Optional<Instant> instant = Optional.of(scheduledFor);
+    return write(job, (table, connection) -> table.request(connection, job, instant));
+  }
+
+  /**
+   * Starts no scheduled run or retry until {@link #resume}. A running attempt continues.
+   *
+   * @return false if the job was paused already
+   */
+  public boolean pause(String job) {
+    return write(job, (table, connection) -> table.setPaused(connection, job, true));
+  }
+
+  /**
+   * Ends a pause. The job's policy for missed instants applies to those that fell into it.
+   *
+   * @return false if the job was not paused
+   */
+  public boolean resume(String job) {
+    return write(job, (table, connection) -> table.setPaused(connection, job, false));
+  }
+
+  /**
+   * Deletes a retired job and its history. A replica that still has the job adds it again as a new
+   * one.
+   */
+  public void remove(String job) {
+    boolean unused = write(job, (table, connection) -> table.remove(connection, job));
+  }
+
+  private <T> T read(TableWork<T> work) {
+    try {
+      return autoCommit(work);
+    } catch (SQLException e) {
+      throw failure(FailureCode.UNAVAILABLE, "The job table cannot be read", e);
+    }
+  }
+
+  private boolean write(String job, TableWork<Boolean> work) {
+    JobInfo unused = get(job);
+    try {
+      return autoCommit(work);
+    } catch (SQLException e) {
+      String state = String.valueOf(e.getSQLState());
+      throw state.startsWith("08") || state.startsWith("57P")
+          ? failure(FailureCode.OUTCOME_UNKNOWN, "Job '" + job + "' may or may not be changed", e)
+          : failure(FailureCode.UNAVAILABLE, "Job '" + job + "' was not changed", e);
+    }
+  }
+
+  private static IncumbentException failure(FailureCode code, String what, SQLException cause) {
+    Failure failure =
+        isMissingTable(cause)
+            ? Failure.of(
+                FailureCode.NOT_FOUND,
+                "The table incumbent_job does not exist. Check the database and the schema, or"
+                    + " start an application that has a job.")
+            : Failure.of(code, what + ": " + Secrets.mask(String.valueOf(cause.getMessage())));
+    IncumbentException exception = failure.toException();
+    exception.initCause(cause);
+    return exception;
+  }
+
+  /** SQLite's driver reports no SQL state. */
+  private static boolean isMissingTable(SQLException e) {
+    return e.getSQLState() == null
+        ? String.valueOf(e.getMessage()).contains("no such table")
+        : NO_SUCH_TABLE.contains(e.getSQLState());
+  }
+
+  /** Returns once the table exists and this user may write it. */
+  void prepare(boolean create) {
+    try {
+      boolean unused =
+          autoCommit(
+              (table, connection) -> {
+                createIfMissing(table, connection, create);
+                table.checkWritable(connection);
+                return true;
+              });
+    } catch (SQLException e) {
+      throw failure(FailureCode.UNAVAILABLE, "The job table cannot be written", e);
+    }
+  }
+
+  /** Looks first, because {@code IF NOT EXISTS} needs the privilege even if the table exists. */
+  private static void createIfMissing(JobTable table, Connection connection, boolean create)
+      throws SQLException {
+    if (exists(table, connection)) {
+      return;
+    }
+    String reason = "creating tables is turned off";
+    if (create) {
+      try {
+        table.create(connection);
+        return;
+      } catch (SQLException e) {
+        // Another replica may have created it at the same time.
+        if (exists(table, connection)) {
+          return;
+        }
+        reason = "it cannot be created (" + Secrets.mask(String.valueOf(e.getMessage())) + ")";
+      }
+    }
+    throw new IllegalStateException(
+        "The table %s does not exist, and %s. Run this SQL, and grant SELECT, INSERT, UPDATE and DELETE on the table:%n%s;"
+            .formatted(JobTable.NAME, reason, table.ddl()));
+  }
+
+  private static boolean exists(JobTable table, Connection connection) throws SQLException {
+    try {
+      Reading unused = table.read(connection, "");
+      return true;
+    } catch (SQLException e) {
+      if (isMissingTable(e)) {
+        return false;
+      }
+      throw e;
+    }
+  }
+
+  JobTable table(Connection connection) throws SQLException {
+    JobTable known = table;
+    if (known == null) {
+      known = new JobTable(SqlDialect.of(connection), schema, clock);
+      table = known;
+    }
+    return known;
+  }
+
+  <T> T autoCommit(TableWork<T> work) throws SQLException {
+    try (JobConnection borrowed = JobConnection.open(database, true, NETWORK_TIMEOUT_MILLIS)) {
+      return work.run(table(borrowed.get()), borrowed.get());
+    }
+  }
+
+  /** Runs bookkeeping in a transaction that is fenced by the calling thread's leadership. */
+  <T> T transaction(FencedDataSource fenced, TableWork<T> work) throws SQLException {
+    try (JobConnection borrowed = JobConnection.open(fenced, false, NETWORK_TIMEOUT_MILLIS)) {
+      T result = work.run(table(borrowed.get()), borrowed.get());
+      borrowed.commit();
+      return result;
+    }
+  }
+}

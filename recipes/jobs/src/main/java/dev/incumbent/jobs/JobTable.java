@@ -1,0 +1,368 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.JobRow.Request;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Types;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The SQL of the table {@code incumbent_job}. Row 0 of a job holds its state, and rows 1, 2, … are
+ * its runs. Times are epoch milliseconds.
+ *
+ * <p>A job's own transaction writes only its run's row. So it shares no row lock with an
+ * operator's write to row 0.
+ */
+final class JobTable {
+  static final String NAME = "incumbent_job";
+  static final int MAX_DETAIL = 1_000;
+
+  /** Bounds the work of one run after the history size was lowered. */
+  private static final int PRUNED_PER_RUN = 100;
+
+  private static final String DDL =
+      """
+      CREATE TABLE IF NOT EXISTS {table} (
+        run           BIGINT       NOT NULL,
+        job           VARCHAR(100) NOT NULL,
+        revision      BIGINT,
+        schedule      VARCHAR(320),
+        closed        VARCHAR(320),
+        paused        INTEGER,
+        last_run      BIGINT,
+        succeeded_at  BIGINT,
+        requested_at  BIGINT,
+        scheduled_for BIGINT,
+        cron_instant  BIGINT,
+        state         VARCHAR(16),
+        attempts      INTEGER,
+        failures      INTEGER,
+        started_at    BIGINT,
+        finished_at   BIGINT,
+        retry_at      BIGINT,
+        runner        VARCHAR(255),
+        token         BIGINT,
+        detail        VARCHAR(1000),
+        PRIMARY KEY (run, job),
+        UNIQUE (job, cron_instant)
+      )\
+      """;
+
+  private static final String RUN_COLUMNS =
+      "r.job, r.run, r.scheduled_for, r.requested_at, r.state, r.attempts, r.failures,"
+          + " r.started_at, r.finished_at, r.retry_at, r.runner, r.token, r.detail";
+
+  private static final String READ =
+      "SELECT "
+          + RUN_COLUMNS
+          + ", c.db_now, j.job, j.revision, j.schedule, j.closed, j.paused, j.requested_at,"
+          + " j.scheduled_for, j.last_run, j.succeeded_at FROM (SELECT {now} AS db_now) c"
+          + " LEFT JOIN {table} j ON j.run = 0 %s"
+          + " LEFT JOIN {table} r ON r.run = j.last_run AND r.job = j.job AND r.run > 0";
+
+  private static final String READ_ALL = READ.formatted("");
+  private static final String READ_ONE = READ.formatted("AND j.job = ?");
+
+  /** Rows by job name, and the database's time when it read them. */
+  record Reading(Instant now, Map<String, JobRow> rows) {}
+
+  private interface RowReader<T> {
+    T read(ResultSet row) throws SQLException;
+  }
+
+  private final SqlDialect dialect;
+  private final Optional<String> schema;
+  private final String clock;
+
+  /**
+   * @param clock an SQL expression that replaces the database's clock, for tests
+   */
+  JobTable(SqlDialect dialect, Optional<String> schema, Optional<String> clock) {
+    this.dialect = dialect;
+    String quote = isMysql() ? "`" : "\"";
+    this.schema = schema.map(it -> quote + it + quote);
+    this.clock = clock.orElseGet(() -> clockOf(dialect));
+  }
+
+  static String clockOf(SqlDialect dialect) {
+    return switch (dialect) {
+      case POSTGRESQL -> "CAST(FLOOR(EXTRACT(EPOCH FROM clock_timestamp()) * 1000) AS BIGINT)";
+      case MYSQL, MARIADB -> "TIMESTAMPDIFF(MICROSECOND, '1970-01-01', UTC_TIMESTAMP(3)) DIV 1000";
+      case H2 -> "CAST(FLOOR(EXTRACT(EPOCH FROM CURRENT_TIMESTAMP) * 1000) AS BIGINT)";
+      case SQLITE -> "CAST(ROUND((julianday('now') - 2440587.5) * 86400000) AS INTEGER)";
+    };
+  }
+
+  private boolean isMysql() {
+    return dialect == SqlDialect.MYSQL || dialect == SqlDialect.MARIADB;
+  }
+
+  private String sql(String template) {
+    return template
+        .replace("{table}", schema.map(it -> it + "." + NAME).orElse(NAME))
+        .replace("{now}", clock);
+  }
+
+  String ddl() {
+    // MySQL's default collation would take "a" and "A" for one job.
+    return sql(DDL) + (isMysql() ? " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "");
+  }
+
+  void create(Connection connection) throws SQLException {
+    update(connection, ddl());
+  }
+
+  /** The poll: one query for all jobs. */
+  Reading readAll(Connection connection) throws SQLException {
+    return reading(connection, READ_ALL);
+  }
+
+  Reading read(Connection connection, String job) throws SQLException {
+    return reading(connection, READ_ONE, job);
+  }
+
+  private Reading reading(Connection connection, String query, Object... values)
+      throws SQLException {
+    Map<String, JobRow> rows = new TreeMap<>();
+    List<Instant> times =
+        query(
+            connection,
+            query,
+            row -> {
+              if (row.getString(15) != null) {
+                rows.put(row.getString(15), jobRow(row));
+              }
+              return Instant.ofEpochMilli(row.getLong(14));
+            },
+            values);
+    return new Reading(times.get(0), rows);
+  }
+
+  private static JobRow jobRow(ResultSet row) throws SQLException {
+    Optional<Instant> requestedFor = instant(row, 21);
+    return new JobRow(
+        row.getString(15),
+        row.getLong(16),
+        text(row, 17),
+        JobCursor.parse(row.getString(18)),
+        row.getInt(19) != 0,
+        instant(row, 20).map(at -> new Request(at, requestedFor)),
+        row.getLong(22),
+        instant(row, 23),
+        row.getString(1) == null ? Optional.empty() : Optional.of(run(row)));
+  }
+
+  private static RunRecord run(ResultSet row) throws SQLException {
+    return new RunRecord(
+        row.getString(1),
+        row.getLong(2),
+        Instant.ofEpochMilli(row.getLong(3)),
+        instant(row, 4),
+        RunState.valueOf(row.getString(5).toUpperCase(Locale.ROOT)),
+        row.getInt(6),
+        row.getInt(7),
+        Instant.ofEpochMilli(row.getLong(8)),
+        instant(row, 9),
+        instant(row, 10),
+        text(row, 11),
+        row.getLong(12),
+        text(row, 13));
+  }
+
+  private static Optional<Instant> instant(ResultSet row, int column) throws SQLException {
+    long millis = row.getLong(column);
+    return row.wasNull() ? Optional.empty() : Optional.of(Instant.ofEpochMilli(millis));
+  }
+
+  private static String text(ResultSet row, int column) throws SQLException {
+    return Optional.ofNullable(row.getString(column)).orElse("");
+  }
+
+  /** Newest first. */
+  List<RunRecord> history(Connection connection, String job, int limit) throws SQLException {
+    return query(
+        connection,
+        "SELECT " + RUN_COLUMNS + " FROM {table} r WHERE job = ? AND run > 0 ORDER BY run DESC LIMIT ?",
+        JobTable::run,
+        job,
+        limit);
+  }
+
+  Optional<RunRecord> findRun(Connection connection, String job, long number) throws SQLException {
+    String query = "SELECT " + RUN_COLUMNS + " FROM {table} r WHERE run = ? AND job = ?";
+    return query(connection, query, JobTable::run, number, job).stream().findFirst();
+  }
+
+  /** Fails if the table is missing, or this user may not make each kind of write. */
+  void checkWritable(Connection connection) throws SQLException {
+    update(connection, "INSERT INTO {table} (run, job) SELECT run, job FROM {table} WHERE 1 = 0");
+    update(connection, "UPDATE {table} SET state = state WHERE 1 = 0");
+    update(connection, "DELETE FROM {table} WHERE 1 = 0");
+  }
+
+  void insertJob(Connection connection, JobRow row) throws SQLException {
+    update(
+        connection,
+        "INSERT INTO {table} (run, job, revision, schedule, closed, paused, last_run)"
+            + " VALUES (0, ?, 0, ?, ?, 0, ?)",
+        row.job(),
+        row.schedule(),
+        row.cursor().format(),
+        row.lastRun());
+  }
+
+  /** Returns false, and changes nothing, if the row was written since it was read. */
+  boolean updateJob(Connection connection, JobRow row) throws SQLException {
+    return update(
+        connection,
+        "UPDATE {table} SET revision = revision + 1, schedule = ?, closed = ?, last_run = ?,"
+            + " succeeded_at = ?, requested_at = ?, scheduled_for = ?"
+            + " WHERE run = 0 AND job = ? AND revision = ?",
+        row.schedule(),
+        row.cursor().format(),
+        row.lastRun(),
+        millis(row.earlierSuccess()),
+        millis(row.request().map(Request::at)),
+        millis(row.request().flatMap(Request::scheduledFor)),
+        row.job(),
+        row.revision());
+  }
+
+  boolean setPaused(Connection connection, String job, boolean paused) throws SQLException {
+    return update(
+        connection,
+        "UPDATE {table} SET revision = revision + 1, paused = ?"
+            + " WHERE run = 0 AND job = ? AND paused <> ?",
+        paused ? 1 : 0,
+        job,
+        paused ? 1 : 0);
+  }
+
+  boolean request(Connection connection, String job, Optional<Instant> scheduledFor)
+      throws SQLException {
+    return update(
+        connection,
+        "UPDATE {table} SET revision = revision + 1, requested_at = {now}, scheduled_for = ?"
+            + " WHERE run = 0 AND job = ? AND requested_at IS NULL",
+        millis(scheduledFor),
+        job);
+  }
+
+  boolean remove(Connection connection, String job) throws SQLException {
+    return update(connection, "DELETE FROM {table} WHERE job = ?", job);
+  }
+
+  void insertRun(Connection connection, RunRecord run) throws SQLException {
+    boolean isCronRun = !run.isManual() && run.state() != RunState.MISSED;
+    update(
+        connection,
+        "INSERT INTO {table} (run, job, scheduled_for, cron_instant, requested_at, state, attempts,"
+            + " failures, started_at, finished_at, runner, token, detail)"
+            + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+        run.number(),
+        run.job(),
+        run.scheduledFor().toEpochMilli(),
+        millis(Optional.of(run.scheduledFor()).filter(it -> isCronRun)),
+        millis(run.requestedAt()),
+        run.state().label(),
+        run.attempts(),
+        run.failures(),
+        run.startedAt().toEpochMilli(),
+        millis(run.finishedAt()),
+        run.runner(),
+        run.token(),
+        run.detail());
+  }
+
+  /**
+   * Replaces a run that still has the state, token and attempt of {@code before}; otherwise returns
+   * false. The completion is this statement, so it succeeds at most once (J-1).
+   */
+  boolean updateRun(Connection connection, RunRecord before, RunRecord after) throws SQLException {
+    return update(
+        connection,
+        "UPDATE {table} SET state = ?, attempts = ?, failures = ?, started_at = ?, finished_at = ?,"
+            + " retry_at = ?, runner = ?, token = ?, detail = ?"
+            + " WHERE run = ? AND job = ? AND state = ? AND token = ? AND attempts = ?",
+        after.state().label(),
+        after.attempts(),
+        after.failures(),
+        after.startedAt().toEpochMilli(),
+        millis(after.finishedAt()),
+        millis(after.retryAt()),
+        after.runner(),
+        after.token(),
+        shorten(after.detail()),
+        before.number(),
+        before.job(),
+        before.state().label(),
+        before.token(),
+        before.attempts());
+  }
+
+  /** Deletes by key: on MySQL a range would lock the rows of other jobs. */
+  void prune(Connection connection, String job, long upToRun) throws SQLException {
+    String query = "SELECT run FROM {table} WHERE job = ? AND run > 0 AND run <= ? LIMIT ?";
+    for (long run : query(connection, query, row -> row.getLong(1), job, upToRun, PRUNED_PER_RUN)) {
+      update(connection, "DELETE FROM {table} WHERE run = ? AND job = ?", run, job);
+    }
+  }
+
+  /** PostgreSQL rejects NUL, and H2 counts UTF-16 units. */
+  private static String shorten(String detail) {
+    String text = detail.replaceAll("\\p{Cntrl}+", " ");
+    if (text.length() <= MAX_DETAIL) {
+      return text;
+    }
+    int end = MAX_DETAIL - (Character.isHighSurrogate(text.charAt(MAX_DETAIL - 2)) ? 2 : 1);
+    return text.substring(0, end) + "…";
+  }
+
+  private static @Nullable Long millis(Optional<Instant> instant) {
+    return instant.map(Instant::toEpochMilli).orElse(null);
+  }
+
+  private <T> List<T> query(
+      Connection connection, String template, RowReader<T> reader, Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql(template))) {
+      bind(statement, values);
+      try (ResultSet rows = statement.executeQuery()) {
+        List<T> results = new ArrayList<>();
+        while (rows.next()) {
+          results.add(reader.read(rows));
+        }
+        return results;
+      }
+    }
+  }
+
+  private boolean update(Connection connection, String template, @Nullable Object... values)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(sql(template))) {
+      bind(statement, values);
+      return statement.executeUpdate() > 0;
+    }
+  }
+
+  private static void bind(PreparedStatement statement, @Nullable Object[] values)
+      throws SQLException {
+    for (int i = 0; i < values.length; i++) {
+      if (values[i] == null) {
+        statement.setNull(i + 1, Types.BIGINT);
+      } else {
+        statement.setObject(i + 1, values[i]);
+      }
+    }
+  }
+}

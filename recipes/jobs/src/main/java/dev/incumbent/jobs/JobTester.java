@@ -1,0 +1,67 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.election.Observation;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs a job for a given instant in a test, through its real election, fence and transaction.
+ *
+ * <pre>{@code
+ * JobTester.run(jobs, "invoices", Instant.parse("2027-01-31T03:00:00Z"));
+ * }</pre>
+ *
+ * <p>The job must be scheduled on these {@link Jobs} and on no other replica. Turn the schedules
+ * off with {@link Jobs.Builder#cronEnabled}, so that nothing else starts it.
+ */
+public final class JobTester {
+  private static final Duration LIMIT = Duration.ofMinutes(2);
+
+  private JobTester() {}
+
+  /**
+   * Runs the job once, and returns when it has succeeded.
+   *
+   * @throws AssertionError if it fails, with the job's exception as the cause, or if it has not
+   *     ended after two minutes
+   */
+  public static RunRecord run(Jobs jobs, String job, Instant scheduledFor) {
+    Instant instant = scheduledFor.truncatedTo(ChronoUnit.MILLIS);
+    CompletableFuture<RunRecord> result = new CompletableFuture<>();
+    Observation observation =
+        jobs.observe(
+            new JobListener() {
+              @Override
+              public void recorded(RunRecord run, @Nullable Throwable error) {
+                if (!run.job().equals(job) || !run.isManual() || !run.scheduledFor().equals(instant)) {
+                  return;
+                }
+                if (run.state() == RunState.SUCCEEDED) {
+                  result.complete(run);
+                } else if (!run.isOpen()) {
+                  result.completeExceptionally(
+                      new AssertionError("Job '" + job + "' failed: " + run.detail(), error));
+                }
+              }
+            });
+    try (observation) {
+      if (!jobs.runNow(job, instant)) {
+        throw new AssertionError("Job '" + job + "' already has a request that is waiting.");
+      }
+      return result.get(LIMIT.toSeconds(), TimeUnit.SECONDS);
+    } catch (ExecutionException e) {
+      throw e.getCause() instanceof AssertionError failure ? failure : new AssertionError(e);
+    } catch (TimeoutException e) {
+      throw new AssertionError("The run did not end on this replica: " + jobs.store().get(job), e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new AssertionError("Interrupted while waiting for job '" + job + "'.", e);
+    }
+  }
+}

@@ -1,0 +1,351 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Observation;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.spi.ThisHost;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Runs each scheduled instant of a job on one of the replicas that have the job.
+ *
+ * <pre>{@code
+ * Jobs jobs = Jobs.builder(incumbent, database).build();
+ * jobs.scheduleTransactional(
+ *     JobDefinition.of("invoices", "0 0 4 * * *", ZoneId.of("Europe/Berlin")),
+ *     (run, connection) -> createInvoices(connection, run.scheduledFor()));
+ * }</pre>
+ *
+ * <p>Guarantees: J-1, an instant is recorded complete at most once, together with a transactional
+ * job's writes. J-2, a stale runner's writes and completion are rejected. J-3, the start is
+ * recorded before the job's code runs.
+ *
+ * <p>NOT guaranteed: that effects outside the job's transaction happen only once. Use {@link
+ * JobRun#idempotencyKey} or {@link UnknownOutcome#SKIP} for them.
+ *
+ * <p>Threads: safe for use by any thread. From the first job until {@link #close}, a polling thread
+ * keeps the JVM alive. Each attempt has its own thread.
+ */
+public final class Jobs implements AutoCloseable {
+  private static final Logger LOG = System.getLogger(Jobs.class.getName());
+
+  private final JobSettings settings;
+  private final List<JobListener> listeners = new CopyOnWriteArrayList<>();
+  private final Map<String, JobDefinition> definitions = new LinkedHashMap<>();
+  private volatile Optional<JobScheduler> scheduler = Optional.empty();
+
+  private Jobs(JobSettings settings) {
+    this.settings = settings;
+  }
+
+  /**
+   * Starts a configuration.
+   *
+   * @param incumbent holds one election per job, named {@code job/NAME}
+   * @param database holds the table {@code incumbent_job}, in the schema of its fence
+   */
+  public static Builder builder(Incumbent incumbent, FencedDataSource database) {
+    return new Builder(incumbent, database);
+  }
+
+  /**
+   * Schedules a job whose writes on the given connection commit together with its completion.
+   *
+   * @throws IllegalArgumentException if the name is in use, or the job skips unknown outcomes
+   * @throws IllegalStateException if the tables are missing or cannot be written
+   * @throws IncumbentException if the database cannot be reached
+   */
+  public void scheduleTransactional(JobDefinition job, TransactionalJobTask task) {
+    Objects.requireNonNull(task, "task");
+    scheduleWithOwnTransaction(
+        job,
+        run -> {
+          try (JobConnection transaction = JobConnection.open(settings.database(), false, 0)) {
+            task.run(run, transaction.get());
+            run.complete(transaction.get());
+            transaction.commit();
+          }
+        });
+  }
+
+  /**
+   * Schedules a transactional job whose transaction is managed by a framework. The task calls
+   * {@link JobRun#complete} in that transaction. An attempt succeeds if and only if that commits.
+   * Throws as {@link #scheduleTransactional} does.
+   */
+  public void scheduleWithOwnTransaction(JobDefinition job, JobTask task) {
+    if (job.onUnknownOutcome() == UnknownOutcome.SKIP) {
+      throw new IllegalArgumentException(
+          "Job '%s' is transactional, so its outcome is never unknown. Remove onUnknownOutcome(SKIP)."
+              .formatted(job.name()));
+    }
+    add(job, true, task);
+  }
+
+  /**
+   * Schedules a job that is recorded complete after it has returned. Its transactions on the fenced
+   * data source are fenced, but each commits by itself. Throws as {@link #scheduleTransactional}
+   * does.
+   */
+  public void schedule(JobDefinition job, JobTask task) {
+    add(job, false, task);
+  }
+
+  private synchronized void add(JobDefinition given, boolean transactional, JobTask task) {
+    Objects.requireNonNull(task, "task");
+    JobDefinition job = settings.cronEnabled() ? given : given.withoutSchedule();
+    if (definitions.containsKey(job.name())) {
+      throw new IllegalArgumentException(
+          "There are two jobs named '" + job.name() + "'. Give each job its own name.");
+    }
+    if (scheduler.isEmpty()) {
+      prepareFence();
+      settings.store().prepare(settings.createTables());
+    }
+    JobScheduler current = scheduler.orElseGet(() -> new JobScheduler(settings));
+    try {
+      current.add(new JobRunner(job, transactional, task, settings, new Broadcast()));
+    } catch (SQLException e) {
+      throw new IllegalStateException(
+          "Job '" + job.name() + "' could not be stored: " + JobRunner.describe(e), e);
+    }
+    if (scheduler.isEmpty()) {
+      scheduler = Optional.of(current);
+      current.start();
+    }
+    definitions.put(job.name(), job);
+    notifyListeners(it -> it.scheduled(job));
+  }
+
+  /** Tries a claim first, so that a user who may not create tables can use existing ones. */
+  private void prepareFence() {
+    try {
+      try {
+        settings.database().fence().rehearse();
+      } catch (SQLException | IncumbentException e) {
+        if (!settings.createTables()) {
+          throw e;
+        }
+        settings.database().create();
+      }
+    } catch (Exception e) {
+      throw new IllegalStateException(
+          "The fence cannot be used: %s. If the table incumbent_fence is missing, apply incumbent/fence/flyway/DATABASE/R__incumbent_fence.sql from incumbent-fence-jdbc."
+              .formatted(JobRunner.describe(e)),
+          e);
+    }
+  }
+
+  /** See {@link JobStore#list}. */
+  public List<JobInfo> list() {
+    return store().list();
+  }
+
+  /** See {@link JobStore#history}. */
+  public List<RunRecord> history(String job, int limit) {
+    return store().history(job, limit);
+  }
+
+  /** See {@link JobStore#runNow(String)}. */
+  public boolean runNow(String job) {
+    return pollAfter(store().runNow(job));
+  }
+
+  /** See {@link JobStore#runNow(String, Instant)}. */
+  public boolean runNow(String job, Instant scheduledFor) {
+    return pollAfter(store().runNow(job, scheduledFor));
+  }
+
+  /** See {@link JobStore#pause}. */
+  public boolean pause(String job) {
+    return pollAfter(store().pause(job));
+  }
+
+  /** See {@link JobStore#resume}. */
+  public boolean resume(String job) {
+    return pollAfter(store().resume(job));
+  }
+
+  private boolean pollAfter(boolean changed) {
+    scheduler.ifPresent(JobScheduler::wake);
+    return changed;
+  }
+
+  /** The table, which also has the jobs of other replicas. */
+  public JobStore store() {
+    return settings.store();
+  }
+
+  /** The data source through which jobs write. */
+  public FencedDataSource dataSource() {
+    return settings.database();
+  }
+
+  /** Notifies the listener until the result is closed. */
+  public synchronized Observation observe(JobListener listener) {
+    listeners.add(Objects.requireNonNull(listener, "listener"));
+    definitions.values().forEach(listener::scheduled);
+    return () -> listeners.remove(listener);
+  }
+
+  /** The job as of the last poll, without a query. */
+  Optional<JobInfo> findPolled(JobDefinition job) {
+    return scheduler.flatMap(it -> it.findInfo(job));
+  }
+
+  private void notifyListeners(Consumer<JobListener> call) {
+    for (JobListener listener : listeners) {
+      try {
+        call.accept(listener);
+      } catch (RuntimeException e) {
+        LOG.log(Level.WARNING, "A job listener threw an exception.", e);
+      }
+    }
+  }
+
+  /**
+   * Removes all jobs from this replica. Running attempts get the shutdown timeout to finish. They
+   * are then interrupted, and another replica continues their runs. Call it before closing the
+   * {@link Incumbent} and the pool. Idempotent; jobs can be scheduled again afterwards.
+   */
+  @Override
+  public void close() {
+    Optional<JobScheduler> stopping;
+    synchronized (this) {
+      stopping = scheduler;
+      scheduler = Optional.empty();
+      definitions.clear();
+    }
+    try {
+      if (stopping.isPresent()) {
+        stopping.get().stop();
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private final class Broadcast implements JobListener {
+    @Override
+    public void recorded(RunRecord run, @Nullable Throwable error) {
+      notifyListeners(it -> it.recorded(run, error));
+    }
+  }
+
+  /**
+   * Builds {@link Jobs}. A value out of range gives an {@link IllegalArgumentException}. Not for
+   * use by several threads.
+   */
+  public static final class Builder {
+    private final Incumbent incumbent;
+    private final FencedDataSource database;
+    private Optional<CandidateName> candidate = Optional.empty();
+    private Duration pollInterval = Duration.ofSeconds(1);
+    private int maxConcurrentRuns = 10;
+    private int historySize = 100;
+    private Duration shutdownTimeout = Duration.ofSeconds(20);
+    private boolean createTables = true;
+    private boolean cronEnabled = true;
+    private List<Fence> otherFences = List.of();
+    private Optional<String> clock = Optional.empty();
+
+    private Builder(Incumbent incumbent, FencedDataSource database) {
+      this.incumbent = Objects.requireNonNull(incumbent, "incumbent");
+      this.database = Objects.requireNonNull(database, "database");
+    }
+
+    /** Names this replica in the history. Default: {@code HOST/PROCESS}. */
+    public Builder candidate(String name) {
+      candidate = Optional.of(new CandidateName(name));
+      return this;
+    }
+
+    /**
+     * Sets how soon this replica sees requests and pauses from elsewhere. Scheduled instants do not
+     * wait for a poll. Range: 20 ms to 1 min. Default: 1 s.
+     */
+    public Builder pollInterval(Duration value) {
+      JobSettings.requireRange("pollInterval", value, Duration.ofMillis(20), Duration.ofMinutes(1));
+      pollInterval = value;
+      return this;
+    }
+
+    /** Limits how many jobs run on this replica at a time. Range: 1 to 1,000. Default: 10. */
+    public Builder maxConcurrentRuns(int value) {
+      JobSettings.requireRange("maxConcurrentRuns", value, 1, 1_000);
+      maxConcurrentRuns = value;
+      return this;
+    }
+
+    /** Sets how many runs of each job are kept. Range: 2 to 100,000. Default: 100. */
+    public Builder historySize(int value) {
+      JobSettings.requireRange("historySize", value, 2, JobSettings.MAX_HISTORY);
+      historySize = value;
+      return this;
+    }
+
+    /** Sets how long {@link Jobs#close} lets attempts finish. Range: 0 to 1 day. Default: 20 s. */
+    public Builder shutdownTimeout(Duration value) {
+      JobSettings.requireRange("shutdownTimeout", value, Duration.ZERO, Duration.ofDays(1));
+      shutdownTimeout = value;
+      return this;
+    }
+
+    /** Sets whether the first job creates the job and fence tables if missing. Default: true. */
+    public Builder createTables(boolean value) {
+      createTables = value;
+      return this;
+    }
+
+    /** With false, jobs run only on request, as tests usually want. Default: true. */
+    public Builder cronEnabled(boolean value) {
+      cronEnabled = value;
+      return this;
+    }
+
+    /** Names further fences through which jobs write. Each is claimed before every attempt. */
+    public Builder alsoFencedBy(Fence... fences) {
+      otherFences = List.of(fences);
+      return this;
+    }
+
+    /** Replaces the database's clock with an SQL expression in epoch milliseconds, for tests. */
+    Builder clock(String expression) {
+      clock = Optional.of(expression);
+      return this;
+    }
+
+    /** Does not use the database or start a thread yet. */
+    public Jobs build() {
+      return new Jobs(
+          new JobSettings(
+              incumbent.coordinator(),
+              database,
+              Stream.concat(Stream.of(database.fence()), otherFences.stream()).toList(),
+              new JobStore(database, database.schema(), clock),
+              candidate.orElseGet(() -> new CandidateName(ThisHost.process())),
+              pollInterval,
+              maxConcurrentRuns,
+              historySize,
+              shutdownTimeout,
+              createTables,
+              cronEnabled));
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.incumbent.jobs;
+
+import java.time.Instant;
+import java.util.Optional;
+
+/**
+ * One entry of a job's history: a run with all its attempts, or a series of missed instants. Times
+ * are by the database's clock.
+ *
+ * @param number counts the job's entries from 1
+ * @param scheduledFor the scheduled instant; the first one of a missed series
+ * @param requestedAt present if the run was requested instead of scheduled
+ * @param attempts how many attempts have started
+ * @param failures how many attempts failed; interrupted ones are not counted
+ * @param startedAt when the latest attempt started
+ * @param finishedAt when the latest attempt ended
+ * @param retryAt when the next attempt is due
+ * @param runner the candidate that started the latest attempt
+ * @param token the fencing token of the latest attempt
+ * @param detail the latest error, or which instants were missed; may be empty
+ */
+public record RunRecord(
+    String job,
+    long number,
+    Instant scheduledFor,
+    Optional<Instant> requestedAt,
+    RunState state,
+    int attempts,
+    int failures,
+    Instant startedAt,
+    Optional<Instant> finishedAt,
+    Optional<Instant> retryAt,
+    String runner,
+    long token,
+    String detail) {
+
+  /** Whether the run was requested instead of scheduled. */
+  public boolean isManual() {
+    return requestedAt.isPresent();
+  }
+
+  boolean isOpen() {
+    return state == RunState.RUNNING || state == RunState.RETRYING;
+  }
+
+  RunRecord restarted(Instant now, String newRunner, long newToken) {
+    return new RunRecord(
+        job,
+        number,
+        scheduledFor,
+        requestedAt,
+        RunState.RUNNING,
+        attempts + 1,
+        failures,
+        now,
+        Optional.empty(),
+        Optional.empty(),
+        newRunner,
+        newToken,
+        detail);
+  }
+
+  RunRecord ended(
+      RunState result, int newFailures, Instant now, Optional<Instant> retry, String newDetail) {
+    return new RunRecord(
+        job,
+        number,
+        scheduledFor,
+        requestedAt,
+        result,
+        attempts,
+        newFailures,
+        startedAt,
+        Optional.of(now),
+        retry,
+        runner,
+        token,
+        newDetail);
+  }
+
+  RunRecord succeeded(Instant now) {
+    return ended(RunState.SUCCEEDED, failures, now, Optional.empty(), detail);
+  }
+}

@@ -1,0 +1,156 @@
+package dev.incumbent.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.time.LocalDate;
+import java.time.OffsetDateTime;
+import java.time.ZoneId;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.util.List;
+import java.util.Random;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.scheduling.support.CronExpression;
+
+class CronScheduleTest {
+  private static final ZoneId BERLIN = ZoneId.of("Europe/Berlin");
+
+  private static void assertSameAsSpring(String expression, ZonedDateTime from, int instants) {
+    CronExpression spring = CronExpression.parse(expression);
+    CronSchedule schedule = CronSchedule.parse(expression, from.getZone());
+    ZonedDateTime at = from;
+    for (int i = 0; i < instants; i++) {
+      ZonedDateTime expected = spring.next(at);
+      assertThat(schedule.next(at.toInstant()).map(it -> it.atZone(from.getZone())))
+          .as("'%s' after %s", expression, at)
+          .contains(expected);
+      at = expected;
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "0 0 0 13 * FRI", "0 0 0 L * *", "0 0 0 L-3 * *", "0 0 0 1W * *", "0 0 0 15W * *",
+        "0 0 0 LW * *", "0 0 0 * * 5L", "0 0 0 * * THUL", "0 0 0 ? * 5#2", "0 0 0 ? * MON#5",
+        "0 0 9-17 * * mon-fri", "0 0 0 * * 0", "0 0 0 * * 7", "0 0 0 * * SAT-SUN",
+        "0 0 0 * * SUN-TUE", "0 0 0 * * */2", "0 0 0 * * 0/2", "0 0 0 */5 * MON", "0 0 0 29 2 *",
+        "0 0 0 31 * *", "0 0 0 1 */3 *", "0 0 0 1 jan,jul *", "5/15 3 4 * * *", "0 0 0 1,L * *",
+        "0 0 0 ? * ?", "0 0 0 * * 1,5#2", "0 0 0 * * 0-7", "0 0 0 * * 7L", "@yearly", "@annually",
+        "@monthly", "@weekly", "@daily", "@midnight", "@hourly"
+      })
+  void givesTheInstantsOfSpring(String expression) {
+    assertSameAsSpring(expression, ZonedDateTime.of(2026, 3, 1, 0, 0, 0, 0, BERLIN), 40);
+  }
+
+  @Test
+  void givesTheInstantsOfSpringForRandomExpressions() {
+    Random random = new Random(1);
+    for (int i = 0; i < 500; i++) {
+      String expression =
+          String.join(
+              " ",
+              field(random, 0, 59),
+              field(random, 0, 59),
+              field(random, 0, 23),
+              field(random, 1, 28),
+              field(random, 1, 12),
+              field(random, 0, 7));
+      for (int j = 0; j < 4; j++) {
+        Instant from = Instant.ofEpochSecond(1_800_000_000L + random.nextInt(100_000_000));
+        assertSameAsSpring(expression, from.atZone(ZoneOffset.UTC), 3);
+      }
+    }
+  }
+
+  private static String field(Random random, int min, int max) {
+    int low = min + random.nextInt(max - min);
+    int high = low + 1 + random.nextInt(max - low);
+    int step = 1 + random.nextInt(max - 1);
+    return switch (random.nextInt(9)) {
+      case 0 -> "" + high;
+      case 1 -> low + "-" + high;
+      case 2 -> "*/" + step;
+      case 3 -> low + "/" + step;
+      case 4 -> low + "-" + high + "/" + step;
+      case 5 -> high + "," + low;
+      default -> "*";
+    };
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "Europe/Berlin, 2026-03-28", "Europe/Berlin, 2026-10-24",
+    "America/New_York, 2026-03-07", "America/New_York, 2026-10-31",
+    "Australia/Sydney, 2026-04-04", "Australia/Sydney, 2026-10-03"
+  })
+  void givesTheInstantsOfSpringAcrossBothDaylightSavingChanges(String zone, String dayBefore) {
+    ZonedDateTime from = LocalDate.parse(dayBefore).atStartOfDay(ZoneId.of(zone));
+    for (String time : List.of("0 0 0", "0 30 1", "0 0 2", "0 30 2", "0 0 3", "0 0 *", "0 */20 *")) {
+      assertSameAsSpring(time + " * * *", from, time.endsWith("*") ? 100 : 4);
+    }
+  }
+
+  private static List<String> instants(String expression, ZoneId zone, String after, int count) {
+    CronSchedule schedule = CronSchedule.parse(expression, zone);
+    return Stream.iterate(
+            OffsetDateTime.parse(after).toInstant(), it -> schedule.next(it).orElseThrow())
+        .skip(1)
+        .limit(count)
+        .map(it -> it.atZone(zone).toOffsetDateTime().toString())
+        .toList();
+  }
+
+  @Test
+  void skipsAndRepeatsATimeWithDaylightSavingAndWarnsOfIt() {
+    assertThat(instants("0 2 * * *", BERLIN, "2026-03-28T00:00Z", 2))
+        .containsExactly("2026-03-28T02:00+01:00", "2026-03-30T02:00+02:00");
+    assertThat(instants("0 2 * * *", BERLIN, "2026-10-24T12:00Z", 2))
+        .containsExactly("2026-10-25T02:00+02:00", "2026-10-25T02:00+01:00");
+
+    Instant from = Instant.parse("2026-01-01T00:00:00Z");
+    assertThat(CronSchedule.parse("0 2 * * *", BERLIN).findDaylightSavingProblem(from).orElseThrow())
+        .contains("skips 2026-03-29T02:00 and repeats 2026-10-25T02:00");
+    for (String safe : List.of("0 3 * * *", "0 * * * *", "0 2 * * MON")) {
+      assertThat(CronSchedule.parse(safe, BERLIN).findDaylightSavingProblem(from)).isEmpty();
+    }
+  }
+
+  @Test
+  void readsFiveFieldsAsACrontabDoes() {
+    assertThat(instants("30 4 1,15 * 5", ZoneOffset.UTC, "2026-03-10T00:00Z", 3))
+        .containsExactly("2026-03-13T04:30Z", "2026-03-15T04:30Z", "2026-03-20T04:30Z");
+    assertThat(instants("0 0 * * */3", ZoneOffset.UTC, "2026-03-01T00:00Z", 3))
+        .containsExactly("2026-03-04T00:00Z", "2026-03-07T00:00Z", "2026-03-08T00:00Z");
+  }
+
+  @Test
+  void findsTheLatestInstantWithoutVisitingThoseBetween() {
+    Instant after = Instant.parse("2026-01-01T00:00:00Z");
+    CronSchedule schedule = CronSchedule.parse("* * 2 * * *", ZoneOffset.UTC);
+
+    assertThat(schedule.latest(after, after.plus(Duration.ofDays(3_652))))
+        .contains(Instant.parse("2035-12-31T02:59:59Z"));
+    assertThat(schedule.latest(after, after.plusMillis(7_200_500))).contains(after.plusSeconds(7_200));
+    assertThat(schedule.latest(after, after.plusMillis(7_199_999))).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "", "* * * *", "0 0 0 * * * 2030", "0 0 24 * * *", "0 0 0 30 2 *", "0 0 0 31W * *",
+        "@reboot", "*/0 * * * *", "0 0 22-2 * * *", "%s * * * *", "0 0 0 1, * *", "x * * * *"
+      })
+  void rejectsWhatItCannotSchedule(String expression) {
+    assertThatThrownBy(() -> CronSchedule.parse(expression, BERLIN))
+        .isInstanceOf(IllegalArgumentException.class)
+        .hasMessageStartingWith("The cron expression '" + expression + "' is not valid: ");
+  }
+}

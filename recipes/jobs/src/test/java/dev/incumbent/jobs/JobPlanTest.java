@@ -1,0 +1,329 @@
+package dev.incumbent.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.jobs.JobRow.Request;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** The decisions, in virtual time. */
+class JobPlanTest {
+  private static final Instant START = Instant.parse("2027-01-01T00:30:00Z");
+  private static final Duration YEAR = Duration.ofDays(365);
+  private static final JobDefinition HOURLY = cron("0 0 * * * *");
+
+  private final List<RunRecord> missed = new ArrayList<>();
+  private Instant now = START;
+  private JobPlan plan = new JobPlan(HOURLY);
+  private JobRow row = plan.created(0, now);
+  private long token;
+
+  private static JobDefinition cron(String expression) {
+    return JobDefinition.of("job", expression, ZoneOffset.UTC);
+  }
+
+  private static Instant hour(int hour) {
+    return Instant.parse("2027-01-01T00:00:00Z").plus(Duration.ofHours(hour));
+  }
+
+  private void deploy(JobDefinition job) {
+    plan = new JobPlan(job);
+    row = plan.deployed(row, now).orElse(row);
+  }
+
+  /** Does what a leader does, up to the start of an attempt. */
+  private Optional<RunRecord> start() {
+    row = JobPlan.rewound(row, now).orElse(row);
+    JobPlan.Leader leader = new JobPlan.Leader("a", ++token);
+    for (var step = plan.step(row, now, leader); step.isPresent(); step = plan.step(row, now, leader)) {
+      row = step.get().row();
+      row = row.withSchedule(row.schedule(), JobCursor.parse(row.cursor().format()));
+      step.get().runs().stream().filter(it -> it.state() == RunState.MISSED).forEach(missed::add);
+      if (row.isRunning()) {
+        return row.latest();
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** Runs everything that is due at a time, successfully. */
+  private List<Instant> runAt(Instant time) {
+    now = time;
+    List<Instant> instants = new ArrayList<>();
+    for (Optional<RunRecord> run = start(); run.isPresent(); run = start()) {
+      instants.add(run.get().scheduledFor());
+      row = row.withLatest(run.get().succeeded(now));
+    }
+    return instants;
+  }
+
+  private RunRecord failAt(Instant time) {
+    now = time;
+    RunRecord failed = plan.failed(start().orElseThrow(), now, "boom");
+    row = row.withLatest(failed);
+    return failed;
+  }
+
+  private void setPaused(boolean paused) {
+    row =
+        new JobRow(
+            row.job(), row.revision(), row.schedule(), row.cursor(), paused, row.request(),
+            row.lastRun(), row.earlierSuccess(), row.latest());
+  }
+
+  private void request() {
+    row = row.withRequest(Optional.of(new Request(now, Optional.empty())));
+  }
+
+  private JobInfo infoAt(Instant time) {
+    return JobPlan.info(row.parseSchedule(), row, time);
+  }
+
+  @Test
+  void aNewJobOwesNothingFromBeforeItsDeployment() {
+    deploy(HOURLY.catchUp(100));
+
+    assertThat(runAt(hour(1).minusMillis(1))).isEmpty();
+    assertThat(runAt(hour(1))).containsExactly(hour(1));
+    assertThat(plan.dueAt(row, now)).contains(hour(2));
+    assertThat(missed).isEmpty();
+  }
+
+  @Test
+  void runsOnlyTheNewestMissedInstantByDefault() {
+    assertThat(runAt(hour(5).plusSeconds(600))).containsExactly(hour(5));
+    assertThat(missed)
+        .extracting(RunRecord::detail)
+        .containsExactly("Missed every instant from " + hour(1) + " to " + hour(4) + ".");
+  }
+
+  @Test
+  void catchesUpInOrderAndUpToItsBound() {
+    deploy(HOURLY.catchUp(3));
+
+    assertThat(runAt(hour(3))).containsExactly(hour(1), hour(2), hour(3));
+    assertThat(runAt(hour(7))).containsExactly(hour(5), hour(6), hour(7));
+    assertThat(missed).extracting(RunRecord::detail).containsExactly("Missed " + hour(4) + ".");
+  }
+
+  @Test
+  void skipsAnInstantThatIsTooLate() {
+    deploy(HOURLY.skipAfter(Duration.ofMinutes(1)));
+
+    assertThat(runAt(hour(1).plusSeconds(59))).containsExactly(hour(1));
+    assertThat(runAt(hour(2).plusSeconds(61))).isEmpty();
+    assertThat(runAt(hour(5))).containsExactly(hour(5));
+    assertThat(missed).extracting(RunRecord::scheduledFor).containsExactly(hour(2), hour(3));
+  }
+
+  @Test
+  void aRunThatOutlastsTheNextInstantsIsFollowedByTheNewest() {
+    now = hour(1);
+    RunRecord run = start().orElseThrow();
+    assertThat(infoAt(hour(3)).overdue()).isEqualTo(Duration.ofHours(2));
+    row = row.withLatest(run.succeeded(hour(3)));
+
+    assertThat(runAt(hour(3))).containsExactly(hour(3));
+  }
+
+  @Test
+  void aClockThatJumpsAYearAheadUsesUpOnlyTheInstantsThatRan() {
+    runAt(hour(1));
+    for (int i = 0; i < 200; i++) {
+      assertThat(runAt(hour(1 + i).plus(YEAR))).hasSize(1);
+    }
+
+    assertThat(runAt(hour(2))).containsExactly(hour(2));
+    assertThat(runAt(hour(3))).containsExactly(hour(3));
+    List<Instant> later = new ArrayList<>();
+    for (int i = 0; i <= 201; i++) {
+      later.addAll(runAt(hour(i).plus(YEAR).plusSeconds(5)));
+    }
+
+    assertThat(later).containsExactly(hour(0).plus(YEAR), hour(201).plus(YEAR));
+  }
+
+  @Test
+  void aJobThatWasDeployedDuringAJumpStartsWhenTheClockReturns() {
+    row = plan.created(0, START.plus(YEAR));
+
+    assertThat(runAt(START)).isEmpty();
+    assertThat(runAt(hour(1))).containsExactly(hour(1));
+  }
+
+  @Test
+  void aRetryThatWasPlannedDuringAJumpDoesNotBlockTheJob() {
+    failAt(hour(1).plus(YEAR));
+
+    assertThat(runAt(hour(1))).containsExactly(hour(1).plus(YEAR), hour(1));
+  }
+
+  @Test
+  void aSmallStepBackDoesNotRunWhatWasMissed() {
+    runAt(hour(5));
+
+    assertThat(runAt(hour(5).minusSeconds(30))).isEmpty();
+    assertThat(runAt(hour(5))).isEmpty();
+  }
+
+  @Test
+  void j1_noInstantStartsTwiceWhateverTheClockAndTheDeploymentsDo() {
+    List<JobDefinition> versions =
+        List.of(HOURLY, cron("0 */20 * * * *").catchUp(3), HOURLY.skipAfter(Duration.ofMinutes(9)));
+    for (int seed = 0; seed < 10; seed++) {
+      Random random = new Random(seed);
+      row = plan.created(0, START);
+      now = START;
+      List<Instant> started = new ArrayList<>();
+      for (int i = 0; i < 150; i++) {
+        switch (random.nextInt(10)) {
+          case 0 -> now = now.plusSeconds(random.nextInt(400_000) - 200_000);
+          case 1 -> deploy(versions.get(random.nextInt(versions.size())));
+          default -> now = now.plusMillis(random.nextInt(3_000_000));
+        }
+        List<Instant> instants = runAt(now);
+        assertThat(instants).allMatch(it -> !it.isAfter(now));
+        started.addAll(instants);
+        assertThat(row.cursor().closed()).hasSizeLessThanOrEqualTo(JobCursor.MAX_RANGES);
+      }
+      assertThat(started).as("seed %d", seed).hasSizeGreaterThan(10).doesNotHaveDuplicates();
+    }
+  }
+
+  @Test
+  void retriesWithDoublingBackoffAndThenContinuesWithTheNextInstant() {
+    Instant at = hour(1);
+    for (int seconds : List.of(10, 20, 40, 80)) {
+      assertThat(failAt(at).retryAt()).contains(at.plusSeconds(seconds));
+      at = at.plusSeconds(seconds);
+      assertThat(runAt(at.minusMillis(1))).isEmpty();
+    }
+    RunRecord last = failAt(at);
+
+    assertThat(last.state()).isEqualTo(RunState.FAILED);
+    assertThat(last.attempts()).isEqualTo(5);
+    assertThat(runAt(hour(2))).containsExactly(hour(2));
+  }
+
+  @Test
+  void theBackoffStopsGrowingAtAnHour() {
+    deploy(HOURLY.maxAttempts(1_000));
+    RunRecord run = failAt(hour(1));
+    for (int i = 0; i < 100; i++) {
+      run = failAt(run.retryAt().orElseThrow());
+    }
+
+    assertThat(run.retryAt()).contains(now.plusSeconds(3_600));
+  }
+
+  @Test
+  void j3_aCrashRepeatsTheRunWithoutUsingAnAttemptButNotForever() {
+    deploy(HOURLY.maxAttempts(1));
+    now = hour(1);
+    for (int attempt = 1; attempt <= JobPlan.MAX_INTERRUPTIONS; attempt++) {
+      Optional<RunRecord> run = start();
+      assertThat(run.isPresent()).as("starts immediately").isEqualTo(attempt <= 4);
+      if (run.isEmpty()) {
+        now = plan.dueAt(row, now).orElseThrow();
+        run = start();
+      }
+      assertThat(run.orElseThrow().attempts()).isEqualTo(attempt);
+      assertThat(run.orElseThrow().scheduledFor()).isEqualTo(hour(1));
+    }
+
+    assertThat(start()).isEmpty();
+    assertThat(row.latest().map(RunRecord::state)).contains(RunState.FAILED);
+  }
+
+  @Test
+  void j3_aJobThatSkipsUnknownOutcomesStartsEachInstantOnce() {
+    deploy(HOURLY.onUnknownOutcome(UnknownOutcome.SKIP));
+    now = hour(1);
+    assertThat(start()).isPresent();
+
+    assertThat(start()).isEmpty();
+    assertThat(row.latest().map(RunRecord::state)).contains(RunState.UNKNOWN);
+    assertThat(failAt(hour(2)).state()).isEqualTo(RunState.FAILED);
+  }
+
+  @Test
+  void aChangedScheduleOwesNothingFromBeforeItsDeployment() {
+    deploy(cron("0 0 2 * * *"));
+    runAt(hour(2));
+    now = hour(12);
+    deploy(cron("0 0 3 * * *"));
+
+    assertThat(runAt(hour(12))).isEmpty();
+    // Every replica restarts across the first instant of the new schedule.
+    now = hour(28);
+    deploy(cron("0 0 3 * * *"));
+    assertThat(runAt(hour(28))).containsExactly(hour(27));
+  }
+
+  @Test
+  void aChangedScheduleDoesNotForgiveAJobThatIsBehind() {
+    now = hour(1).plusSeconds(60);
+    deploy(cron("0 */30 * * * *"));
+
+    assertThat(runAt(now)).containsExactly(hour(1));
+  }
+
+  @Test
+  void twoVersionsRunASharedInstantOnceAndTheSurvivorRestoresItsSchedule() {
+    JobPlan old = plan;
+    deploy(cron("0 */30 * * * *"));
+    assertThat(runAt(hour(1))).containsExactly(hour(1));
+
+    plan = old;
+
+    assertThat(runAt(hour(1))).isEmpty();
+    assertThat(runAt(hour(2))).containsExactly(hour(2));
+    assertThat(row.parseSchedule()).isEqualTo(HOURLY.schedule());
+  }
+
+  @Test
+  void aPauseHoldsInstantsAndRetriesButNotRequests() {
+    failAt(hour(1));
+    setPaused(true);
+    assertThat(runAt(hour(3))).isEmpty();
+    assertThat(infoAt(now).overdue()).isZero();
+
+    request();
+    assertThat(runAt(now)).as("the retry answers the request").containsExactly(hour(1));
+    now = now.plusSeconds(7);
+    request();
+    assertThat(runAt(now)).containsExactly(now);
+
+    setPaused(false);
+    assertThat(runAt(now)).containsExactly(hour(3));
+  }
+
+  @Test
+  void aRequestedRunIsNotRetriedAndDoesNotReplaceAnInstant() {
+    now = hour(1);
+    request();
+
+    assertThat(failAt(now).state()).isEqualTo(RunState.FAILED);
+    assertThat(runAt(now)).containsExactly(hour(1));
+  }
+
+  @Test
+  void isOverdueFromTheOldestUnfinishedInstantAndRemembersTheLastSuccess() {
+    assertThat(infoAt(START).overdue()).isZero();
+    assertThat(infoAt(hour(3)).overdue()).isEqualTo(Duration.ofHours(2));
+    assertThat(infoAt(hour(3)).nextRun()).contains(hour(4));
+
+    runAt(hour(3));
+    assertThat(infoAt(now).overdue()).isZero();
+    failAt(hour(4));
+
+    assertThat(infoAt(hour(4).plusSeconds(5)).overdue()).isEqualTo(Duration.ofSeconds(5));
+    assertThat(infoAt(now).lastSuccess()).contains(hour(3));
+  }
+}
