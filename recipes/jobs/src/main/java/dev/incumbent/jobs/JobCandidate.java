@@ -30,6 +30,7 @@ final class JobCandidate {
   private final long startNanos = System.nanoTime();
   private final Candidacy candidacy;
   private final CompletableFuture<?> finished;
+  private volatile boolean hasLed;
   private volatile @Nullable Throwable error;
 
   /** Starts the campaign. */
@@ -52,6 +53,10 @@ final class JobCandidate {
                 (reason, thrown) -> {
                   if (thrown != null) {
                     error = thrown;
+                  } else if (!hasLed && phase.get() != Phase.WITHDRAWN) {
+                    error =
+                        new IllegalStateException(
+                            "The campaign ended early: " + reason.map(Enum::name).orElse("closed"));
                   }
                   return true;
                 })
@@ -62,6 +67,7 @@ final class JobCandidate {
     if (!phase.compareAndSet(Phase.WAITING, Phase.LEADING)) {
       return;
     }
+    hasLed = true;
     boolean hasSlot = slots.tryAcquire();
     try {
       if (hasSlot) {

@@ -101,7 +101,7 @@ final class JobScheduler {
   }
 
   /** Tries again if another replica or an operator wrote the row at the same time. */
-  private static Instant deploy(JobTable table, Connection connection, JobRunner runner)
+  private Instant deploy(JobTable table, Connection connection, JobRunner runner)
       throws SQLException {
     SQLException conflict = new SQLException("The job's row keeps changing.");
     for (int tries = 0; tries < 10; tries++) {
@@ -117,7 +117,7 @@ final class JobScheduler {
           return reading.now();
         }
         Optional<JobRow> changed = runner.plan().deployed(row, reading.now());
-        if (changed.isEmpty()) {
+        if (changed.isEmpty() || !settings.cronEnabled()) {
           return reading.now();
         }
         if (table.updateJob(connection, changed.get())) {

@@ -88,8 +88,9 @@ public final class JobStore {
 
   /** One job. */
   public JobInfo get(String job) {
-    Reading reading = read((table, connection) -> table.read(connection, job));
-    JobRow row = reading.rows().get(JobDefinition.requireName(job));
+    String name = JobDefinition.requireName(job);
+    Reading reading = read((table, connection) -> table.read(connection, name));
+    JobRow row = reading.rows().get(name);
     if (row == null) {
       throw new IncumbentException(
           Failure.of(

@@ -286,7 +286,10 @@ public final class Jobs implements AutoCloseable {
       return this;
     }
 
-    /** Limits how many jobs run on this replica at a time. Range: 1 to 1,000. Default: 10. */
+    /**
+     * Limits how many jobs run on this replica at a time. Keep it below the number of connections
+     * that the pool can spare. Range: 1 to 1,000. Default: 10.
+     */
     public Builder maxConcurrentRuns(int value) {
       JobSettings.requireRange("maxConcurrentRuns", value, 1, 1_000);
       maxConcurrentRuns = value;

@@ -131,7 +131,7 @@ abstract class JobsContract {
   }
 
   Jobs replica(String name, FencedDataSource database, UnaryOperator<Jobs.Builder> options) {
-    ClientConfig client = ClientConfig.of(name).withTtl(Duration.ofMinutes(1));
+    ClientConfig client = ClientConfig.of(name).withTtl(Duration.ofSeconds(20));
     return replica(name, Incumbent.connect(coordinator.uri(), client), database, options);
   }
 

@@ -242,6 +242,54 @@ class PostgresJobsTest extends JobsContract {
   }
 
   @Test
+  @Tag("long")
+  void aReplicaWithThreeHungThreadsLeavesTheJobToOthers() throws Exception {
+    AtomicInteger hung = new AtomicInteger();
+    Jobs first = replica("a");
+    JobDefinition job = DAILY.timeout(Duration.ofMillis(100));
+    first.schedule(
+        job,
+        run -> {
+          hung.incrementAndGet();
+          awaitIgnoringInterrupts(resumes);
+        });
+    setClock(day(1));
+    Await.until(() -> first.history("daily", 1).stream().anyMatch(it -> it.failures() == 3));
+    // Several polls.
+    Thread.sleep(1_000);
+
+    replica("b").schedule(DAILY, run -> {});
+
+    assertThat(awaitRun(first, "daily", day(1), RunState.SUCCEEDED).runner()).isEqualTo("b");
+    assertThat(hung).hasValue(JobRunner.MAX_HUNG_THREADS);
+    resumes.countDown();
+  }
+
+  @Test
+  void aFenceThatRefusesClaimsDelaysTheRunWithoutABusyLoop() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.schedule(DAILY, run -> {});
+    execute("INSERT INTO incumbent_fence VALUES ('job/daily', 'another', 'job/daily', 1, '')");
+
+    setClock(day(1));
+    Thread.sleep(3_000);
+    assertThat(jobs.history("daily", 1)).isEmpty();
+    execute("DELETE FROM incumbent_fence WHERE scope = 'job/daily'");
+
+    assertThat(awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED).token()).isLessThan(15);
+  }
+
+  @Test
+  void aReplicaWithoutCronLeavesTheStoredScheduleAlone() throws Exception {
+    replica("a").schedule(DAILY, run -> {});
+    Jobs tool = replica("tool", database(), it -> it.cronEnabled(false));
+
+    tool.schedule(DAILY, run -> {});
+
+    assertThat(tool.store().get("daily").schedule()).isEqualTo(DAILY.schedule());
+  }
+
+  @Test
   void aClockThatJumpsAYearAheadAndBackDoesNotStopTheJob() throws Exception {
     Jobs jobs = replica("a");
     jobs.scheduleTransactional(DAILY, (run, tx) -> write(tx, run.scheduledFor()));
