@@ -17,6 +17,8 @@
 
   <properties>
     <module.name>dev.incumbent.spring</module.name>
+    <!-- The actuator binds the parameters of an endpoint by name. -->
+    <maven.compiler.parameters>true</maven.compiler.parameters>
   </properties>
 
   <dependencyManagement>
@@ -43,6 +45,10 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-jobs</artifactId>
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>

@@ -65,6 +65,10 @@ final class DatabaseSetup implements LeadershipListener, DisposableBean {
   /** In the background: with an external coordinator, the database may be down at startup. */
   @Override
   public void stands(ElectionName election, CandidateName candidate) {
+    prepareOnce();
+  }
+
+  void prepareOnce() {
     if (fenced.isPresent() && !prepared.getAndSet(true)) {
       SimpleAsyncTaskExecutor threads = new SimpleAsyncTaskExecutor("incumbent-setup-");
       threads.setDaemon(true);

@@ -1,0 +1,384 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.jobs.JobMetrics;
+import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.JobTester;
+import dev.incumbent.jobs.Jobs;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.test.TestCoordinator;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PostgresServer;
+import io.micrometer.core.instrument.MeterRegistry;
+import jakarta.persistence.EntityManager;
+import jakarta.persistence.EntityManagerFactory;
+import java.io.IOException;
+import java.lang.management.ManagementFactory;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.function.Consumer;
+import javax.management.MBeanServer;
+import javax.management.ObjectName;
+import javax.sql.DataSource;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.context.annotation.Bean;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.jdbc.datasource.DataSourceTransactionManager;
+import org.springframework.jdbc.datasource.DriverManagerDataSource;
+import org.springframework.orm.jpa.SharedEntityManagerCreator;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.transaction.PlatformTransactionManager;
+import org.springframework.transaction.annotation.Propagation;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.support.TransactionTemplate;
+
+/** {@link ClusterJob} against a real PostgreSQL. */
+@Tag("spring")
+@Isolated
+class ClusterJobTest {
+  private static final Instant INSTANT = Instant.parse("2027-01-31T03:00:00Z");
+
+  private static PostgresServer server;
+
+  private final TestCoordinator coordinator = TestCoordinator.start();
+  private final String schema = "test_" + UUID.randomUUID().toString().replace("-", "");
+  private final String url = server.url(server.port()) + "&currentSchema=" + schema;
+  private final JdbcTemplate outside = new JdbcTemplate(new DriverManagerDataSource(url));
+
+  @BeforeAll
+  static void startServer() throws Exception {
+    server = PostgresServer.begin();
+  }
+
+  @AfterAll
+  static void stopServer() throws Exception {
+    server.stop();
+  }
+
+  @BeforeEach
+  void createSchema() {
+    outside.execute("CREATE SCHEMA " + schema + "; CREATE TABLE entry (what TEXT CHECK (what <> ''))");
+  }
+
+  @AfterEach
+  void closeCoordinator() {
+    coordinator.close();
+  }
+
+  private Replica start(List<Class<?>> beans, String... settings) {
+    List<String> all = new ArrayList<>(List.of(settings));
+    all.add("incumbent.coordinator=" + coordinator.uri());
+    return Replica.start(beans, "a", url, all.toArray(String[]::new));
+  }
+
+  private List<String> entries() {
+    return outside.queryForList("SELECT what FROM entry ORDER BY what", String.class);
+  }
+
+  private static RunRecord run(Replica replica, String job, Body body) {
+    replica.bean(Billing.class).setBody(body);
+    return JobTester.run(replica.bean(Jobs.class), job, INSTANT);
+  }
+
+  private static void inner(Replica replica, Propagation propagation, Runnable work) {
+    TransactionTemplate template =
+        new TransactionTemplate(replica.bean(PlatformTransactionManager.class));
+    template.setPropagationBehavior(propagation.value());
+    template.executeWithoutResult(status -> work.run());
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Jdbc.class, PostgresTest.Jpa.class})
+  void j1_writesAndCompletionCommitTogetherOrNotAtAll(Class<?> transactions) {
+    try (Replica replica = start(List.of(Billing.class, transactions))) {
+      Consumer<String> write = replica.bean(Billing.class)::write;
+      for (String job : List.of("required", "requires-new")) {
+        RunRecord run = run(replica, job, () -> write.accept(job));
+        assertThat(
+                outside.queryForList(
+                    "SELECT what FROM entry e JOIN incumbent_job j ON e.xmin = j.xmin"
+                        + " WHERE job = ? AND run = ?",
+                    String.class,
+                    job,
+                    run.number()))
+            .as("written by the transaction of the completion")
+            .containsExactly(job);
+      }
+
+      Map<String, Body> failures =
+          Map.of(
+              "checked",
+              () -> {
+                throw new IOException("checked");
+              },
+              "did not commit",
+              () -> TransactionAspectSupport.currentTransactionStatus().setRollbackOnly(),
+              "rollback-only",
+              () ->
+                  assertThatThrownBy(
+                      () -> inner(replica, Propagation.REQUIRED, () -> Integer.parseInt("x"))),
+              // JPA meets this one when it flushes, after the completion was written.
+              "check constraint",
+              () -> write.accept(""));
+      failures.forEach(
+          (message, failure) -> {
+            Body body =
+                () -> {
+                  write.accept("lost");
+                  failure.run();
+                };
+            assertThatThrownBy(() -> run(replica, "required", body)).hasMessageContaining(message);
+          });
+
+      assertThat(entries()).containsExactly("required", "requires-new");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Jdbc.class, PostgresTest.Jpa.class})
+  void j2_anInnerTransactionCommitsByItselfAndIsFenced(Class<?> transactions) {
+    try (Replica replica = start(List.of(Billing.class, transactions))) {
+      Consumer<String> write = replica.bean(Billing.class)::write;
+      List<Throwable> rejections = new ArrayList<>();
+      Body body =
+          () -> {
+            if (!rejections.isEmpty()) {
+              write.accept("second attempt");
+              return;
+            }
+            write.accept("stale outer");
+            inner(replica, Propagation.REQUIRES_NEW, () -> write.accept("inner"));
+            Runnable wake = coordinator.pause("job/required");
+            try {
+              inner(replica, Propagation.REQUIRES_NEW, () -> write.accept("stale inner"));
+            } catch (RuntimeException e) {
+              rejections.add(e);
+            }
+            wake.run();
+          };
+
+      assertThat(run(replica, "required", body).attempts()).isEqualTo(2);
+
+      assertThat(rejections.get(0)).hasStackTraceContaining("StaleTokenException");
+      assertThat(entries()).containsExactly("inner", "second attempt");
+    }
+  }
+
+  @Test
+  void jobsWithoutAWritingTransactionCompleteAfterwardsAndADirectCallIsNoRun() throws Exception {
+    try (Replica replica =
+        start(List.of(Billing.class, OtherManager.class), "spring.main.lazy-initialization=true")) {
+      Consumer<String> write = replica.bean(Billing.class)::write;
+      run(replica, "read-only", () -> {});
+      run(replica, "plain", () -> write.accept("plain"));
+      replica.bean(Billing.class).required();
+
+      assertThatThrownBy(() -> JobTester.run(replica.bean(Jobs.class), "elsewhere", INSTANT))
+          .hasMessageContaining("not on the fenced DataSource");
+      assertThat(replica.bean(Jobs.class).history("required", 9)).isEmpty();
+      assertThat(entries()).containsExactly("plain", "plain");
+    }
+  }
+
+  @Test
+  void twoReplicasRunEachInstantOnceAcrossAShutdown() {
+    try (Replica b = Replica.start(List.of(EverySecond.class), "b", url, "tick=* * * * * *")) {
+      try (Replica a = Replica.start(List.of(EverySecond.class), "a", url, "tick=* * * * * *")) {
+        Await.until(() -> a.bean(Jobs.class).history("tick", 9).size() >= 3);
+      }
+      int before = entries().size();
+      Await.until(() -> entries().size() >= before + 3);
+      assertThat(b.bean(MeterRegistry.class).get(JobMetrics.LAST_SUCCESS).gauge().value()).isPositive();
+    }
+
+    List<Instant> instants = entries().stream().map(Instant::parse).toList();
+    for (int i = 0; i < instants.size(); i++) {
+      assertThat(instants.get(i)).isEqualTo(instants.get(0).plusSeconds(i));
+    }
+  }
+
+  @Test
+  void aShutdownLetsTheRunCommitAndARestartedContextHasItsJobsAgain() throws Exception {
+    try (Replica replica = start(List.of(Billing.class))) {
+      Billing billing = replica.bean(Billing.class);
+      CountDownLatch started = new CountDownLatch(1);
+      billing.setBody(
+          () -> {
+            started.countDown();
+            Await.until(() -> !replica.bean(ClusterJobRegistrar.class).isRunning());
+            billing.write("finished");
+          });
+      replica.bean(Jobs.class).runNow("required");
+      Await.until(started);
+
+      replica.context().stop();
+      assertThat(entries()).containsExactly("finished");
+      replica.context().start();
+
+      assertThat(run(replica, "required", () -> {}).state()).isEqualTo(RunState.SUCCEEDED);
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void theEndpointShowsJobsAndControlsThemOnlyIfAllowed(boolean allowed) throws Exception {
+    try (Replica replica =
+        start(
+            List.of(EverySecond.class),
+            "tick=* * * * * *",
+            "incumbent.jobs.cron-enabled=false",
+            "spring.jmx.enabled=true",
+            "management.endpoints.jmx.exposure.include=clusterjobs",
+            allowed ? "management.endpoint.clusterjobs.access=unrestricted" : "unused=")) {
+      JobTester.run(replica.bean(Jobs.class), "tick", INSTANT);
+      assertThat(entries()).containsExactly(INSTANT.toString());
+
+      assertThat(endpoint("list")).asString().contains("name=tick", "overdueSeconds=0");
+      assertThat(endpoint("job", "tick")).asString().contains("history=[", "state=succeeded");
+      assertThat(endpoint("job", "no such job")).isNull();
+      if (allowed) {
+        assertThat(endpoint("control", "tick", "pause")).isEqualTo(Map.of("changed", true));
+        assertThat(replica.bean(Jobs.class).list().get(0).paused()).isTrue();
+      } else {
+        assertThatThrownBy(() -> endpoint("control", "tick", "pause")).hasMessageContaining("control");
+      }
+    }
+  }
+
+  private static Object endpoint(String operation, Object... arguments) throws Exception {
+    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
+    ObjectName name = new ObjectName("org.springframework.boot:type=Endpoint,name=Clusterjobs");
+    return beans.invoke(name, operation, arguments, new String[0]);
+  }
+
+  @ParameterizedTest
+  @CsvSource({
+    "EverySecond, tick=0 0 25 * * *, EverySecond.tick(): The cron expression",
+    "Billing, incumbent.fenced=false, needs a coordinator and a fenced DataSource",
+    "Billing, incumbent.jobs.history-size=0, incumbent.jobs: historySize is 0",
+    "Asynchronous, unused=, Remove @Async"
+  })
+  void rejectsAJobThatWouldNotRunAsDeclared(String bean, String setting, String message)
+      throws Exception {
+    List<Class<?>> beans = List.of(Class.forName(getClass().getName() + "$" + bean));
+
+    assertThatThrownBy(() -> start(beans, setting)).rootCause().hasMessageContaining(message);
+  }
+
+  @Test
+  void anApplicationWithoutJobsGetsNoTable() {
+    try (Replica replica = start(List.of())) {
+      assertThat(replica.bean(ClusterJobsEndpoint.class).list()).isEqualTo(Map.of("jobs", List.of()));
+      assertThat(outside.queryForObject("SELECT to_regclass('incumbent_job')", String.class)).isNull();
+    }
+  }
+
+  interface Body {
+    void run() throws Exception;
+  }
+
+  static class Jdbc {}
+
+  static class Billing {
+    private final JdbcTemplate jdbc;
+    private final EntityManager entities;
+    private volatile Body body = () -> {};
+
+    /** Takes {@link Jobs} to show that a bean with jobs can inject it. */
+    Billing(JdbcTemplate jdbc, ObjectProvider<EntityManagerFactory> jpa, ObjectProvider<Jobs> jobs) {
+      jobs.getIfAvailable();
+      this.jdbc = jdbc;
+      this.entities =
+          jpa.stream().map(SharedEntityManagerCreator::createSharedEntityManager).findAny().orElse(null);
+    }
+
+    void setBody(Body value) {
+      body = value;
+    }
+
+    void write(String what) {
+      if (entities == null) {
+        jdbc.update("INSERT INTO entry VALUES (?)", what);
+      } else {
+        entities.persist(new PostgresTest.Line(what));
+      }
+    }
+
+    @ClusterJob(name = "required", cron = "-")
+    @Transactional
+    void required() throws Exception {
+      body.run();
+    }
+
+    @ClusterJob(name = "requires-new", cron = "-")
+    @Transactional(propagation = Propagation.REQUIRES_NEW)
+    void requiresNew() throws Exception {
+      body.run();
+    }
+
+    @ClusterJob(name = "read-only", cron = "-")
+    @Transactional(readOnly = true)
+    void readOnly() throws Exception {
+      body.run();
+    }
+
+    @ClusterJob(name = "plain", cron = "-")
+    void plain() throws Exception {
+      body.run();
+    }
+  }
+
+  static class EverySecond {
+    private final JdbcTemplate jdbc;
+
+    EverySecond(JdbcTemplate jdbc) {
+      this.jdbc = jdbc;
+    }
+
+    @ClusterJob(name = "tick", cron = "${tick}", zone = "UTC", catchUp = 1_000, backoff = "1s")
+    @Transactional
+    void tick(JobRun run) {
+      jdbc.update("INSERT INTO entry VALUES (?)", run.scheduledFor().toString());
+    }
+  }
+
+  static class OtherManager {
+    @Bean
+    PlatformTransactionManager transactionManager(DataSource database) {
+      return new DataSourceTransactionManager(database);
+    }
+
+    @Bean(defaultCandidate = false)
+    PlatformTransactionManager other() {
+      return new DataSourceTransactionManager(new DriverManagerDataSource(server.url()));
+    }
+
+    @ClusterJob(name = "elsewhere", cron = "-")
+    @Transactional("other")
+    void elsewhere() {}
+  }
+
+  static class Asynchronous {
+    @ClusterJob(name = "async", cron = "-")
+    @Async
+    void run() {}
+  }
+}

@@ -1,0 +1,94 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.jobs.JobMetrics;
+import dev.incumbent.jobs.Jobs;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.Optional;
+import java.util.OptionalInt;
+import org.jspecify.annotations.Nullable;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
+import org.springframework.boot.context.properties.EnableConfigurationProperties;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+
+/**
+ * Runs {@link ClusterJob} methods, and provides the {@link Jobs} bean with its meters and actuator
+ * endpoint. An application without jobs gets no table, thread or query from it.
+ */
+@AutoConfiguration(after = IncumbentAutoConfiguration.class)
+@ConditionalOnBean(ApplicationDatabase.class)
+@EnableConfigurationProperties(ClusterJobProperties.class)
+public class ClusterJobAutoConfiguration {
+  /** Three for elections, two for claims, and one for polls and inner transactions. */
+  private static final int OTHER_CONNECTIONS = 6;
+
+  private static final int MAX_DEFAULT_RUNS = 10;
+
+  /** No bean without a fenced data source, which only shows once that has been created. */
+  @Bean
+  @ConditionalOnBean(Incumbent.class)
+  @ConditionalOnMissingBean
+  @Nullable Jobs incumbentJobs(
+      ObjectProvider<Incumbent> incumbents,
+      ApplicationDatabase database,
+      ObjectProvider<DatabaseSetup.PoolSizes> sizes,
+      ClusterJobProperties properties) {
+    Incumbent incumbent = incumbents.getIfUnique();
+    FencedDataSource fenced = database.findFence().orElse(null);
+    if (incumbent == null || fenced == null) {
+      return null;
+    }
+    int poolSize =
+        sizes
+            .getIfAvailable(() -> pool -> OptionalInt.empty())
+            .of(fenced.unfenced())
+            .orElse(Integer.MAX_VALUE);
+    int runs = Math.max(1, Math.min(MAX_DEFAULT_RUNS, poolSize - OTHER_CONNECTIONS));
+    Jobs.Builder builder = Jobs.builder(incumbent, fenced);
+    Optional.ofNullable(database.properties().candidate()).ifPresent(builder::candidate);
+    try {
+      return builder
+          .createTables(database.properties().createTables())
+          .cronEnabled(properties.cronEnabled())
+          .pollInterval(properties.pollInterval())
+          .maxConcurrentRuns(Optional.ofNullable(properties.maxConcurrentRuns()).orElse(runs))
+          .historySize(properties.historySize())
+          .shutdownTimeout(properties.shutdownTimeout())
+          .build();
+    } catch (IllegalArgumentException e) {
+      throw new IllegalArgumentException("incumbent.jobs: " + e.getMessage());
+    }
+  }
+
+  @Bean
+  ClusterJobRegistrar clusterJobRegistrar(
+      ConfigurableListableBeanFactory beans, ApplicationDatabase database) {
+    return new ClusterJobRegistrar(beans, database);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class ClusterJobMeters {
+    @Bean
+    MeterBinder incumbentJobMetrics(ObjectProvider<Jobs> jobs) {
+      return registry -> jobs.ifUnique(it -> new JobMetrics(it).bindTo(registry));
+    }
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(Endpoint.class)
+  static class ClusterJobActuator {
+    @Bean
+    ClusterJobsEndpoint clusterJobsEndpoint(ObjectProvider<Jobs> jobs) {
+      return new ClusterJobsEndpoint(jobs);
+    }
+  }
+}

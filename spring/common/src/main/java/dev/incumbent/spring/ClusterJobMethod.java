@@ -1,0 +1,126 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.Jobs;
+import java.lang.annotation.Annotation;
+import java.lang.reflect.InvocationTargetException;
+import java.lang.reflect.Method;
+import java.time.DateTimeException;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.config.EmbeddedValueResolver;
+import org.springframework.boot.convert.DurationStyle;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.util.ClassUtils;
+import org.springframework.util.ReflectionUtils;
+
+/** One {@link ClusterJob} method. The constructor rejects what would not run as declared. */
+final class ClusterJobMethod {
+  private static final List<Class<? extends Annotation>> CONFLICTING =
+      List.of(Async.class, Scheduled.class, LeaderOnly.class);
+
+  private final String label;
+  private final EmbeddedValueResolver placeholders;
+  private final JobDefinition definition;
+  private final Object bean;
+  private final Method invocable;
+  private final Optional<ClusterJobTransaction> transaction;
+
+  ClusterJobMethod(
+      ConfigurableListableBeanFactory beans,
+      String beanName,
+      Class<?> type,
+      Method method,
+      ClusterJob annotation) {
+    label = ClassUtils.getUserClass(type).getSimpleName() + "." + method.getName() + "()";
+    placeholders = new EmbeddedValueResolver(beans);
+    LeaderOnlyMethod.requireOverridable(method, "@ClusterJob");
+    try {
+      requireRunnable(type, method);
+      if (!beans.isSingleton(beanName)) {
+        throw new IllegalArgumentException("Its bean is not a singleton. Move it to one that is.");
+      }
+      definition = define(annotation);
+      bean = beans.getBean(beanName);
+      invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
+      ReflectionUtils.makeAccessible(invocable);
+      transaction =
+          ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionHolder", getClass().getClassLoader())
+              ? ClusterJobTransaction.install(bean, type, method)
+              : Optional.empty();
+    } catch (IllegalArgumentException | DateTimeException e) {
+      // Without the cause, because a failed start shows only the innermost message.
+      throw new IllegalStateException("@ClusterJob on " + label + ": " + e.getMessage());
+    }
+  }
+
+  private static void requireRunnable(Class<?> type, Method method) {
+    List<Class<?>> parameters = List.of(method.getParameterTypes());
+    if (method.getReturnType() != void.class
+        || !(parameters.isEmpty() || parameters.equals(List.of(JobRun.class)))) {
+      throw new IllegalArgumentException(
+          "The method must return void, and take a JobRun or no parameter.");
+    }
+    for (Class<? extends Annotation> other : CONFLICTING) {
+      if (AnnotatedElementUtils.hasAnnotation(method, other)
+          || AnnotatedElementUtils.hasAnnotation(type, other)) {
+        throw new IllegalArgumentException(
+            "A job has its own schedule, thread and election. Remove @" + other.getSimpleName() + ".");
+      }
+    }
+  }
+
+  private JobDefinition define(ClusterJob annotation) {
+    String name = resolve(annotation.name());
+    String cron = resolve(annotation.cron());
+    String zone = resolve(annotation.zone());
+    JobDefinition job =
+        cron.equals(Scheduled.CRON_DISABLED)
+            ? JobDefinition.onRequest(name)
+            : JobDefinition.of(name, cron, zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
+    job = job.catchUp(annotation.catchUp()).onUnknownOutcome(annotation.onUnknownOutcome());
+    job = duration(annotation.skipAfter()).map(job::skipAfter).orElse(job);
+    job = duration(annotation.backoff()).map(job::backoff).orElse(job);
+    job = duration(annotation.timeout()).map(job::timeout).orElse(job);
+    job = annotation.maxAttempts() == 0 ? job : job.maxAttempts(annotation.maxAttempts());
+    return annotation.fastFailover() ? job : job.withoutFastFailover();
+  }
+
+  private String resolve(String text) {
+    return Objects.requireNonNullElse(placeholders.resolveStringValue(text), "").strip();
+  }
+
+  private Optional<Duration> duration(String text) {
+    return Optional.of(resolve(text)).filter(it -> !it.isEmpty()).map(DurationStyle::detectAndParse);
+  }
+
+  void schedule(Jobs jobs) {
+    if (transaction.isPresent()) {
+      jobs.scheduleWithOwnTransaction(
+          definition, transaction.get().around(jobs.dataSource(), this::invoke));
+    } else {
+      jobs.schedule(definition, this::invoke);
+    }
+  }
+
+  private void invoke(JobRun run) throws Exception {
+    try {
+      invocable.invoke(bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+    } catch (InvocationTargetException e) {
+      ReflectionUtils.rethrowException(e.getTargetException());
+    }
+  }
+
+  @Override
+  public String toString() {
+    return label;
+  }
+}

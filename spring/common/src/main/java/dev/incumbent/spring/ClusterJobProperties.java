@@ -1,0 +1,20 @@
+package dev.incumbent.spring;
+
+import java.time.Duration;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.DefaultValue;
+
+/**
+ * The properties under {@code incumbent.jobs}. {@link dev.incumbent.jobs.Jobs.Builder} describes
+ * them.
+ *
+ * @param maxConcurrentRuns by default the pool's size minus 6, but at least 1 and at most 10
+ */
+@ConfigurationProperties("incumbent.jobs")
+public record ClusterJobProperties(
+    @DefaultValue("true") boolean cronEnabled,
+    @DefaultValue("1s") Duration pollInterval,
+    @Nullable Integer maxConcurrentRuns,
+    @DefaultValue("100") int historySize,
+    @DefaultValue("20s") Duration shutdownTimeout) {}

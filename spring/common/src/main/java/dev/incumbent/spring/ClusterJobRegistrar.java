@@ -1,0 +1,117 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.jobs.Jobs;
+import java.lang.reflect.Method;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
+import org.springframework.aop.scope.ScopedProxyUtils;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.AnnotationUtils;
+import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
+
+/** Schedules the {@link ClusterJob} methods of all beans, lazy ones too, while the context runs. */
+final class ClusterJobRegistrar implements SmartLifecycle {
+  private final ConfigurableListableBeanFactory beans;
+  private final ApplicationDatabase database;
+  private @Nullable List<ClusterJobMethod> methods;
+  private volatile @Nullable Jobs jobs;
+  private volatile boolean running;
+
+  ClusterJobRegistrar(ConfigurableListableBeanFactory beans, ApplicationDatabase database) {
+    this.beans = beans;
+    this.database = database;
+  }
+
+  @Override
+  public void start() {
+    if (methods == null) {
+      methods = findMethods();
+    }
+    Jobs target = beans.getBeanProvider(Jobs.class).getIfUnique();
+    jobs = target;
+    if (!methods.isEmpty() && database.properties().campaign()) {
+      if (target == null) {
+        throw new IllegalStateException(
+            "@ClusterJob on "
+                + methods.get(0)
+                + " needs a coordinator and a fenced DataSource. Set incumbent.coordinator (for"
+                + " example to datasource), and leave incumbent.fenced on.");
+      }
+      try {
+        methods.forEach(it -> it.schedule(target));
+      } catch (RuntimeException e) {
+        target.close();
+        throw e;
+      }
+      beans.getBeanProvider(DatabaseSetup.class).ifAvailable(DatabaseSetup::prepareOnce);
+    }
+    running = true;
+  }
+
+  private List<ClusterJobMethod> findMethods() {
+    List<ClusterJobMethod> found = new ArrayList<>();
+    for (String name : beans.getBeanNamesForType(Object.class, true, false)) {
+      Class<?> type = ScopedProxyUtils.isScopedTarget(name) ? null : findType(name);
+      if (type != null && AnnotationUtils.isCandidateClass(type, ClusterJob.class)) {
+        MethodIntrospector.MetadataLookup<ClusterJob> lookup =
+            method -> AnnotatedElementUtils.findMergedAnnotation(method, ClusterJob.class);
+        for (Map.Entry<Method, ClusterJob> job :
+            MethodIntrospector.selectMethods(type, lookup).entrySet()) {
+          found.add(new ClusterJobMethod(beans, name, type, job.getKey(), job.getValue()));
+        }
+      }
+    }
+    return found;
+  }
+
+  private @Nullable Class<?> findType(String name) {
+    try {
+      return AutoProxyUtils.determineTargetClass(beans, name);
+    } catch (RuntimeException | LinkageError e) {
+      // A lazy bean whose class cannot be loaded. Spring's own annotation processors skip it too.
+      return null;
+    }
+  }
+
+  @Override
+  public void stop() {
+    running = false;
+    Jobs target = jobs;
+    if (target != null) {
+      target.close();
+    }
+  }
+
+  /** In the background, so that the other beans of this phase stop at the same time. */
+  @Override
+  public void stop(Runnable callback) {
+    Runnable stopping =
+        () -> {
+          try {
+            stop();
+          } finally {
+            callback.run();
+          }
+        };
+    Thread thread = new Thread(stopping, "incumbent-jobs-shutdown");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  @Override
+  public boolean isRunning() {
+    return running;
+  }
+
+  /** The phase in which Spring waits for its own schedulers. */
+  @Override
+  public int getPhase() {
+    return ExecutorConfigurationSupport.DEFAULT_PHASE;
+  }
+}

@@ -1,0 +1,150 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.jobs.JobRun;
+import dev.incumbent.jobs.JobTask;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Arrays;
+import java.util.Map;
+import java.util.Optional;
+import javax.sql.DataSource;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.Advisor;
+import org.springframework.aop.framework.Advised;
+import org.springframework.aop.framework.AopProxyUtils;
+import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.jdbc.datasource.ConnectionHolder;
+import org.springframework.transaction.TransactionDefinition;
+import org.springframework.transaction.TransactionStatus;
+import org.springframework.transaction.annotation.AnnotationTransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionAspectSupport;
+import org.springframework.transaction.interceptor.TransactionAttribute;
+import org.springframework.transaction.interceptor.TransactionAttributeSource;
+import org.springframework.transaction.interceptor.TransactionInterceptor;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+
+/**
+ * Writes a job's completion record inside the transaction that {@code @Transactional} opens for its
+ * method (J-1). It is the innermost advice of the bean's proxy, so it runs after an inner {@code
+ * REQUIRES_NEW} transaction has ended, and before the job's own one commits.
+ */
+final class ClusterJobTransaction {
+  private record PendingRun(JobRun run, FencedDataSource database) {}
+
+  /** Set from the start of an attempt until its call arrives here. */
+  private static final ThreadLocal<@Nullable PendingRun> PENDING = new ThreadLocal<>();
+
+  private ClusterJobTransaction() {}
+
+  /**
+   * Adds the advice; empty if the method opens no transaction that can write.
+   *
+   * @throws IllegalArgumentException if {@code @Transactional} would have no effect
+   */
+  static Optional<ClusterJobTransaction> install(Object bean, Class<?> type, Method method) {
+    for (Object at = bean; at instanceof Advised proxy; at = AopProxyUtils.getSingletonTarget(at)) {
+      for (Advisor advisor : proxy.getAdvisors()) {
+        if (advisor.getAdvice() instanceof TransactionInterceptor transactions
+            && opensTransaction(transactions.getTransactionAttributeSource(), type, method)
+            && !proxy.isFrozen()) {
+          proxy.addAdvisor(advisor(method));
+          return Optional.of(new ClusterJobTransaction());
+        }
+      }
+    }
+    if (opensTransaction(new AnnotationTransactionAttributeSource(false), type, method)) {
+      throw new IllegalArgumentException(
+          "The completion cannot join its transaction, because the bean has no modifiable"
+              + " transaction proxy. Use a singleton bean and proxy-based transaction management.");
+    }
+    return Optional.empty();
+  }
+
+  private static boolean opensTransaction(
+      @Nullable TransactionAttributeSource source, Class<?> type, Method method) {
+    TransactionAttribute attribute =
+        source == null ? null : source.getTransactionAttribute(method, type);
+    if (attribute == null) {
+      return false;
+    }
+    return switch (attribute.getPropagationBehavior()) {
+      case TransactionDefinition.PROPAGATION_MANDATORY ->
+          throw new IllegalArgumentException(
+              "A job starts without a transaction. Replace MANDATORY with REQUIRED.");
+      case TransactionDefinition.PROPAGATION_REQUIRED,
+          TransactionDefinition.PROPAGATION_REQUIRES_NEW,
+          TransactionDefinition.PROPAGATION_NESTED ->
+          !attribute.isReadOnly();
+      default -> false;
+    };
+  }
+
+  private static Advisor advisor(Method method) {
+    MethodInterceptor advice =
+        call ->
+            Arrays.equals(call.getMethod().getParameterTypes(), method.getParameterTypes())
+                ? complete(call)
+                : call.proceed();
+    NameMatchMethodPointcutAdvisor advisor = new NameMatchMethodPointcutAdvisor(advice);
+    advisor.setMappedName(method.getName());
+    return advisor;
+  }
+
+  JobTask around(FencedDataSource database, JobTask invocation) {
+    return run -> {
+      PENDING.set(new PendingRun(run, database));
+      try {
+        invocation.run(run);
+      } finally {
+        PENDING.remove();
+      }
+    };
+  }
+
+  private static @Nullable Object complete(MethodInvocation call) throws Throwable {
+    PendingRun pending = PENDING.get();
+    if (pending == null) {
+      return call.proceed();
+    }
+    TransactionStatus transaction = TransactionAspectSupport.currentTransactionStatus();
+    // If the job calls a job method itself, that is an ordinary call.
+    PENDING.remove();
+    try {
+      Connection connection = findConnection(pending);
+      Object result = call.proceed();
+      if (!transaction.isRollbackOnly()) {
+        pending.run().complete(connection);
+      }
+      return result;
+    } catch (Throwable t) {
+      // Spring commits after a checked exception, and the retry would then repeat the writes.
+      transaction.setRollbackOnly();
+      throw t;
+    } finally {
+      // Retry advice around the transaction calls again.
+      PENDING.set(pending);
+    }
+  }
+
+  /** Before the job runs, only its transaction manager has bound a connection. */
+  private static Connection findConnection(PendingRun pending) throws SQLException {
+    for (Map.Entry<Object, Object> bound :
+        TransactionSynchronizationManager.getResourceMap().entrySet()) {
+      if (bound.getKey() instanceof DataSource source
+          && bound.getValue() instanceof ConnectionHolder holder
+          && source.isWrapperFor(FencedDataSource.class)
+          && source.unwrap(FencedDataSource.class).equals(pending.database())) {
+        return holder.getConnection();
+      }
+    }
+    throw new IllegalStateException(
+        "The transaction of job '"
+            + pending.run().job()
+            + "' is not on the fenced DataSource, so its completion cannot join it. Name a JDBC or"
+            + " JPA transaction manager of that DataSource in @Transactional.");
+  }
+}
