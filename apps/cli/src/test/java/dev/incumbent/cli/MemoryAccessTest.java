@@ -52,7 +52,7 @@ class MemoryAccessTest {
     assertThat(Files.readString(said).lines())
         .singleElement()
         .asString()
-        .contains("denies sun.misc.Unsafe", "--sun-misc-unsafe-memory-access=allow");
+        .contains("denies access to sun.misc.Unsafe", "--sun-misc-unsafe-memory-access=allow");
     assertThat(server.exitValue()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(data).doesNotExist();
   }

@@ -236,7 +236,7 @@ class OperatorCommandsTest {
     refused(
         CommandLineRun.of("restore", file.toString(), "--data", data),
         ExitCode.BAD_INPUT,
-        "has a backup already");
+        "already contains a backup");
     try (Node node = start("new")) {
       done(
           run(node, "show", "orders"),

@@ -150,7 +150,11 @@ class ServerRefusalsTest {
     byte[] bytes = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(bytes, end(bytes) - 3));
     CommandProcesses.Running torn = started(server(0, 1, "data"));
-    assertThat(commands.said(torn).lines().filter(l -> l.contains("is torn, cut off at byte")))
+    assertThat(
+            commands
+                .said(torn)
+                .lines()
+                .filter(l -> l.contains("is incomplete; truncated the file")))
         .hasSize(1);
     stop(torn, "KILL");
 

@@ -123,6 +123,6 @@ final class TypedInputTest {
     }
     assertThat(run("server --config " + huge).err()).contains("is too large");
     assertThat(run("restore " + huge + " --data " + folder.resolve("d")).err())
-        .contains("is not a whole, unchanged backup");
+        .contains("is not a complete, unmodified backup");
   }
 }

@@ -71,7 +71,10 @@ final class ClientConnections implements Transport {
     try {
       stream.send(WireFormat.encode(message));
     } catch (CodecException e) {
-      LOG.log(Level.ERROR, "a message is larger than " + WireFormat.MAX_MESSAGE_BYTES, e);
+      LOG.log(
+          Level.ERROR,
+          "a message exceeds the limit of " + WireFormat.MAX_MESSAGE_BYTES + " bytes",
+          e);
       stream.close();
     }
   }

@@ -17,7 +17,7 @@ final class ClusterUri {
   static final int DEFAULT_PORT = 7480;
 
   private static final String FORM =
-      "allowed incumbent://HOST[:PORT][,HOST[:PORT]]…[?wall-clock=watched|ignored]";
+      "expected incumbent://HOST[:PORT][,HOST[:PORT]]…[?wall-clock=watched|ignored]";
   private static final int MAX_PORT = 65_535;
 
   private ClusterUri() {}
@@ -26,10 +26,10 @@ final class ClusterUri {
   static List<String> addresses(URI uri) {
     String path = uri.getPath();
     if (uri.getAuthority() == null || !(path == null || path.isEmpty() || path.equals("/"))) {
-      throw malformed(uri, "it names no nodes, or a path");
+      throw malformed(uri, "it lists no nodes, or it has a path");
     }
     if (uri.getAuthority().contains("@")) {
-      throw malformed(uri, "the built-in cluster takes no user or password");
+      throw malformed(uri, "the built-in cluster does not accept a user name or password");
     }
     LinkedHashSet<String> addresses = new LinkedHashSet<>();
     for (String part : uri.getAuthority().split(",", -1)) {
@@ -51,7 +51,8 @@ final class ClusterUri {
     if (query.equals("wall-clock=ignored")) {
       return false;
     }
-    throw malformed(uri, "its only setting is wall-clock=watched or wall-clock=ignored");
+    throw malformed(
+        uri, "the only supported parameter is wall-clock=watched or wall-clock=ignored");
   }
 
   /**
@@ -63,7 +64,7 @@ final class ClusterUri {
     int colon = address.lastIndexOf(':');
     if (colon <= 0 || !isPort(address.substring(colon + 1))) {
       throw new IllegalArgumentException(
-          "address '" + address + "' is refused: allowed HOST:PORT with a port from 1 to 65535");
+          "address '" + address + "' is invalid: expected HOST:PORT with a port from 1 to 65535");
     }
     return address;
   }
@@ -81,6 +82,6 @@ final class ClusterUri {
 
   private static IllegalArgumentException malformed(URI uri, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + CoordinatorUri.of(uri.toString()) + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + CoordinatorUri.of(uri.toString()) + "' is invalid: " + why + "; " + FORM);
   }
 }

@@ -68,7 +68,7 @@ final class ControlRequests {
           .transferLeadershipAsync(request)
           .handle((reply, error) -> error == null && reply.isSuccess());
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "Leadership was not handed over", e);
+      LOG.log(System.Logger.Level.DEBUG, "The Raft leadership transfer failed", e);
       return CompletableFuture.completedFuture(false);
     }
   }

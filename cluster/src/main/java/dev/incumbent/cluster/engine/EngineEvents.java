@@ -121,7 +121,9 @@ final class EngineEvents {
       LOG.log(
           System.Logger.Level.ERROR,
           "A call to the engine''s listener was dropped: {0}",
-          executor.isShutdown() ? "the engine is closed" : MOST_WAITING + " calls are waiting");
+          executor.isShutdown()
+              ? "the engine is closed"
+              : MOST_WAITING + " calls are already queued");
     }
   }
 
@@ -130,7 +132,7 @@ final class EngineEvents {
     try {
       call.run();
     } catch (RuntimeException e) {
-      LOG.log(System.Logger.Level.ERROR, "The engine's listener threw", e);
+      LOG.log(System.Logger.Level.ERROR, "The engine's listener threw an exception", e);
     } catch (Error e) {
       Daemon.report(LOG, "The engine's listener failed", e);
       listener.onFailure(e);

@@ -20,8 +20,7 @@ public record EngineGroup(String nodeId, UUID groupId, List<EnginePeer> peers) {
     peers = List.copyOf(peers);
     if (!SIZES.contains(peers.size())) {
       throw new IllegalArgumentException(
-          peers.size()
-              + " voters: allowed are 1, 3, 5 and 7 (an even number survives no more crashes)");
+          peers.size() + " voters: expected 1, 3, 5 or 7 (an even number adds no fault tolerance)");
     }
     Set<String> ids = new HashSet<>();
     for (EnginePeer peer : peers) {

@@ -20,8 +20,8 @@ public record EngineLimits(
   public EngineLimits {
     requireInRange("entry bytes", maxEntryBytes, 1, LARGEST_ENTRY);
     requireInRange("outstanding submissions", maxOutstanding, 1, MOST_OUTSTANDING);
-    requireInRange("entries a snapshot", snapshotEveryEntries, 1, Long.MAX_VALUE);
-    requireInRange("bytes a snapshot", snapshotEveryBytes, 1, Long.MAX_VALUE);
+    requireInRange("entries per snapshot", snapshotEveryEntries, 1, Long.MAX_VALUE);
+    requireInRange("bytes per snapshot", snapshotEveryBytes, 1, Long.MAX_VALUE);
   }
 
   /** Fits batches of commands whose values are at most 64 KiB. */
@@ -32,7 +32,7 @@ public record EngineLimits(
   private static void requireInRange(String name, long value, long smallest, long largest) {
     if (value < smallest || value > largest) {
       throw new IllegalArgumentException(
-          "%s %d: allowed are %d to %d".formatted(name, value, smallest, largest));
+          "%s %d is out of range: expected %d to %d".formatted(name, value, smallest, largest));
     }
   }
 }

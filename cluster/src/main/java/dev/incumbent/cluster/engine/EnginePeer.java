@@ -15,7 +15,7 @@ public record EnginePeer(String nodeId, HostPort raftAddress, HostPort frontAddr
     Objects.requireNonNull(raftAddress, "raftAddress");
     Objects.requireNonNull(frontAddress, "frontAddress");
     if (nodeId.isEmpty()) {
-      throw new IllegalArgumentException("node id \"\": allowed are 1 character and more");
+      throw new IllegalArgumentException("the node id must not be empty");
     }
   }
 
@@ -26,10 +26,12 @@ public record EnginePeer(String nodeId, HostPort raftAddress, HostPort frontAddr
 
     public HostPort {
       if (host.isEmpty()) {
-        throw new IllegalArgumentException("host \"\": allowed are a name and an address");
+        throw new IllegalArgumentException(
+            "the host must not be empty: expected a host name or an IP address");
       }
       if (port < 1 || port > 65_535) {
-        throw new IllegalArgumentException("port " + port + ": allowed are 1 to 65535");
+        throw new IllegalArgumentException(
+            "port " + port + " is out of range: expected 1 to 65535");
       }
     }
 

@@ -22,7 +22,7 @@ public record EngineTimings(
     requireInRange("request timeout", requestTimeout);
     if (electionTimeoutMin.compareTo(electionTimeoutMax) >= 0) {
       throw new IllegalArgumentException(
-          "election timeout minimum %s is not below the maximum %s"
+          "election timeout minimum %s must be less than the maximum %s"
               .formatted(electionTimeoutMin, electionTimeoutMax));
     }
   }
@@ -35,7 +35,7 @@ public record EngineTimings(
   private static void requireInRange(String name, Duration value) {
     if (value.compareTo(SMALLEST) < 0 || value.compareTo(LARGEST) > 0) {
       throw new IllegalArgumentException(
-          "%s %s: allowed are %s to %s".formatted(name, value, SMALLEST, LARGEST));
+          "%s %s is out of range: expected %s to %s".formatted(name, value, SMALLEST, LARGEST));
     }
   }
 }

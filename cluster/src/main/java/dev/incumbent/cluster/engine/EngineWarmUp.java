@@ -71,7 +71,7 @@ public final class EngineWarmUp {
 
   private void requireWanted() throws InterruptedException {
     if (stopped) {
-      throw new InterruptedException("the rehearsal was told to stop");
+      throw new InterruptedException("the warm-up was interrupted");
     }
   }
 
@@ -101,7 +101,7 @@ public final class EngineWarmUp {
               .toCompletableFuture()
               .get(BOUND.toNanos(), TimeUnit.NANOSECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("an entry was not answered", e);
+      throw new IOException("a warm-up entry got no reply", e);
     }
   }
 
@@ -109,7 +109,7 @@ public final class EngineWarmUp {
     Integer leader = ready.poll(BOUND.toNanos(), TimeUnit.NANOSECONDS);
     requireWanted();
     if (leader == null) {
-      throw new IOException("none of them led within " + BOUND.toSeconds() + " s");
+      throw new IOException("no warm-up node became the leader within " + BOUND.toSeconds() + " s");
     }
     return leader;
   }

@@ -72,10 +72,10 @@ final class GroupFolder implements AutoCloseable {
       port.sync(folder);
     } catch (IOException e) {
       throw new IOException(
-          "Folder "
+          "Directory "
               + folder
-              + " cannot be used: its directory cannot be synced to disk, so that a vote or a log"
-              + " file could be lost in a power loss",
+              + " cannot be used: it cannot be synced to disk, so a vote or a log file could"
+              + " be lost in a power failure",
           e);
     }
     // The library has a lock of its own but takes it only after the check, which already repairs
@@ -84,7 +84,7 @@ final class GroupFolder implements AutoCloseable {
     try (DirectoryStream<Path> others = Files.newDirectoryStream(folder, this::isOtherGroup)) {
       for (Path other : others) {
         throw new IOException(
-            "Folder %s holds group %s, not %s"
+            "Directory %s contains Raft group %s, not %s"
                 .formatted(folder, other.getFileName(), group.getFileName()));
       }
     }

@@ -38,7 +38,10 @@ final class KeptVote {
     try {
       Files.createLink(next, file);
     } catch (UnsupportedOperationException | FileSystemException e) {
-      LOG.log(Level.DEBUG, "no link can be made here: a full disk can cost the vote", e);
+      LOG.log(
+          Level.DEBUG,
+          "cannot create a hard link here, so a full disk can destroy the stored vote",
+          e);
       // An older vote must not come back.
       Files.deleteIfExists(kept);
       requireWhole(file);
@@ -52,7 +55,9 @@ final class KeptVote {
   private static void requireWhole(Path file) throws IOException {
     if (!isWhole(file)) {
       throw new IOException(
-          "Term and vote are not in " + file + ": its disk was full, or failed, as they changed");
+          "The Raft term and vote are missing from "
+              + file
+              + ": the disk was full or failed while they were being updated");
     }
   }
 
@@ -63,7 +68,8 @@ final class KeptVote {
       return false;
     }
     Files.move(kept, file, StandardCopyOption.REPLACE_EXISTING, StandardCopyOption.ATOMIC_MOVE);
-    LOG.log(Level.INFO, "{0} was cut short by a full disk: goes on from the one before", file);
+    LOG.log(
+        Level.INFO, "{0} was truncated by a full disk; continuing from its previous version", file);
     return true;
   }
 

@@ -33,7 +33,7 @@ final class LeaderClasses {
     try {
       return names().stream().filter(LeaderClasses::load).count();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "No list of classes", e);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot read the list of classes to preload", e);
       return 0;
     }
   }
@@ -50,7 +50,7 @@ final class LeaderClasses {
     try {
       return Class.forName(name, true, LeaderClasses.class.getClassLoader()) != null;
     } catch (ClassNotFoundException | LinkageError e) {
-      LOG.log(System.Logger.Level.DEBUG, "Class {0} was not loaded: {1}", name, e);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot preload class {0}: {1}", name, e);
       return false;
     }
   }

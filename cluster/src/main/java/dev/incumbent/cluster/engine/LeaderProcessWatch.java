@@ -118,7 +118,7 @@ final class LeaderProcessWatch implements AutoCloseable {
         watch(next.get());
       }
     } catch (InterruptedException e) {
-      LOG.log(System.Logger.Level.DEBUG, "No leader is watched any more");
+      LOG.log(System.Logger.Level.DEBUG, "Stopped watching the leader's process");
     }
   }
 
@@ -150,7 +150,7 @@ final class LeaderProcessWatch implements AutoCloseable {
         watcher.onGone(this, watched);
       }
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "The line to {0} broke: {1}", watched.id(), e);
+      LOG.log(System.Logger.Level.DEBUG, "The connection to {0} was lost: {1}", watched.id(), e);
     }
     pauseAfter(System.nanoTime() - beganNanos, watched);
   }
@@ -196,7 +196,7 @@ final class LeaderProcessWatch implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "A socket did not close", e);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot close a socket", e);
     }
   }
 

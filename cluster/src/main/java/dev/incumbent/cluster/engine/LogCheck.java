@@ -62,7 +62,7 @@ final class LogCheck {
     }
     if (!Files.exists(folder.resolve(VOTE_FILE))) {
       throw new IOException(
-          "Folder %s has a log but no %s: this node's term and vote are lost"
+          "Directory %s has a log but no %s: this node's term and vote are lost"
               .formatted(folder, VOTE_FILE));
     }
     long expected = Math.min(segments.get(0).first(), snapshotIndex + 1);
@@ -134,11 +134,11 @@ final class LogCheck {
       if (!mayBeTorn) {
         throw damaged(segment, found);
       }
-      String torn = "its last entry (" + (found.lastIndex() + 1) + ") is torn";
+      String torn = "the last entry (" + (found.lastIndex() + 1) + ") is incomplete";
       cut(segment, found.damagedAt().getAsLong(), torn);
     }
     if (found.surplusAt().isPresent()) {
-      String replaced = "what follows its last entry (" + found.lastIndex() + ") was taken back";
+      String replaced = "the data after the last entry (" + found.lastIndex() + ") was rolled back";
       cut(segment, found.surplusAt().getAsLong(), replaced);
     }
     long promised = segment.last().orElse(found.lastIndex());
@@ -153,18 +153,19 @@ final class LogCheck {
   private static IOException damaged(Segment segment, SegmentScan.Result found) {
     String after =
         found.completeEntryAfter().isPresent()
-            ? "entry " + found.completeEntryAfter().getAsLong() + " behind it is complete"
-            : "it is not the newest file of the log";
+            ? "entry " + found.completeEntryAfter().getAsLong() + " after it is complete"
+            : "it is not the newest log file";
     return new IOException(
-        "Log file %s is damaged at byte %d, in entry %d; this is no torn end: %s"
-            .formatted(
-                segment.file(), found.damagedAt().getAsLong(), found.lastIndex() + 1, after));
+        "Log file %s is damaged at byte %d, in entry %d, and an interrupted write"
+            + " cannot be the cause: %s"
+                .formatted(
+                    segment.file(), found.damagedAt().getAsLong(), found.lastIndex() + 1, after));
   }
 
   private static void cut(Segment segment, long length, String why) throws IOException {
     LOG.log(
         System.Logger.Level.WARNING,
-        "Log file {0}: {1}, cut off at byte {2}",
+        "Log file {0}: {1}; truncated the file at byte {2}",
         segment.file(),
         why,
         Long.toString(length));

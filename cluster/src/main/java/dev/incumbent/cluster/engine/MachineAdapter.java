@@ -208,7 +208,8 @@ final class MachineAdapter extends BaseStateMachine {
     try {
       return getServer().join().getDivision(getGroupId()).getInfo().getCurrentTerm();
     } catch (IOException e) {
-      throw new IllegalStateException("a node without its group heard of a leader", e);
+      throw new IllegalStateException(
+          "a leader change was reported before the node had a Raft group", e);
     }
   }
 
@@ -227,7 +228,7 @@ final class MachineAdapter extends BaseStateMachine {
   /** At the end of the apply thread, whoever ended it. */
   @Override
   public void close() {
-    wiring.fail().accept(new IllegalStateException("the Raft node stopped by itself"));
+    wiring.fail().accept(new IllegalStateException("the Raft node stopped unexpectedly"));
   }
 
   /** The library's view of the snapshots; it never deletes any, {@link SnapshotWriter} does. */

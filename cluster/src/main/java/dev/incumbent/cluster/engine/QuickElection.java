@@ -68,7 +68,7 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
     }
     LOG.log(
         System.Logger.Level.DEBUG,
-        "Node {0} stands for election: leader {1} of term {2} refuses connections",
+        "Node {0} starts an election: leader {1} of term {2} refuses connections",
         node.getId(),
         gone.id(),
         Long.toString(gone.term()));
@@ -81,7 +81,10 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
     try {
       var unused = server.startLeaderElection(request);
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "It has to wait for the election timeout", e);
+      LOG.log(
+          System.Logger.Level.DEBUG,
+          "Cannot start an early election; waiting for the election timeout",
+          e);
     }
   }
 

@@ -263,12 +263,13 @@ public final class RaftEngine implements Engine {
       if (disk.hangs(parts.node(), System.nanoTime())) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "Node {0} leads, but its disk does not answer: any other one is to lead",
+            "Node {0} is the Raft leader, but its disk is not responding; transferring"
+                + " leadership to another node",
             nodeId());
         transfer(Optional.empty(), config.timings().requestTimeout(), new CompletableFuture<>());
       }
     } catch (RuntimeException | Error e) { // Or it would never be called again.
-      Daemon.report(LOG, "A look at the Raft node failed", e);
+      Daemon.report(LOG, "A periodic check of the Raft node failed", e);
     }
   }
 
@@ -286,7 +287,7 @@ public final class RaftEngine implements Engine {
 
   private void fail(Throwable why) {
     if (stopped.compareAndSet(false, true)) {
-      LOG.log(System.Logger.Level.DEBUG, "Node " + nodeId() + " stops", why);
+      LOG.log(System.Logger.Level.DEBUG, "Node " + nodeId() + " is stopping", why);
       events.failed(why);
       EngineThreads.factory(nodeId(), "fail").newThread(this::shutDown).start();
     }
@@ -311,7 +312,8 @@ public final class RaftEngine implements Engine {
       if (!isDoneInTime(ended)) {
         LOG.log(
             System.Logger.Level.WARNING,
-            "Node {0} is closed, but some of its threads do not end: its folder stays in use",
+            "Node {0} is closed, but some of its threads are still running, so its data"
+                + " directory remains in use",
             nodeId());
       }
     } finally {

@@ -70,7 +70,7 @@ final class ReceivedSnapshot {
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
       if (out.size() < part.getOffset()) {
         throw new IOException(
-            "%s has %d bytes, the next piece begins at %d"
+            "%s has %d bytes, but the next chunk starts at offset %d"
                 .formatted(file, out.size(), part.getOffset()));
       }
       out.truncate(part.getOffset()).position(part.getOffset());

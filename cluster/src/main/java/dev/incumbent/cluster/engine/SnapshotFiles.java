@@ -166,7 +166,7 @@ final class SnapshotFiles {
     try {
       return MessageDigest.getInstance("MD5");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("Every Java platform has MD5", e);
+      throw new IllegalStateException("MD5 is not available in this JVM", e);
     }
   }
 }

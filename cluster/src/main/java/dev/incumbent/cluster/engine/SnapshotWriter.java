@@ -169,7 +169,10 @@ final class SnapshotWriter {
       task.files().deleteAllButNewest(KEPT);
     } catch (IOException | RuntimeException | Error e) {
       if (!isAbandoned(task)) {
-        LOG.log(System.Logger.Level.DEBUG, "No snapshot at index " + task.at().getIndex(), e);
+        LOG.log(
+            System.Logger.Level.DEBUG,
+            "Cannot write a snapshot at index " + task.at().getIndex(),
+            e);
         events.snapshotFailed(e);
       }
       failed(task);

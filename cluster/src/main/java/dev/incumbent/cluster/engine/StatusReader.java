@@ -36,7 +36,7 @@ final class StatusReader {
         return readRunning();
       } catch (IllegalStateException e) {
         // The log was closed meanwhile.
-        LOG.log(System.Logger.Level.DEBUG, "The node stops", e);
+        LOG.log(System.Logger.Level.DEBUG, "The node is stopping", e);
       }
     }
     return new EngineStatus(
@@ -79,7 +79,7 @@ final class StatusReader {
           info.isLeaderReady() ? EngineStatus.Role.LEADER_READY : EngineStatus.Role.LEADER;
       case CANDIDATE -> EngineStatus.Role.CANDIDATE;
       case FOLLOWER, LISTENER -> EngineStatus.Role.FOLLOWER;
-      case UNRECOGNIZED -> throw new IllegalStateException("an unknown role");
+      case UNRECOGNIZED -> throw new IllegalStateException("unknown Raft role");
     };
   }
 

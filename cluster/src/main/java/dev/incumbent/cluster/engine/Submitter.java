@@ -60,7 +60,8 @@ final class Submitter {
   CompletionStage<SubmitOutcome> submit(byte[] entry) {
     if (entry.length > limits.maxEntryBytes()) {
       return refused(
-          "an entry of %d bytes: allowed are %d".formatted(entry.length, limits.maxEntryBytes()));
+          "an entry of %d bytes exceeds the limit of %d"
+              .formatted(entry.length, limits.maxEntryBytes()));
     }
     if (outstanding.incrementAndGet() > limits.maxOutstanding()) {
       outstanding.decrementAndGet();

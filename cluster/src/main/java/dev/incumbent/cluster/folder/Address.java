@@ -27,12 +27,13 @@ public record Address(String host, int port) implements Comparable<Address> {
   public static Address parse(String text) {
     Matcher parts = TEXT.matcher(text.toLowerCase(Locale.ROOT));
     if (!parts.matches()) {
-      throw new IllegalArgumentException("address '" + text + "' is malformed: allowed " + ALLOWED);
+      throw new IllegalArgumentException(
+          "address '" + text + "' is malformed: expected " + ALLOWED);
     }
     String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
     int port = Integer.parseInt(parts.group(3));
     if (port < 1 || port > MAX_PORT || host.length() > MAX_HOST_LENGTH) {
-      throw new IllegalArgumentException("address '" + text + "' is refused: allowed " + ALLOWED);
+      throw new IllegalArgumentException("address '" + text + "' is invalid: expected " + ALLOWED);
     }
     return new Address(host, port);
   }

@@ -78,8 +78,8 @@ public final class DataFolder implements AutoCloseable {
     if (!others.isEmpty()) {
       throw StartRefusals.folder(
           folder,
-          "has no file '" + IdentityFile.NAME + "' but has " + others,
-          "use an empty folder, or the whole folder of a node");
+          "has no file '" + IdentityFile.NAME + "' but contains " + others,
+          "use an empty directory, or the complete data directory of a node");
     }
     return Optional.empty();
   }
@@ -116,7 +116,7 @@ public final class DataFolder implements AutoCloseable {
 
   private static void requireUsable(Path folder, DurableFiles files) throws IOException {
     if (Files.exists(folder) && !Files.isDirectory(folder)) {
-      throw StartRefusals.folder(folder, "is not a directory", "name a directory");
+      throw StartRefusals.folder(folder, "is not a directory", "specify a directory");
     }
     try {
       files.makeDirectories(folder);
@@ -124,8 +124,8 @@ public final class DataFolder implements AutoCloseable {
     } catch (IOException e) {
       throw StartRefusals.folder(
           folder,
-          "cannot be made, or its file system cannot sync directories (" + e + ")",
-          "use a local file system that keeps what was synced through a power loss");
+          "cannot be created, or its file system cannot sync directories (" + e + ")",
+          "use a local file system on which synced data survives a power failure");
     }
   }
 
@@ -160,8 +160,8 @@ public final class DataFolder implements AutoCloseable {
     if (Files.exists(file)) {
       throw StartRefusals.folder(
           path,
-          "was refused before and stays so: " + Files.readString(file).strip(),
-          "give the node a new, empty folder as a new member");
+          "was rejected earlier and remains unusable: " + Files.readString(file).strip(),
+          "add the node as a new member with a new, empty data directory");
     }
   }
 
@@ -170,8 +170,8 @@ public final class DataFolder implements AutoCloseable {
     if (Files.exists(path.resolve(VOTER)) && !kept) {
       throw StartRefusals.folder(
           path,
-          "has lost what its node voted: '" + RAFT + "' is missing or empty",
-          "give the node a new, empty folder as a new member");
+          "has lost the node's votes, because '" + RAFT + "' is missing or empty",
+          "add the node as a new member with a new, empty data directory");
     }
   }
 
@@ -238,7 +238,7 @@ public final class DataFolder implements AutoCloseable {
   /** What writes while the node runs may come late: another one may have the folder by then. */
   private void requireOpen() throws IOException {
     if (closed) {
-      throw new IOException("data folder " + path + " was let go of");
+      throw new IOException("data directory " + path + " is already closed");
     }
   }
 
@@ -273,8 +273,8 @@ public final class DataFolder implements AutoCloseable {
           path,
           identity.group().isPresent()
               ? "belongs to cluster " + identity.group().orElseThrow().cluster()
-              : "has a backup already",
-          "restore into a new, empty folder: a cluster that has begun is never overwritten");
+              : "already contains a backup",
+          "restore into a new, empty directory; an existing cluster is never" + " overwritten");
     }
     files.replace(copy(), backup);
   }

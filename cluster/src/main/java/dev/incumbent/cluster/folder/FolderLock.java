@@ -83,7 +83,9 @@ public final class FolderLock implements AutoCloseable {
 
   private static RuntimeException inUse(Path folder, String by) {
     return StartRefusals.folder(
-        folder, "is in use " + by, "stop that node first, or give this one a folder of its own");
+        folder,
+        "is in use " + by,
+        "stop that node first, or give this node its own data directory");
   }
 
   @Override

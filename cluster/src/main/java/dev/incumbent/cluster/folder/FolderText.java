@@ -59,16 +59,16 @@ final class FolderText {
     int end = text.indexOf('\n');
     String first = end < 0 ? "" : text.substring(0, end);
     if (!first.matches(kind + " [0-9]{1,9}")) {
-      throw damaged("it does not begin with '" + kind + " " + version + "'");
+      throw damaged("it does not start with '" + kind + " " + version + "'");
     }
     String found = first.substring(kind.length() + 1);
     if (!found.equals(Integer.toString(version))) {
       throw StartRefusals.refusal(
-          "file " + file + " has format version " + found + ", which this program does not know",
+          "file " + file + " has format version " + found + ", which this release does not support",
           found,
-          "it knows version "
+          "it supports version "
               + version
-              + "; use the program that wrote the folder, or a newer one");
+              + "; use the release that wrote the data directory, or a newer one");
     }
   }
 
@@ -76,8 +76,8 @@ final class FolderText {
     return StartRefusals.refusal(
         "file " + file + " is damaged (" + how + ")",
         file.toString(),
-        "a node whose folder is damaged must not vote; give it a new, empty folder as a new"
-            + " member");
+        "a node with a damaged data directory must not vote; add it as a new member"
+            + " with a new, empty directory");
   }
 
   private static String checksum(String text) {

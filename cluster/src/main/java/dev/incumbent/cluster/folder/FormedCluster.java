@@ -61,7 +61,7 @@ public record FormedCluster(
     public Copy {
       if (!DIGEST.matcher(digest).matches()) {
         throw new IllegalArgumentException(
-            "digest '" + digest + "' is malformed: allowed 64 hexadecimal digits");
+            "digest '" + digest + "' is malformed: expected 64 hexadecimal digits");
       }
     }
 
@@ -74,7 +74,7 @@ public record FormedCluster(
   public FormedCluster {
     members = List.copyOf(members);
     if (members.size() % 2 == 0 || members.size() > MAX_MEMBERS) {
-      throw new IllegalArgumentException(members.size() + " members: allowed 1, 3, 5 or 7");
+      throw new IllegalArgumentException(members.size() + " members: expected 1, 3, 5 or 7");
     }
     TreeSet<RandomId> nodes = new TreeSet<>();
     TreeSet<Address> addresses = new TreeSet<>();
@@ -83,7 +83,7 @@ public record FormedCluster(
           || !addresses.add(member.front())
           || !addresses.add(member.raft())) {
         throw new IllegalArgumentException(
-            "member " + member + " has an id or an address that another use of it excludes");
+            "member " + member + " has an id or an address that is already in use");
       }
     }
   }

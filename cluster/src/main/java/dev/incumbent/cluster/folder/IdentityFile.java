@@ -91,7 +91,7 @@ final class IdentityFile {
             settings.withCopy(copy),
             lines.stream().map(IdentityFile::member).toList());
     if (group.member(node).isEmpty()) {
-      throw new IllegalArgumentException("its group does not list the node itself");
+      throw new IllegalArgumentException("its member list does not include this node");
     }
     return group;
   }

@@ -32,7 +32,7 @@ public record RandomId(long high, long low) implements Comparable<RandomId> {
   public static RandomId parse(String text) {
     if (!isText(text)) {
       throw new IllegalArgumentException(
-          "id '" + text + "' is malformed: allowed " + TEXT_LENGTH + " hexadecimal digits");
+          "id '" + text + "' is malformed: expected " + TEXT_LENGTH + " hexadecimal digits");
     }
     return new RandomId(
         Long.parseUnsignedLong(text, 0, TEXT_LENGTH / 2, 16),

@@ -27,6 +27,6 @@ public final class StartRefusals {
 
   /** A refusal of a data folder. */
   static RejectedException folder(Path folder, String problem, String remedy) {
-    return refusal("data folder " + folder + " " + problem, folder.toString(), remedy);
+    return refusal("data directory " + folder + " " + problem, folder.toString(), remedy);
   }
 }

@@ -68,7 +68,7 @@ public final class FrontServer implements AutoCloseable {
   static FrontServer start(Address listen, Services services, Keepalive keepalive) {
     InetSocketAddress address = new InetSocketAddress(listen.host(), listen.port());
     if (address.isUnresolved()) {
-      throw refusal(listen, "the host is unknown");
+      throw refusal(listen, "the host name cannot be resolved");
     }
     try {
       return new FrontServer(WireServer.start(address, services.byService(), keepalive));
@@ -79,9 +79,9 @@ public final class FrontServer implements AutoCloseable {
 
   private static RuntimeException refusal(Address listen, String why) {
     return StartRefusals.refusal(
-        "cannot listen at " + listen + ": " + why,
+        "cannot listen on " + listen + ": " + why,
         listen.toString(),
-        "stop what listens there, or name another address of this machine");
+        "stop the process that uses this address, or specify another address of this" + " machine");
   }
 
   /**

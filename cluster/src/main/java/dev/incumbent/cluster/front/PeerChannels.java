@@ -56,7 +56,7 @@ public final class PeerChannels implements PeerCalls, AutoCloseable {
 
   private static String why(Throwable error) {
     return error instanceof TimeoutException
-        ? "no answer within " + CALL_MILLIS + " ms"
+        ? "no response within " + CALL_MILLIS + " ms"
         : String.valueOf(error.getMessage());
   }
 

@@ -223,17 +223,21 @@ final class Formation {
   /** Why an answer does not go together with this node and those before it, empty if it does. */
   private String misfit(Address peer, NodeState answer, List<NodeState> before) {
     if (!answer.peers().equals(self.peers())) {
-      return "until all are given one list: " + differ(text(self), text(answer), peer);
+      return "until all nodes have the same peer list: " + differ(text(self), text(answer), peer);
     }
     if (!answer.settings().equals(self.settings())) {
-      return "until all have the same settings: "
+      return "until all nodes have the same settings: "
           + differ(self.settings(), answer.settings(), peer);
     }
     if (answer.member().equals(self.member())) {
-      return "because " + peer + " leads back to this node";
+      return "because " + peer + " points to this node itself";
     }
     return isAnothers(answer, before) || !answer.front().equals(peer)
-        ? "because " + peer + " answers as " + answer.member() + ", which is another's"
+        ? "because "
+            + peer
+            + " identifies itself as "
+            + answer.member()
+            + ", which belongs to another node"
         : "";
   }
 
@@ -258,21 +262,23 @@ final class Formation {
             .map(member -> "which lists the node at " + member.front() + " and " + member.raft())
             .or(
                 () ->
-                    group.memberAt(self.front()).map(m -> "which has node " + m.node() + " there"))
-            .orElse("which has no node there");
+                    group
+                        .memberAt(self.front())
+                        .map(m -> "which has node " + m.node() + " at this address"))
+            .orElse("which has no node at this address");
     return StartRefusals.failure(
         "node "
             + self.node()
             + " at "
             + self.front()
-            + " has a folder without a group, but "
+            + " has a data directory that belongs to no cluster, but "
             + peer.front()
             + " is in cluster "
             + group.cluster()
             + ", "
             + known,
         self.node().toString(),
-        "a node that forgot its votes must not vote; start it on its own folder, or form a new"
-            + " cluster from empty folders only");
+        "a node that has lost its votes must not vote; start it with its original"
+            + " data directory, or form a new cluster from empty directories only");
   }
 }

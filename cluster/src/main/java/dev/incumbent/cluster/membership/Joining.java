@@ -198,7 +198,7 @@ final class Joining {
     String why = reasons.isEmpty() ? "" : "; " + String.join("; ", reasons.values());
     return "waiting for a majority of "
         + String.join(", ", group.fronts().stream().map(Address::toString).toList())
-        + " to know of this start: "
+        + " to acknowledge this node's start: "
         + (vouching.size() + 1)
         + " of "
         + group.majority()
@@ -208,26 +208,27 @@ final class Joining {
   /** Why a node that has shown its peer a later mark does not run on this folder. */
   static Failure copy(FormedCluster.Member self, Address peer, RandomId lastShown) {
     return StartRefusals.failure(
-        "the data folder of node "
+        "the data directory of node "
             + self.node()
-            + " is a copy, or was put back from one: "
+            + " is a copy or was restored from one: "
             + peer
-            + " was shown mark "
+            + " has seen start marker "
             + lastShown
-            + " of its starts, which this folder lacks",
+            + ", which this directory does not contain",
         self.node().toString(),
-        "a node that forgot its votes must not vote; start it on its own, newest folder");
+        "a node that has lost its votes must not vote; start it with its own, most"
+            + " recent data directory");
   }
 
   private Failure otherCluster() {
     return StartRefusals.failure(
-        "the data folder of node "
+        "the data directory of node "
             + self.node()
             + " belongs to cluster "
             + group.cluster()
             + ", but "
             + String.join("; ", reasons.values()),
         group.cluster().toString(),
-        "start the node on the data folder that it had in that cluster");
+        "start the node with the data directory that it had in that cluster");
   }
 }

@@ -86,7 +86,7 @@ final class JoiningDriver implements Joining.Action.Cases {
     try {
       folder.refuseForEver(why.message());
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "cannot note in the data folder that it is refused", e);
+      LOG.log(Level.WARNING, "cannot record the rejection in the data directory", e);
       refusal.addSuppressed(e);
     }
     return refusal;

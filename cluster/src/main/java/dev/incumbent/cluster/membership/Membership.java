@@ -147,7 +147,7 @@ public final class Membership implements AutoCloseable {
   public CompletionStage<byte[]> answer(byte[] request) {
     CompletableFuture<byte[]> reply = new CompletableFuture<>();
     if (thread.waiting() >= MAX_WAITING) {
-      reply.completeExceptionally(new RejectedExecutionException("too many requests of peers"));
+      reply.completeExceptionally(new RejectedExecutionException("too many requests from peers"));
       return reply;
     }
     thread.execute(() -> answer(request, reply));
@@ -182,8 +182,8 @@ public final class Membership implements AutoCloseable {
     try {
       return answering.answer();
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "cannot write what a peer asked for", e);
-      return new FormReply.CannotVouch(false, "cannot write its data folder");
+      LOG.log(Level.WARNING, "cannot write to the data directory to answer a peer's request", e);
+      return new FormReply.CannotVouch(false, "cannot write to its data directory");
     }
   }
 

@@ -44,7 +44,7 @@ final class MembershipThread implements AutoCloseable {
     try {
       var unused = executor.schedule(() -> guard(task), nanos, TimeUnit.NANOSECONDS);
     } catch (RejectedExecutionException e) {
-      LOG.log(Level.DEBUG, "closed meanwhile", e);
+      LOG.log(Level.DEBUG, "already closed", e);
     }
   }
 

@@ -58,7 +58,7 @@ final class PeerAsking {
 
   private void fail(Address peer, String why, Runnable failed) {
     if (complaints.size() < MAX_COMPLAINTS && complaints.add(peer + " " + why)) {
-      LOG.log(Level.DEBUG, "{0} does not answer: {1}", peer, why);
+      LOG.log(Level.DEBUG, "{0} is not responding: {1}", peer, why);
     }
     failed.run();
   }

@@ -87,7 +87,7 @@ final class StartMarks {
       written = true;
       peers().forEach(this::show);
     } catch (IOException e) {
-      LOG.log(written ? Level.WARNING : Level.DEBUG, "cannot count on the mark of this start", e);
+      LOG.log(written ? Level.WARNING : Level.DEBUG, "cannot advance the start marker", e);
       written = false;
     }
   }
@@ -155,10 +155,13 @@ final class StartMarks {
       if (reply instanceof FormReply.Starts own
           && !own.starts().isEmpty()
           && register.vouch(peer.node(), own.starts(), true) instanceof FormReply.Copied) {
-        LOG.log(Level.ERROR, "the node at {0} runs on a copy of its data folder", peer.front());
+        LOG.log(
+            Level.ERROR,
+            "the node at {0} is running on a copy of its data directory",
+            peer.front());
       }
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "cannot note the start of node " + peer.node(), e);
+      LOG.log(Level.WARNING, "cannot record the start of node " + peer.node(), e);
     }
   }
 }

@@ -26,7 +26,8 @@ final class StartRegister {
   FormReply answer(FormRequest.Show show) throws IOException {
     Optional<FormReply> obstacle = obstacle(show.header(), show.node());
     if (obstacle.isPresent() || show.starts().isEmpty()) {
-      return obstacle.orElseGet(() -> new FormReply.CannotVouch(false, "no start was shown"));
+      return obstacle.orElseGet(
+          () -> new FormReply.CannotVouch(false, "the request has no start marker"));
     }
     RandomId self = folder.identity().node();
     if (show.node().equals(self)) {
@@ -89,13 +90,14 @@ final class StartRegister {
     RandomId own = starts.get(starts.size() - 1);
     return DataFolder.hasMark(List.of(own), newest)
         ? new FormReply.CannotVouch(
-            false, "an address of another node leads back to " + front() + " itself")
+            false, "the address of another node points to " + front() + " itself")
         : new FormReply.Copied(own);
   }
 
   private FormReply misled(RandomId meant) {
     return new FormReply.CannotVouch(
-        false, "the address of node " + meant + " leads to " + front() + ", which is another node");
+        false,
+        "the address of node " + meant + " points to " + front() + ", which is a different node");
   }
 
   /**

@@ -74,7 +74,7 @@ final class BackupPieces implements Iterator<Bytes> {
     try {
       while (!queue.offer(piece, RETRY_MILLIS, TimeUnit.MILLISECONDS)) {
         if (abandoned.get()) {
-          throw new IOException("nobody reads the backup any more");
+          throw new IOException("the client stopped reading the backup");
         }
       }
     } catch (InterruptedException e) {

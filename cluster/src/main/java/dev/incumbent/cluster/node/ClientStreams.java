@@ -43,7 +43,7 @@ final class ClientStreams implements StreamListener {
   private final Map<Long, WireStream> streams = new LinkedHashMap<>();
   private final Queue<WireStream> withoutRoom = new ArrayDeque<>();
   private Optional<HostDriver> host = Optional.empty();
-  private String notYet = "the node starts";
+  private String notYet = "the node is starting";
 
   ClientStreams(NodeLoop loop, Bounds bounds) {
     this.loop = loop;
@@ -67,7 +67,10 @@ final class ClientStreams implements StreamListener {
 
   private void open(WireStream stream) {
     if (host.isEmpty() || streams.size() >= bounds.streams()) {
-      String why = host.isEmpty() ? notYet : "the node has " + bounds.streams() + " streams";
+      String why =
+          host.isEmpty()
+              ? notYet
+              : "the node has reached its limit of " + bounds.streams() + " streams";
       refuse(stream, Failure.of(FailureCode.UNAVAILABLE, why));
       return;
     }
@@ -148,14 +151,14 @@ final class ClientStreams implements StreamListener {
       try {
         stream.send(WireFormat.encode(message));
       } catch (CodecException e) {
-        giveUp(stream, "what it is to be told is too long for one message: " + e.getMessage());
+        giveUp(stream, "the response is too large for one message: " + e.getMessage());
       }
     }
   }
 
   /** What else it says is dropped: a session that cannot be told what it holds must run out. */
   private void giveUp(WireStream stream, String why) {
-    REFUSALS.tell("a client's stream is ended: " + why);
+    REFUSALS.tell("closed a client's stream: " + why);
     stream.refuse(why);
     streams.remove(stream.id());
     loop.execute(() -> tell(new HostEvent.StreamClosed(stream.id(), false)));

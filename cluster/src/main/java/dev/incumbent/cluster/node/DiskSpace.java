@@ -78,7 +78,7 @@ final class DiskSpace implements AutoCloseable {
         probe(onFull);
       }
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "the disk does not tell its free space", e);
+      LOG.log(Level.DEBUG, "cannot determine the free disk space", e);
     }
   }
 
@@ -102,12 +102,12 @@ final class DiskSpace implements AutoCloseable {
     if (few && !before) {
       LOG.log(
           Level.WARNING,
-          "the disk of data folder {0} is nearly full, {1} MiB are left: a node stops when it"
-              + " cannot write",
+          "the disk of data directory {0} is nearly full ({1} MiB free); the node will"
+              + " stop if it cannot write",
           folder,
           Long.toString(bytes >> BITS_OF_MIB));
     } else if (before && !few) {
-      LOG.log(Level.INFO, "the disk of data folder {0} has room again", folder);
+      LOG.log(Level.INFO, "the disk of data directory {0} has enough free space again", folder);
     }
   }
 
@@ -116,9 +116,9 @@ final class DiskSpace implements AutoCloseable {
     for (Throwable cause = why; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException && saysFull(String.valueOf(cause.getMessage()))) {
         return StartRefusals.refusal(
-            "the disk of data folder " + folder + " is full (" + cause.getMessage() + ")",
+            "the disk of data directory " + folder + " is full (" + cause.getMessage() + ")",
             folder.toString(),
-            "make room on it, and start the node again on this folder");
+            "free some space, then restart the node with the same data directory");
       }
     }
     return why;

@@ -85,7 +85,7 @@ final class EngineBridge implements EngineListener {
 
   @Override
   public void onLeaderLost() {
-    LOG.log(Level.INFO, "leads no more");
+    LOG.log(Level.INFO, "no longer the Raft leader");
     host.tell(new HostEvent.LostLeadership());
   }
 
@@ -108,7 +108,7 @@ final class EngineBridge implements EngineListener {
 
   @Override
   public void onSnapshotFailed(Throwable why) {
-    LOG.log(Level.WARNING, "a snapshot could not be written; the log grows on", why);
+    LOG.log(Level.WARNING, "cannot write a snapshot; the log keeps growing", why);
     parts.status().counters().add("snapshots.failed", 1);
   }
 }

@@ -70,9 +70,9 @@ final class FolderCheck {
 
   private static RuntimeException unusable(NodeConfig config, String why) {
     return StartRefusals.refusal(
-        "data folder " + config.data() + " cannot be used: " + why,
+        "data directory " + config.data() + " cannot be used: " + why,
         config.data().toString(),
-        "name a folder that this process can read and write");
+        "specify a directory that this process can read and write");
   }
 
   private static void requireFits(NodeConfig config, NodeIdentity identity) {
@@ -85,11 +85,10 @@ final class FolderCheck {
 
   private static RuntimeException emptyFolder(NodeConfig config, String how) {
     return StartRefusals.refusal(
-        "data folder " + config.data() + " " + how,
+        "data directory " + config.data() + " " + how,
         config.data().toString(),
         "start every node of a new cluster with NodeConfig.bootstrap and the same"
-            + " NodeConfig.peers; a node that was a member before must be started on the folder that"
-            + " it had");
+            + " NodeConfig.peers; start an existing member with its original data directory");
   }
 
   private static void requireMember(NodeConfig config, NodeIdentity identity, FormedCluster group) {
@@ -99,7 +98,10 @@ final class FolderCheck {
     }
     requireSame(config, group);
     if (config.bootstrap()) {
-      LOG.log(Level.INFO, "bootstrap is ignored: the folder is of cluster {0}", group.cluster());
+      LOG.log(
+          Level.INFO,
+          "bootstrap is ignored: the data directory already belongs to cluster {0}",
+          group.cluster());
     }
   }
 
@@ -109,7 +111,8 @@ final class FolderCheck {
         group.memberAt(config.listen()).map(m -> ", which is node " + m.node()).orElse("");
     String message =
         String.format(
-            "data folder %s belongs to node %s at %s (Raft at %s), not to one at %s (Raft at %s)%s",
+            "data directory %s belongs to node %s at %s (Raft at %s), not to a node at"
+                + " %s (Raft at %s)%s",
             config.data(),
             member.node(),
             member.front(),
@@ -120,30 +123,31 @@ final class FolderCheck {
     return StartRefusals.refusal(
         message,
         config.listen().toString(),
-        "start each node at its own addresses on its own folder");
+        "start each node with its own addresses and its own data directory");
   }
 
   private static void requireSame(NodeConfig config, FormedCluster group) {
     List<Address> peers = List.copyOf(new TreeSet<>(config.peers()));
     if (!peers.isEmpty() && !peers.equals(group.fronts())) {
       throw StartRefusals.refusal(
-          "data folder "
+          "data directory "
               + config.data()
-              + " is of cluster "
+              + " belongs to cluster "
               + group.cluster()
               + " with the nodes "
               + group.fronts()
               + ", not "
               + peers,
           peers.toString(),
-          "the list that the cluster was formed with (NodeConfig.peers), or this cluster's own folder");
+          "use the peer list that the cluster was formed with (NodeConfig.peers), or"
+              + " the data directory of the intended cluster");
     }
     FormedCluster.Settings asked = settings(config.settings(), group.settings());
     if (!asked.equals(group.settings())) {
       throw StartRefusals.refusal(
           "cluster " + group.cluster() + " was formed with " + group.settings() + ", not " + asked,
           asked.toString(),
-          "leave them out, or say them as they were");
+          "omit these settings, or use the original values");
     }
   }
 

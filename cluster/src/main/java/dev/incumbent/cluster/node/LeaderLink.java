@@ -107,7 +107,8 @@ final class LeaderLink {
       pauseNanos = MIN_PAUSE_NANOS;
       listener.up(node());
     } else {
-      REFUSALS.tell(leader.front() + " does not answer as node " + node() + ": " + message);
+      REFUSALS.tell(
+          leader.front() + " does not identify itself as node " + node() + ": " + message);
       stream.ifPresent(WireStream::close);
     }
   }

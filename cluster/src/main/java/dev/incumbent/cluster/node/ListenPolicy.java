@@ -42,7 +42,7 @@ final class ListenPolicy {
     boolean beyond = false;
     for (InetAddress address : resolve(listen)) {
       if (address.isAnyLocalAddress()) {
-        throw refusal(listen, "is a wildcard", "one address of this machine");
+        throw refusal(listen, "is a wildcard", "a specific address of this machine");
       }
       if (!address.isLoopbackAddress()) {
         requirePrivate(listen, address);
@@ -62,8 +62,8 @@ final class ListenPolicy {
       return Optional.empty();
     }
     return Optional.of(
-        ("node %s listens at loopback, where %s cannot reach it: give this machine's address, or"
-                + " correct its name in /etc/hosts")
+        ("node %s listens on a loopback address, which %s cannot reach: specify this"
+                + " machine's network address, or correct its host name in /etc/hosts")
             .formatted(listen, elsewhere.get()));
   }
 
@@ -89,9 +89,10 @@ final class ListenPolicy {
       probe.bind(new InetSocketAddress(raft.host(), raft.port()));
     } catch (IOException e) {
       throw StartRefusals.refusal(
-          "cannot listen at " + raft + " for Raft: " + e.getMessage(),
+          "cannot listen on " + raft + " for Raft: " + e.getMessage(),
           raft.toString(),
-          "stop what listens there, or name another port of this machine (NodeConfig.raftPort)");
+          "stop the process that uses this port, or specify another port"
+              + " (NodeConfig.raftPort)");
     }
   }
 
@@ -99,14 +100,15 @@ final class ListenPolicy {
     if (!isPrivate(address)) {
       throw refusal(
           listen,
-          "is not private, and there is no transport security yet",
-          "loopback, or with NodeConfig.insecureNetwork one of " + PRIVATE);
+          "is not a private address, and the cluster has no transport security",
+          "a loopback address, or NodeConfig.insecureNetwork with an address in " + PRIVATE);
     }
     if (!insecureNetwork) {
       throw refusal(
           listen,
-          "is beyond loopback, and there is no transport security yet",
-          "loopback, or NodeConfig.insecureNetwork on a network where everybody may be served");
+          "is not a loopback address, and the cluster has no transport security",
+          "a loopback address, or NodeConfig.insecureNetwork on a network where every"
+              + " host is trusted");
     }
   }
 
@@ -114,7 +116,7 @@ final class ListenPolicy {
     try {
       return InetAddress.getAllByName(listen.host());
     } catch (UnknownHostException e) {
-      throw refusal(listen, "is of an unknown host", "an address of this machine");
+      throw refusal(listen, "cannot be resolved", "an address of this machine");
     }
   }
 
@@ -126,7 +128,7 @@ final class ListenPolicy {
   }
 
   private static RuntimeException refusal(Address listen, String why, String allowed) {
-    String message = "listen address " + listen + " " + why + ": allowed " + allowed;
+    String message = "listen address " + listen + " " + why + ": use " + allowed;
     return new RejectedException(
         new Failure(FailureCode.REJECTED, message, listen.toString(), allowed));
   }

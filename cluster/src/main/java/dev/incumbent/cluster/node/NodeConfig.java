@@ -63,15 +63,15 @@ public record NodeConfig(
     TreeSet<Address> distinct = new TreeSet<>(peers);
     if (distinct.size() < peers.size()) {
       throw new IllegalArgumentException(
-          "peer list " + text(peers) + " names an address twice: allowed each once");
+          "peer list " + text(peers) + " contains an address twice: list each node once");
     }
     if (!distinct.contains(listen)) {
       throw new IllegalArgumentException(
           "peer list "
               + text(peers)
-              + " lacks this node's own address "
+              + " does not contain this node's own address "
               + listen
-              + ": allowed a list of all nodes, written as each of them listens");
+              + ": list all nodes, each exactly as in its listen address");
     }
     requireSize(peers);
   }
@@ -82,13 +82,14 @@ public record NodeConfig(
       throw new IllegalArgumentException(
           "peer list "
               + text(peers)
-              + " has 2 nodes, which survive no crash (a majority of 2 is 2): allowed 1, 3, 5 or 7");
+              + " has 2 nodes, which cannot tolerate a failure (a majority of 2 is 2): use"
+              + " 1, 3, 5 or 7 nodes");
     }
     if (nodes % 2 == 0 || nodes > 7) {
       String why =
           nodes > 7
-              ? "more than 7 make each change slower and survive no more crashes than anybody needs"
-              : "an even number survives no more crashes than one node less";
+              ? "more than 7 slow down every write and add no useful fault tolerance"
+              : "an even number tolerates no more failures than one node fewer";
       throw new IllegalArgumentException(
           "peer list "
               + text(peers)
@@ -96,7 +97,7 @@ public record NodeConfig(
               + nodes
               + " nodes ("
               + why
-              + "): allowed 1, 3, 5 or 7");
+              + "): use 1, 3, 5 or 7 nodes");
     }
   }
 
@@ -183,7 +184,7 @@ public record NodeConfig(
       Address raft = listen.withPort(port);
       if (raft.equals(listen)) {
         throw new IllegalArgumentException(
-            "raft port " + port + " is the front port: allowed another one");
+            "raft port " + port + " is the same as the client port: use a different port");
       }
       return new NodeConfig(
           listen,

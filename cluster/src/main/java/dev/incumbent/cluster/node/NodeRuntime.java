@@ -87,8 +87,8 @@ final class NodeRuntime {
     if (insecure) {
       LOG.log(
           Level.INFO,
-          "{0} is beyond loopback, and there is no transport security: whoever reaches it or {1}"
-              + " can read, write, lead and vote",
+          "{0} is not a loopback address, and the cluster has no transport security:"
+              + " any host that can reach it or {1} can read, write, lead and vote",
           config.listen(),
           config.raft());
     }
@@ -192,7 +192,7 @@ final class NodeRuntime {
               : StartRefusals.refusal(
                   String.valueOf(e.getMessage()),
                   folder.path().toString(),
-                  "remove the cause and start the node again on this folder"));
+                  "fix the cause, then restart the node with the same data directory"));
     } catch (RuntimeException e) {
       fail(e);
     }
@@ -216,7 +216,7 @@ final class NodeRuntime {
   }
 
   private void logFailure(Throwable cause) {
-    String line = "node at " + config.listen() + " stops: " + cause.getMessage();
+    String line = "node at " + config.listen() + " is stopping: " + cause.getMessage();
     if (cause instanceof RejectedException) {
       LOG.log(Level.ERROR, line);
     } else {
@@ -239,7 +239,7 @@ final class NodeRuntime {
     try {
       stopped.get(CLOSE_BOUND_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.log(Level.DEBUG, "closed after a failure, or late", e);
+      LOG.log(Level.DEBUG, "the node closed after a failure, or did not close in time", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -249,7 +249,7 @@ final class NodeRuntime {
     try {
       membership.leave().toCompletableFuture().get(LEAVE_MILLIS, TimeUnit.MILLISECONDS);
     } catch (ExecutionException | TimeoutException e) {
-      LOG.log(Level.DEBUG, "not all peers said how far they are", e);
+      LOG.log(Level.DEBUG, "not all peers reported their log position", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
@@ -261,7 +261,9 @@ final class NodeRuntime {
     if (leads && members().size() > 1) {
       boolean done =
           running.transferLeadership(Optional.empty(), TRANSFER_BOUND).toCompletableFuture().join();
-      LOG.log(Level.INFO, done ? "handed Raft leadership over" : "nobody took Raft leadership");
+      LOG.log(
+          Level.INFO,
+          done ? "transferred Raft leadership" : "no other node took over Raft leadership");
     }
   }
 
@@ -295,7 +297,7 @@ final class NodeRuntime {
     try {
       folder.close();
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "cannot let go of the data folder", e);
+      LOG.log(Level.WARNING, "cannot release the data directory", e);
     }
   }
 
@@ -379,9 +381,10 @@ final class NodeRuntime {
         // A library that does without it.
       } catch (LinkageError e) {
         throw StartRefusals.refusal(
-            "this JVM denies sun.misc.Unsafe, without which a node cannot elect",
+            "this JVM denies access to sun.misc.Unsafe, which a node requires for Raft"
+                + " elections",
             System.getProperty("java.vm.version", ""),
-            "start it with --sun-misc-unsafe-memory-access=allow");
+            "start the JVM with --sun-misc-unsafe-memory-access=allow");
       }
     }
   }

@@ -88,9 +88,9 @@ final class NodeWarmUp {
       var unused = HostRehearsal.run();
       election.run();
     } catch (IOException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "this node did not practise to lead", e);
+      LOG.log(Level.DEBUG, "the warm-up failed", e);
     } catch (InterruptedException e) {
-      LOG.log(Level.DEBUG, "this node was told to stop practising", e);
+      LOG.log(Level.DEBUG, "the warm-up was interrupted", e);
     }
   }
 
@@ -138,7 +138,7 @@ final class NodeWarmUp {
               System::currentTimeMillis,
               new NodeCounters(),
               () -> {
-                throw new IllegalStateException("nobody asks for it");
+                throw new IllegalStateException("not used during the warm-up");
               },
               state -> Collections.emptyIterator());
       HostConfig config = new HostConfig(NAME, NAME, WireFormat.VERSION, HostLimits.defaults());

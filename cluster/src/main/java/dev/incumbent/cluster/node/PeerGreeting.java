@@ -23,7 +23,10 @@ record PeerGreeting(FormedCluster group, FormedCluster.Member self) {
   Optional<String> stranger(PeerMessage.Hello hello) {
     if (hello.formatVersion() != WireFormat.VERSION) {
       return Optional.of(
-          "format version " + hello.formatVersion() + ": this node knows " + WireFormat.VERSION);
+          "format version "
+              + hello.formatVersion()
+              + " is not supported: this node supports "
+              + WireFormat.VERSION);
     }
     String me = self.node().toString();
     boolean peer =
@@ -35,7 +38,7 @@ record PeerGreeting(FormedCluster group, FormedCluster.Member self) {
     return peer
         ? Optional.empty()
         : Optional.of(
-            "node %s of %s looks for node %s and has met node %s of %s"
+            "node %s of %s expected node %s, but reached node %s of %s"
                 .formatted(
                     hello.node(),
                     clusterOf(hello.cluster(), hello.formation()),
@@ -47,6 +50,6 @@ record PeerGreeting(FormedCluster group, FormedCluster.Member self) {
   private static String clusterOf(String cluster, String formation) {
     return "cluster "
         + cluster
-        + (formation.equals(cluster) ? "" : " as formed anew: " + formation);
+        + (formation.equals(cluster) ? "" : " (formation " + formation + ")");
   }
 }

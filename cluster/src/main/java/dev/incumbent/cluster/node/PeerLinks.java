@@ -163,7 +163,7 @@ final class PeerLinks implements StreamListener {
   }
 
   private static void refuse(WireStream stream, String why) {
-    REFUSALS.tell("a peer's stream is refused: " + why);
+    REFUSALS.tell("rejected a peer's stream: " + why);
     stream.refuse(why);
   }
 

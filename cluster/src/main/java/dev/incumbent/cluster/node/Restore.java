@@ -78,7 +78,7 @@ public final class Restore {
       throw StartRefusals.refusal(
           "backup " + backup + " cannot be restored to " + data + ": " + reason(e),
           backup.toString(),
-          "name a backup that this process can read, and a folder that it can write");
+          "specify a backup that this process can read and a directory that it can" + " write to");
     }
   }
 
@@ -112,7 +112,7 @@ public final class Restore {
 
   private static String reason(IOException failed) {
     return failed instanceof NoSuchFileException missing
-        ? "there is no " + missing.getFile()
+        ? missing.getFile() + " does not exist"
         : String.valueOf(failed.getMessage());
   }
 
@@ -156,9 +156,11 @@ public final class Restore {
     try {
       if (!Files.exists(copy) || !digest(copy).equals(expected.get().digest())) {
         throw StartRefusals.refusal(
-            "data folder " + folder.path() + " has lost the backup that its cluster goes on from",
+            "data directory "
+                + folder.path()
+                + " is missing the backup that its cluster was restored from",
             copy.toString(),
-            "put " + expected.get() + " back there as '" + copy.getFileName() + "'");
+            "copy " + expected.get() + " into that directory as '" + copy.getFileName() + "'");
       }
       try (InputStream in = Files.newInputStream(copy)) {
         return read(copy, in, config).restored();
@@ -170,7 +172,7 @@ public final class Restore {
 
   private static RuntimeException unreadable(Path copy, IOException why) {
     return StartRefusals.refusal(
-        "backup " + copy + " cannot be read: " + why, copy.toString(), "repair the data folder");
+        "backup " + copy + " cannot be read: " + why, copy.toString(), "repair the data directory");
   }
 
   private static Backup read(Path file, InputStream in, StateConfig config) throws IOException {
@@ -178,9 +180,9 @@ public final class Restore {
       return Backup.read(new BufferedInputStream(in), config);
     } catch (CodecException e) {
       throw StartRefusals.refusal(
-          "file " + file + " is not a whole, unchanged backup: " + e.getMessage(),
+          "file " + file + " is not a complete, unmodified backup: " + e.getMessage(),
           file.toString(),
-          "a file that 'incumbent backup' wrote");
+          "use a file written by 'incumbent backup'");
     }
   }
 
@@ -188,9 +190,9 @@ public final class Restore {
     String cluster = backup.origin().cluster();
     if (!RandomId.isText(cluster)) {
       throw StartRefusals.refusal(
-          "file " + file + " is of a cluster '" + cluster + "' that is none of ours",
+          "file " + file + " has an invalid cluster id '" + cluster + "'",
           file.toString(),
-          "a file that 'incumbent backup' wrote");
+          "use a file written by 'incumbent backup'");
     }
     return RandomId.parse(cluster);
   }
@@ -200,7 +202,7 @@ public final class Restore {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
     try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
       in.transferTo(OutputStream.nullOutputStream());

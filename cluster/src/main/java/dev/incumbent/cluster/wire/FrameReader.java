@@ -73,7 +73,7 @@ final class FrameReader {
       throw new IOException(
           (isFirst ? "a first message of " : "a message of ")
               + announced
-              + " bytes: allowed at most "
+              + " bytes exceeds the limit of "
               + most);
     }
     return announced;

@@ -10,7 +10,7 @@ public record ProtocolVersions(int lowest, int highest) {
   public ProtocolVersions {
     if (lowest < 0 || lowest > highest) {
       throw new IllegalArgumentException(
-          "versions " + lowest + " to " + highest + ": none is left");
+          "the version range " + lowest + " to " + highest + " is empty");
     }
   }
 

@@ -70,7 +70,7 @@ final class SocketConnection implements WireLoop.Watched {
     ByteBuffer in = loop.buffer();
     int bytes = channel.read(in);
     if (bytes < 0) {
-      stream.lost(true, "the other side closed the connection");
+      stream.lost(true, "the remote side closed the connection");
       return;
     }
     heardNanos = System.nanoTime();
@@ -92,14 +92,14 @@ final class SocketConnection implements WireLoop.Watched {
       held = Optional.of(ByteBuffer.allocate(in.remaining()).put(in).flip());
       key.interestOpsAnd(~SelectionKey.OP_READ);
     } catch (IOException e) {
-      REFUSALS.tell("a connection with " + other + " is refused: " + e.getMessage());
+      REFUSALS.tell("rejected a connection with " + other + ": " + e.getMessage());
       stream.refuse(String.valueOf(e.getMessage()));
     }
   }
 
   private void take(WireFrame frame) throws IOException {
     if (frame.kind() == WireFrame.Kind.END && frame.body().length > 0) {
-      REFUSALS.tell(other + " refuses a connection of this process: " + frame.text());
+      REFUSALS.tell(other + " rejected a connection from this process: " + frame.text());
     }
     stream.take(frame);
   }
@@ -133,7 +133,7 @@ final class SocketConnection implements WireLoop.Watched {
       heardNanos = nanos;
     } else if (askedNanos.isPresent()) {
       if (nanos - askedNanos.getAsLong() >= loop.keepalive().timeout().toNanos()) {
-        stream.lost(false, "the other side was silent");
+        stream.lost(false, "the remote side stopped responding");
       }
     } else if (nanos - heardNanos >= loop.keepalive().idle().toNanos()) {
       askedNanos = OptionalLong.of(nanos);

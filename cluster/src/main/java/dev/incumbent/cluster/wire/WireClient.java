@@ -111,7 +111,7 @@ public final class WireClient implements AutoCloseable {
   private static InetSocketAddress address(String host, int port) throws IOException {
     InetSocketAddress address = new InetSocketAddress(host, port);
     if (address.isUnresolved()) {
-      throw new IOException("the host is unknown");
+      throw new IOException("the host name cannot be resolved");
     }
     return address;
   }
@@ -122,7 +122,7 @@ public final class WireClient implements AutoCloseable {
    */
   private static void requireAnother(SocketChannel channel) throws IOException {
     if (channel.getLocalAddress().equals(channel.getRemoteAddress())) {
-      throw new IOException("nobody listens");
+      throw new IOException("nothing is listening on that port");
     }
   }
 

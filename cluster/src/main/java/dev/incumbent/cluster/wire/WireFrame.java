@@ -49,7 +49,7 @@ final class WireFrame {
         return kind;
       }
     }
-    throw new IOException("a frame of kind " + number + ": known are 0 to " + Kind.END.number);
+    throw new IOException("unknown frame kind " + number + ": expected 0 to " + Kind.END.number);
   }
 
   static ByteBuffer bytes(Kind kind, byte[] body) {
@@ -98,7 +98,7 @@ final class WireFrame {
     if (kind != Kind.HELLO
         || body.length < length + 2
         || !Arrays.equals(body, 0, length, MAGIC, 0, length)) {
-      throw new IOException("the connection does not begin with a hello");
+      throw new IOException("the connection does not start with a hello frame");
     }
     WireService service = WireService.of(body[length + 1]);
     int lowest = Byte.toUnsignedInt(body[length]);
@@ -106,7 +106,7 @@ final class WireFrame {
     if (lowest > highest
         || service.versions().common(new ProtocolVersions(lowest, highest)).isEmpty()) {
       throw new IOException(
-          "wire version %s of %s: this node speaks %s"
+          "wire version %s of %s is not supported: this node supports %s"
               .formatted(
                   lowest >= highest ? lowest : lowest + " to " + highest,
                   service,

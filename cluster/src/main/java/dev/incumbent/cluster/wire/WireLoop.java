@@ -62,7 +62,7 @@ final class WireLoop implements Closeable {
     try {
       this.selector = Selector.open();
     } catch (IOException e) {
-      throw new UncheckedIOException("no connections can be watched", e);
+      throw new UncheckedIOException("cannot open a selector for connections", e);
     }
     this.thread = Daemon.thread(name, Daemon.lasting(this::run));
   }
@@ -116,7 +116,7 @@ final class WireLoop implements Closeable {
         selector.select(
             WireLoop::tellReady, leavesNanos.isPresent() ? LEAVING_MILLIS : periodMillis);
       } catch (IOException e) {
-        LOG.log(Level.ERROR, "connections can no longer be watched", e);
+        LOG.log(Level.ERROR, "the selector failed; connections can no longer be served", e);
         closed = true;
       }
       if (now - looked >= TimeUnit.MILLISECONDS.toNanos(periodMillis)) {
@@ -141,7 +141,7 @@ final class WireLoop implements Closeable {
     } catch (IOException e) {
       watched.lost(true, String.valueOf(e.getMessage()));
     } catch (RuntimeException | Error e) {
-      Daemon.report(LOG, "a connection is ended by a fault of ours", e);
+      Daemon.report(LOG, "closed a connection because of an internal error", e);
       watched.lost(false, e.toString());
     }
   }
@@ -166,12 +166,12 @@ final class WireLoop implements Closeable {
     }
     ended = true;
     runTasks(); // Connections that were just made are ended with the others.
-    all().forEach(watched -> watched.lost(false, "this side was closed"));
+    all().forEach(watched -> watched.lost(false, "the connection was closed locally"));
     runTasks();
     try {
       selector.close();
     } catch (IOException e) {
-      LOG.log(Level.DEBUG, "the selector was not closed", e);
+      LOG.log(Level.DEBUG, "cannot close the selector", e);
     }
   }
 

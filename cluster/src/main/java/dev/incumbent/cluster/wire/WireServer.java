@@ -74,7 +74,7 @@ public final class WireServer implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      LOG.log(Level.WARNING, "the port was not closed", e);
+      LOG.log(Level.WARNING, "cannot close the listening socket", e);
     }
     loop.leave(bound.toNanos());
     loop.awaitClosed(bound.toMillis() + CLOSE_MILLIS);
@@ -112,7 +112,7 @@ public final class WireServer implements AutoCloseable {
     @Override
     public void lost(boolean byOtherSide, String why) {
       if (key.isValid()) {
-        LOG.log(Level.WARNING, "a connection was not taken in: {0}", why);
+        LOG.log(Level.WARNING, "cannot accept a connection: {0}", why);
         key.interestOps(0);
       }
     }

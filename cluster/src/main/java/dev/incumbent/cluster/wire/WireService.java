@@ -42,6 +42,6 @@ public enum WireService {
         return service;
       }
     }
-    throw new IOException("service " + number + " is unknown: known are 1 to " + FORM.number);
+    throw new IOException("unknown service " + number + ": expected 1 to " + FORM.number);
   }
 }

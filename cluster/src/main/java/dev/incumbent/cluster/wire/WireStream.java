@@ -57,7 +57,8 @@ public final class WireStream {
             limits,
             Optional.of(owner),
             asked -> {
-              throw new IllegalStateException("the other side opens " + asked + " backwards");
+              throw new IllegalStateException(
+                  "the remote side tried to open " + asked + " on an outgoing connection");
             });
     stream.put(WireFrame.hello(service));
     return stream;
@@ -90,7 +91,7 @@ public final class WireStream {
     }
     if (!outbox.hasRoomFor(frame)) {
       refuse(
-          "the reader is %d bytes behind: allowed %d"
+          "the reader is %d bytes behind, and the limit is %d"
               .formatted(outbox.bytes(), WriteQueue.MAX_QUEUED_BYTES));
       return;
     }
@@ -122,7 +123,7 @@ public final class WireStream {
 
   /** Ends the stream after what was sent on it. */
   public void close() {
-    end(false, "this side ended the stream", "");
+    end(false, "the stream was closed locally", "");
   }
 
   /** Ends the stream and tells the other side why; what waits to be sent is dropped. */
@@ -237,8 +238,9 @@ public final class WireStream {
       }
       case PING -> send(WireFrame.bytes(WireFrame.Kind.PONG, EMPTY));
       case PONG -> {}
-      case END -> lost(true, frame.body().length == 0 ? "the other side ended it" : frame.text());
-      case HELLO -> throw new IOException("a second hello");
+      case END ->
+          lost(true, frame.body().length == 0 ? "the remote side closed the stream" : frame.text());
+      case HELLO -> throw new IOException("received a second hello frame");
     }
   }
 }

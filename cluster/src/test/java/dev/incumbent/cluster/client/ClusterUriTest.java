@@ -43,7 +43,7 @@ class ClusterUriTest {
     assertThatThrownBy(() -> ClusterUri.addresses(URI.create(uri)))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(uri)
-        .hasMessageContaining("allowed");
+        .hasMessageContaining("expected");
   }
 
   @Test
@@ -55,7 +55,7 @@ class ClusterUriTest {
         .isFalse();
     assertThatThrownBy(() -> ClusterUri.watchesWallClock(URI.create("incumbent://a:1?x=y")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("its only setting is wall-clock=")
+        .hasMessageContaining("the only supported parameter is wall-clock=")
         .hasMessageNotContaining("x=y");
   }
 }

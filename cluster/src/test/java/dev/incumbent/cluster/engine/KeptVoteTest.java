@@ -51,7 +51,7 @@ final class KeptVoteTest {
   void s8_refusesToKeepAVoteThatIsNotWhole() throws IOException {
     replace("votedFor=b\n");
 
-    assertThatThrownBy(() -> KeptVote.keep(vote)).hasMessageContaining("its disk was full");
+    assertThatThrownBy(() -> KeptVote.keep(vote)).hasMessageContaining("the disk was full");
     assertThat(KeptVote.restore(vote)).isTrue();
     assertThat(vote).hasContent(FIRST);
   }

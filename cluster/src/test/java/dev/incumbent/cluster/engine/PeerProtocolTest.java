@@ -40,26 +40,26 @@ class PeerProtocolTest {
   @Test
   void refusesAnotherVersionByName() throws IOException {
     assertThat(said(HexFormat.of().parseHex(HELLO_OF_VERSION_1)))
-        .contains("peer protocol version 1: this node speaks 3");
+        .contains("peer protocol version 1 is not supported: this node supports 3");
   }
 
   @Test
   void refusesANodeThatLooksForAnother() throws IOException {
     assertThat(said(hello(PAIR.formatted(N1, N2))))
-        .contains("node n1 of formation 00000000000012340000000000005678 looks for node n2")
-        .contains("has met node n1");
+        .contains("node n1 of formation 00000000000012340000000000005678 expected node n2")
+        .contains("but reached node n1");
   }
 
   @Test
   void refusesANodeOfAnotherFormation() throws IOException {
     assertThat(said(hello(PAIR.replace("5678", "5679").formatted(N2, N1))))
-        .contains("node n2 of formation 00000000000012340000000000005679 looks for node n1");
+        .contains("node n2 of formation 00000000000012340000000000005679 expected node n1");
   }
 
   /** As when a peer's name leads here for a moment. */
   @Test
   void refusesItself() throws IOException {
-    assertThat(said(hello(PAIR.formatted(N1, N1)))).contains("has met node n1");
+    assertThat(said(hello(PAIR.formatted(N1, N1)))).contains("but reached node n1");
   }
 
   private static byte[] hello(String pair) {
@@ -68,7 +68,7 @@ class PeerProtocolTest {
 
   @Test
   void refusesWhoeverDoesNotSayHello() throws IOException {
-    assertThat(said(frame(2, new byte[40]))).contains("does not begin with a hello");
+    assertThat(said(frame(2, new byte[40]))).contains("does not start with a hello");
   }
 
   @Test

@@ -54,7 +54,7 @@ class ReceivedSnapshotTest {
     received.add(piece(FIRST, 0, "a", false));
     assertThatThrownBy(() -> received.add(piece(FIRST, 2, "cd", true)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("has 1 bytes, the next piece begins at 2");
+        .hasMessageContaining("has 1 bytes, but the next chunk starts at offset 2");
   }
 
   @Test

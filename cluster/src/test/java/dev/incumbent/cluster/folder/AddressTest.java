@@ -37,6 +37,6 @@ class AddressTest {
     assertThatThrownBy(() -> Address.parse(text))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("'" + text + "'")
-        .hasMessageContaining("allowed");
+        .hasMessageContaining("expected");
   }
 }

@@ -273,6 +273,6 @@ class DataFolderTest {
     Files.delete(vote);
     assertThatThrownBy(this::open)
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("voted");
+        .hasMessageContaining("lost the node's votes");
   }
 }

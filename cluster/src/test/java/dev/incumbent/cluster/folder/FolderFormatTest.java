@@ -163,7 +163,7 @@ class FolderFormatTest {
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining(path().resolve(file).toString())
         .hasMessageContaining("format version 3")
-        .hasMessageContaining("knows version " + newest);
+        .hasMessageContaining("supports version " + newest);
   }
 
   @ParameterizedTest

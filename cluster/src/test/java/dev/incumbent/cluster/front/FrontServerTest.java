@@ -202,7 +202,7 @@ class FrontServerTest {
       stream.close();
       stream.send(new byte[] {2});
       assertThat(take(sessions.closed)).isEqualTo("by us");
-      assertThat(caller.whyClosed()).isEqualTo("the other side ended it");
+      assertThat(caller.whyClosed()).isEqualTo("the remote side closed the stream");
       assertThat(caller.received).hasSize(1);
     }
   }
@@ -283,7 +283,7 @@ class FrontServerTest {
       }
       assertThat(take(sessions.closed)).isEqualTo("by us");
       caller.consume(sent);
-      assertThat(caller.whyClosed()).contains("allowed 8388608");
+      assertThat(caller.whyClosed()).contains("the limit is 8388608");
     }
   }
 
@@ -305,7 +305,7 @@ class FrontServerTest {
       stranger.getOutputStream().write(words.getBytes(StandardCharsets.ISO_8859_1));
       stranger.setSoTimeout(10_000);
       assertThat(new String(stranger.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
-          .containsAnyOf("allowed at most", "does not begin with a hello", "wire version 2");
+          .containsAnyOf("exceeds the limit", "does not start with a hello", "wire version 2");
       assertThat(sessions.opened).isEmpty();
     }
   }
@@ -332,7 +332,7 @@ class FrontServerTest {
       node.setSoTimeout(10_000);
       assertThat(new String(node.getInputStream().readAllBytes(), StandardCharsets.ISO_8859_1))
           .contains("wire version 1 of ")
-          .contains("this node speaks 2");
+          .contains("this node supports 2");
     }
   }
 

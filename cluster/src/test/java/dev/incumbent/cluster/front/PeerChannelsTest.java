@@ -59,7 +59,7 @@ class PeerChannelsTest {
       assertThat(call(peers, Ports.free(1).get(0), new byte[] {1, 1}))
           .startsWith("cannot connect to");
       assertThat(call(peers, silent.port(), new byte[] {1, 1}))
-          .isEqualTo("no answer within 1000 ms");
+          .isEqualTo("no response within 1000 ms");
     }
   }
 
@@ -77,7 +77,8 @@ class PeerChannelsTest {
                 }
               });
       assertThat(why.get(BOUND_SECONDS, TimeUnit.SECONDS))
-          .isEqualTo("cannot connect to no-such-host.invalid:7480: the host is unknown");
+          .isEqualTo(
+              "cannot connect to no-such-host.invalid:7480: the host name cannot be resolved");
       assertThat(stream.why()).isNotEmpty();
     }
   }

@@ -166,7 +166,7 @@ class FormationTest {
     decider.answered(front(1), empty(1, 3));
     List<Action> last = decider.answered(front(2), empty(1, 3));
     assertThat(written(last)).isEmpty();
-    assertThat(said(last)).contains("another's");
+    assertThat(said(last)).contains("belongs to another node");
   }
 
   @Test
@@ -176,7 +176,7 @@ class FormationTest {
     decider.answered(front(1), empty(1, 3));
     List<Action> last = decider.answered(front(2), empty(0, 3));
     assertThat(written(last)).isEmpty();
-    assertThat(said(last)).contains(front(2) + " leads back to this node");
+    assertThat(said(last)).contains(front(2) + " points to this node itself");
   }
 
   @Test

@@ -191,7 +191,7 @@ class MembershipTest {
     stop(2);
     assertThatThrownBy(() -> start(2))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("refused before");
+        .hasMessageContaining("rejected earlier");
     delete(path(2));
     copy(temporary.resolve("newest"), path(2));
     get(start(2));
@@ -283,7 +283,7 @@ class MembershipTest {
     var unused = start(1);
     assertCopy(running);
     stop(0);
-    assertThatThrownBy(() -> start(0)).hasMessageContaining("refused before");
+    assertThatThrownBy(() -> start(0)).hasMessageContaining("rejected earlier");
   }
 
   private static byte[] lookingOnly(byte[] request) {
@@ -342,7 +342,7 @@ class MembershipTest {
         .isInstanceOfSatisfying(
             FormReply.CannotVouch.class,
             cannot ->
-                assertThat(cannot.why()).contains(Nodes.front(0) + ", which is another node"));
+                assertThat(cannot.why()).contains(Nodes.front(0) + ", which is a different node"));
     assertThat(answer(1, asNodeTwo)).isEqualTo(new FormReply.Vouched());
   }
 

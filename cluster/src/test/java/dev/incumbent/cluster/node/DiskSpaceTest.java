@@ -61,7 +61,8 @@ final class DiskSpaceTest {
     Throwable why = disk.explain(new UncheckedIOException((IOException) failures.get(0)));
     assertThat(why)
         .isInstanceOf(RejectedException.class)
-        .hasMessageContainingAll("disk of data folder " + folder + " is full", "make room");
+        .hasMessageContainingAll(
+            "disk of data directory " + folder + " is full", "free some space");
     assertThat(Files.exists(full)).isTrue();
   }
 

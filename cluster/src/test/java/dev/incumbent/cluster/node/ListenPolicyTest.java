@@ -62,7 +62,7 @@ class ListenPolicyTest {
   void refusesAnUnknownHost(String host) {
     assertThatThrownBy(() -> SECURE.requireAllowed(Address.parse(host + ":1")))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("unknown host");
+        .hasMessageContaining("cannot be resolved");
   }
 
   @ParameterizedTest

@@ -45,8 +45,8 @@ class NodeConfigTest {
     assertThatThrownBy(() -> builder().peers(peers(2)).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("127.0.0.1:7480,127.0.0.1:7481")
-        .hasMessageContaining("survive no crash")
-        .hasMessageContaining("allowed 1, 3, 5 or 7");
+        .hasMessageContaining("cannot tolerate a failure")
+        .hasMessageContaining("use 1, 3, 5 or 7");
   }
 
   @ParameterizedTest
@@ -55,14 +55,14 @@ class NodeConfigTest {
     assertThatThrownBy(() -> builder().peers(peers(count)).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(count + " nodes (")
-        .hasMessageContaining("allowed 1, 3, 5 or 7");
+        .hasMessageContaining("use 1, 3, 5 or 7");
   }
 
   @Test
   void refusesAListThatLacksTheNodeItself() {
     assertThatThrownBy(() -> builder().peers("127.0.0.1:1", "127.0.0.1:2", "127.0.0.1:3").build())
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("lacks this node's own address 127.0.0.1:7480");
+        .hasMessageContaining("does not contain this node's own address 127.0.0.1:7480");
   }
 
   @Test

@@ -83,7 +83,8 @@ class OneNodeTest {
         client.sendBytes(message);
         assertThat(client.await(ServerMessage.Refused.class).failure().message())
             .contains("format 7 is unknown");
-        assertThat(client.closed.get(20, TimeUnit.SECONDS)).isEqualTo("the other side ended it");
+        assertThat(client.closed.get(20, TimeUnit.SECONDS))
+            .isEqualTo("the remote side closed the stream");
       }
     }
   }
@@ -118,7 +119,8 @@ class OneNodeTest {
         node.close();
         assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(5));
         client.await(ServerMessage.Moving.class);
-        assertThat(client.closed.get(20, TimeUnit.SECONDS)).isEqualTo("the other side ended it");
+        assertThat(client.closed.get(20, TimeUnit.SECONDS))
+            .isEqualTo("the remote side closed the stream");
         assertThat(node.stopped().toCompletableFuture()).isCompleted();
         node.close();
       }

@@ -120,7 +120,7 @@ class RestoreTest {
       Restore.prepare(backup, running.folder(0));
       assertThatThrownBy(() -> Restore.prepare(backup, running.folder(0)))
           .isInstanceOf(RejectedException.class)
-          .hasMessageContaining("has a backup already");
+          .hasMessageContaining("already contains a backup");
       assertThat(start(running, 0).awaitReady(TestCluster.BOUND)).isTrue();
       running.stop(0);
       assertThatThrownBy(() -> Restore.prepare(backup, running.folder(0)))
@@ -139,7 +139,7 @@ class RestoreTest {
 
     assertThatThrownBy(() -> Restore.prepare(noBackup, folder.resolve("new")))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("not a whole, unchanged backup");
+        .hasMessageContaining("not a complete, unmodified backup");
     assertThat(folder.resolve("new")).doesNotExist();
   }
 
@@ -169,7 +169,7 @@ class RestoreTest {
 
       assertThatThrownBy(() -> node.awaitReady(TestCluster.BOUND))
           .isInstanceOf(RejectedException.class)
-          .hasMessageContaining("has lost the backup");
+          .hasMessageContaining("is missing the backup");
     }
   }
 

@@ -181,7 +181,7 @@ class ThreeNodesTest {
       for (int attempt = 0; attempt < 2; attempt++) {
         assertThatThrownBy(() -> cluster.start(2, false))
             .isInstanceOf(RejectedException.class)
-            .hasMessageContaining("refused before")
+            .hasMessageContaining("rejected earlier")
             .hasMessageContaining("copy");
       }
       assertServes(cluster);

@@ -47,7 +47,7 @@ class FrameReaderTest {
   void refusesAFirstMessageThatIsLongerThanAHello() {
     FrameReader reader = new FrameReader(LARGEST, true);
     assertThatThrownBy(() -> reader.next(head(1 << 20)))
-        .hasMessage("a first message of 1048576 bytes: allowed at most 64");
+        .hasMessage("a first message of 1048576 bytes exceeds the limit of 64");
   }
 
   @Test

@@ -197,7 +197,7 @@ final class EntryReceiver {
       Thread.currentThread().interrupt();
       throw new InterruptedIOException("interrupted");
     } catch (ExecutionException | TimeoutException e) {
-      throw new IOException("the log's disk does not answer", e);
+      throw new IOException("the disk that holds the log is not responding", e);
     }
   }
 }

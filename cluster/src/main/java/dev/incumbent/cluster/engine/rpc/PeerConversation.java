@@ -60,7 +60,7 @@ final class PeerConversation implements Runnable {
     } catch (EOFException e) {
       LOG.log(System.Logger.Level.DEBUG, "A peer closed its connection");
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "A connection of a peer ended: {0}", e.getMessage());
+      LOG.log(System.Logger.Level.DEBUG, "A connection from a peer ended: {0}", e.getMessage());
     }
   }
 
@@ -73,7 +73,7 @@ final class PeerConversation implements Runnable {
       greeted = true;
       send(self.helloTo(hello.from()).frame());
     } catch (IOException e) {
-      REFUSALS.tell("A peer at " + host() + " is refused: " + e.getMessage());
+      REFUSALS.tell("Rejected a peer at " + host() + ": " + e.getMessage());
       send(PeerFrame.failure(first.call(), e.getMessage()));
       throw e;
     }
@@ -91,7 +91,7 @@ final class PeerConversation implements Runnable {
         case VOTE -> reply(request, vote(request));
         case START_ELECTION -> reply(request, startElection(request));
         case INSTALL -> reply(request, install(request));
-        default -> throw new IOException("a " + request.kind() + " instead of a request");
+        default -> throw new IOException("expected a request, but received " + request.kind());
       }
     } catch (IOException | RuntimeException e) {
       send(PeerFrame.failure(request.call(), e.toString()));
@@ -167,7 +167,7 @@ final class PeerConversation implements Runnable {
     try {
       channel.close();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "A connection was not closed", e);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot close a connection", e);
     }
   }
 }

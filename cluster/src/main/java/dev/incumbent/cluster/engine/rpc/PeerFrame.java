@@ -33,7 +33,7 @@ final class PeerFrame {
           return kind;
         }
       }
-      throw new IOException("a frame of kind " + number + ": known are 1 to " + FAILURE.number);
+      throw new IOException("unknown frame kind " + number + ": expected 1 to " + FAILURE.number);
     }
   }
 
@@ -92,7 +92,8 @@ final class PeerFrame {
   static PeerFrame read(ReadableByteChannel channel, int maxBody) throws IOException {
     int length = fill(channel, Integer.BYTES).getInt();
     if (length < HEAD || length - HEAD > maxBody) {
-      throw new IOException("a frame of " + length + " bytes: allowed are " + (maxBody + HEAD));
+      throw new IOException(
+          "a frame of " + length + " bytes exceeds the limit of " + (maxBody + HEAD));
     }
     ByteBuffer bytes = fill(channel, length);
     Kind kind = Kind.of(bytes.get());

@@ -50,14 +50,14 @@ record PeerHello(ProtocolVersions versions, UUID formation, String from, String 
     if (frame.kind() != PeerFrame.Kind.HELLO
         || body.length <= length
         || !Arrays.equals(body, 0, length, MAGIC, 0, length)) {
-      throw new IOException("the connection does not begin with a hello");
+      throw new IOException("the connection does not start with a hello frame");
     }
     // Version 1 named just itself, and nothing after it.
     int lowest = Byte.toUnsignedInt(body[length]);
     int highest = body.length == length + 1 ? lowest : Byte.toUnsignedInt(body[length + 1]);
     if (lowest > highest || SPOKEN.common(new ProtocolVersions(lowest, highest)).isEmpty()) {
       throw new IOException(
-          "peer protocol version %s: this node speaks %s"
+          "peer protocol version %s is not supported: this node supports %s"
               .formatted(lowest >= highest ? lowest : lowest + " to " + highest, SPOKEN));
     }
     int skipped = length + 2;

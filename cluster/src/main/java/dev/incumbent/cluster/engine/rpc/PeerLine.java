@@ -205,7 +205,8 @@ final class PeerLine implements Closeable {
       pair.self().requireAnswer(PeerHello.read(answer), pair.peer());
     } catch (IOException e) {
       REFUSALS.tell(
-          "No peer listens at %s:%d: %s".formatted(way.host(), way.port(), e.getMessage()));
+          "The handshake with the peer at %s:%d failed: %s"
+              .formatted(way.host(), way.port(), e.getMessage()));
       throw e;
     }
   }
@@ -234,7 +235,7 @@ final class PeerLine implements Closeable {
         call.ifPresent(
             asked -> asked.answer().completeExceptionally(new IOException(frame.text())));
       }
-      default -> throw new IOException("a " + frame.kind() + " instead of an answer");
+      default -> throw new IOException("expected a reply, but received " + frame.kind());
     }
   }
 
@@ -275,7 +276,7 @@ final class PeerLine implements Closeable {
     try {
       channel.close();
     } catch (IOException e) {
-      LOG.log(System.Logger.Level.DEBUG, "A connection was not closed", e);
+      LOG.log(System.Logger.Level.DEBUG, "Cannot close a connection", e);
     }
   }
 }

@@ -62,7 +62,7 @@ final class PeerListener implements Closeable {
         take(socket.accept());
       } catch (IOException | RuntimeException | Error e) {
         if (!closed) {
-          Daemon.report(LOG, "A peer could not connect", e);
+          Daemon.report(LOG, "Cannot accept a connection from a peer", e);
           LockSupport.parkNanos(PAUSE_NANOS);
         }
       }
@@ -111,7 +111,7 @@ final class PeerListener implements Closeable {
     try {
       conversation.run();
     } catch (RuntimeException | Error e) {
-      Daemon.report(LOG, "A connection of a peer is ended by a fault of ours", e);
+      Daemon.report(LOG, "Closed a connection from a peer because of an internal error", e);
     } finally {
       remove(conversation);
     }

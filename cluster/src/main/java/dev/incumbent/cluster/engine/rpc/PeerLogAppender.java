@@ -167,7 +167,7 @@ final class PeerLogAppender extends LogAppenderBase {
       return request != null;
     } catch (IOException | RuntimeException e) {
       // The leadership may just have ended.
-      LOG.log(System.Logger.Level.DEBUG, "{0}: not sent at once: {1}", this, e);
+      LOG.log(System.Logger.Level.DEBUG, "{0}: cannot send immediately: {1}", this, e);
       return false;
     }
   }
@@ -223,7 +223,7 @@ final class PeerLogAppender extends LogAppenderBase {
   /** Those that were not reached are told already. */
   private @Nullable AppendEntriesReplyProto untaken(Throwable why) {
     if (!(why.getCause() instanceof IOException || why.getCause() instanceof TimeoutException)) {
-      LOG.log(System.Logger.Level.WARNING, this + ": a reply could not be taken in", why);
+      LOG.log(System.Logger.Level.WARNING, this + ": cannot process a reply", why);
     }
     return null;
   }

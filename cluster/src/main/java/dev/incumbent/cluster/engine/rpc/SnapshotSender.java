@@ -69,7 +69,7 @@ final class SnapshotSender {
       case NOT_LEADER -> appender.onFollowerTerm(reply.getTerm());
       // An answer got lost. This one does not say which snapshot the follower has: at least this.
       case ALREADY_INSTALLED -> installed();
-      default -> throw new IOException("the follower answered " + reply.getResult());
+      default -> throw new IOException("the follower replied " + reply.getResult());
     }
     return false;
   }

@@ -61,7 +61,7 @@ record RefusedStartFault(String folder, Prepared prepared) implements Fault {
   /** That it refused by itself, in so many words, while others wrote; empty if it did not. */
   static String shown(Optional<ProcessExit> ending, boolean othersWrote) {
     return ending
-        .filter(e -> othersWrote && e.code() == REJECTED && e.said().contains("forgot its votes"))
+        .filter(e -> othersWrote && e.code() == REJECTED && e.said().contains("lost its votes"))
         .map(e -> "refused with " + e.code() + ", the others wrote on: " + lastLine(e.said()))
         .orElse("");
   }

@@ -16,13 +16,13 @@ import org.junit.jupiter.api.Test;
 class EvidenceTest {
   private static final String NO_SPACE = "No space left on device";
   private static final ProcessExit FORGOT =
-      new ProcessExit(2, "starting\nrefused: a node that forgot its votes must not vote\n");
+      new ProcessExit(2, "starting\nrefused: a node that has lost its votes must not vote\n");
 
   @Test
   void aRefusalIsShownByItsCodeItsReasonAndTheOthersWork() {
     assertThat(RefusedStartFault.shown(Optional.of(FORGOT), true))
         .isEqualTo(
-            "refused with 2, the others wrote on: refused: a node that forgot its votes must not"
+            "refused with 2, the others wrote on: refused: a node that has lost its votes must not"
                 + " vote");
   }
 
