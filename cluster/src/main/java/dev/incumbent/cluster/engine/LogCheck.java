@@ -156,10 +156,10 @@ final class LogCheck {
             ? "entry " + found.completeEntryAfter().getAsLong() + " after it is complete"
             : "it is not the newest log file";
     return new IOException(
-        "Log file %s is damaged at byte %d, in entry %d, and an interrupted write"
-            + " cannot be the cause: %s"
-                .formatted(
-                    segment.file(), found.damagedAt().getAsLong(), found.lastIndex() + 1, after));
+        ("Log file %s is damaged at byte %d, in entry %d, and an interrupted write"
+                + " cannot be the cause: %s")
+            .formatted(
+                segment.file(), found.damagedAt().getAsLong(), found.lastIndex() + 1, after));
   }
 
   private static void cut(Segment segment, long length, String why) throws IOException {

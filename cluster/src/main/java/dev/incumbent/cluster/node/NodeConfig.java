@@ -63,7 +63,7 @@ public record NodeConfig(
     TreeSet<Address> distinct = new TreeSet<>(peers);
     if (distinct.size() < peers.size()) {
       throw new IllegalArgumentException(
-          "peer list " + text(peers) + " contains an address twice: list each node once");
+          "peer list " + text(peers) + " contains an address twice: expected each address once");
     }
     if (!distinct.contains(listen)) {
       throw new IllegalArgumentException(
@@ -71,7 +71,7 @@ public record NodeConfig(
               + text(peers)
               + " does not contain this node's own address "
               + listen
-              + ": list all nodes, each exactly as in its listen address");
+              + ": expected a list of all nodes, each written exactly as its listen address");
     }
     requireSize(peers);
   }
@@ -82,8 +82,8 @@ public record NodeConfig(
       throw new IllegalArgumentException(
           "peer list "
               + text(peers)
-              + " has 2 nodes, which cannot tolerate a failure (a majority of 2 is 2): use"
-              + " 1, 3, 5 or 7 nodes");
+              + " has 2 nodes, which cannot tolerate a failure (a majority of 2 is 2):"
+              + " expected 1, 3, 5 or 7");
     }
     if (nodes % 2 == 0 || nodes > 7) {
       String why =
@@ -97,7 +97,7 @@ public record NodeConfig(
               + nodes
               + " nodes ("
               + why
-              + "): use 1, 3, 5 or 7 nodes");
+              + "): expected 1, 3, 5 or 7");
     }
   }
 
@@ -184,7 +184,7 @@ public record NodeConfig(
       Address raft = listen.withPort(port);
       if (raft.equals(listen)) {
         throw new IllegalArgumentException(
-            "raft port " + port + " is the same as the client port: use a different port");
+            "raft port " + port + " is the same as the client port: expected a different port");
       }
       return new NodeConfig(
           listen,

@@ -46,7 +46,7 @@ class NodeConfigTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("127.0.0.1:7480,127.0.0.1:7481")
         .hasMessageContaining("cannot tolerate a failure")
-        .hasMessageContaining("use 1, 3, 5 or 7");
+        .hasMessageContaining("expected 1, 3, 5 or 7");
   }
 
   @ParameterizedTest
@@ -55,7 +55,7 @@ class NodeConfigTest {
     assertThatThrownBy(() -> builder().peers(peers(count)).build())
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(count + " nodes (")
-        .hasMessageContaining("use 1, 3, 5 or 7");
+        .hasMessageContaining("expected 1, 3, 5 or 7");
   }
 
   @Test

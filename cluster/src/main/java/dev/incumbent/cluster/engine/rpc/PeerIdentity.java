@@ -40,8 +40,8 @@ public record PeerIdentity(UUID formation, String node, Set<String> members) {
 
   private static IOException met(PeerHello asking, PeerHello found) {
     return new IOException(
-        "node %s of formation %s expected node %s, but reached node %s of formation"
-            + " %s".formatted(asking.from(), text(asking), asking.to(), found.from(), text(found)));
+        ("node %s of formation %s expected node %s, but reached node %s of formation" + " %s")
+            .formatted(asking.from(), text(asking), asking.to(), found.from(), text(found)));
   }
 
   /** As ids of clusters are written everywhere. */

@@ -160,7 +160,7 @@ class PeerLineTest {
       PeerIdentity other = new PeerIdentity(new UUID(3, 4), "n9", Set.of("n9"));
       other.helloTo("n1").frame().writeTo(accepted);
 
-      assertThatThrownBy(() -> text(call)).hasMessageContaining("has met node n9 of formation");
+      assertThatThrownBy(() -> text(call)).hasMessageContaining("but reached node n9 of formation");
       assertThatThrownBy(() -> PeerFrame.read(accepted, MAX_BODY))
           .hasMessage("the connection ended");
     }
