@@ -6,10 +6,10 @@ import java.util.Arrays;
 /**
  * An immutable sequence of bytes, compared by content.
  *
- * <p>A value: safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Bytes {
-  /** No bytes. */
+  /** The empty sequence. */
   public static final Bytes EMPTY = new Bytes(new byte[0]);
 
   private final byte[] content;
@@ -18,37 +18,37 @@ public final class Bytes {
     this.content = content;
   }
 
-  /** A copy of {@code content}. */
+  /** Returns a copy of {@code content}. */
   public static Bytes copyOf(byte[] content) {
     return content.length == 0 ? EMPTY : new Bytes(content.clone());
   }
 
-  /** The UTF-8 form of {@code text}. */
+  /** Returns the UTF-8 encoding of {@code text}. */
   public static Bytes utf8(String text) {
     return new Bytes(text.getBytes(StandardCharsets.UTF_8));
   }
 
-  /** A copy of the bytes from {@code from} on, before {@code to}. */
+  /** Returns a copy of the range from {@code from} (inclusive) to {@code to} (exclusive). */
   public static Bytes copyOf(byte[] content, int from, int to) {
     return from == to ? EMPTY : new Bytes(Arrays.copyOfRange(content, from, to));
   }
 
-  /** The number of bytes. */
+  /** Returns the number of bytes. */
   public int length() {
     return content.length;
   }
 
-  /** A copy of the bytes. */
+  /** Returns the bytes in a new array. */
   public byte[] toArray() {
     return content.clone();
   }
 
-  /** The bytes read as UTF-8; what is malformed becomes the replacement character. */
+  /** Decodes the bytes as UTF-8. Malformed input becomes the replacement character. */
   public String toUtf8() {
     return new String(content, StandardCharsets.UTF_8);
   }
 
-  /** Copies the bytes to {@code target}, from index {@code at} on. */
+  /** Copies the bytes into {@code target}, starting at index {@code at}. */
   public void copyTo(byte[] target, int at) {
     System.arraycopy(content, 0, target, at, content.length);
   }
@@ -63,7 +63,7 @@ public final class Bytes {
     return Arrays.hashCode(content);
   }
 
-  /** The number of bytes only: values may be secret, and long. */
+  /** Returns only the length, because the content may be secret or long. */
   @Override
   public String toString() {
     return content.length + " bytes";

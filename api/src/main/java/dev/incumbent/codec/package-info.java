@@ -1,4 +1,4 @@
-/** Bytes as a value. */
+/** An immutable byte sequence for metadata and stored values. */
 @NullMarked
 package dev.incumbent.codec;
 

@@ -5,27 +5,30 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 
 /**
- * What a candidate does while it leads, if that needs no thread for as long: for processes that
- * lead thousands of elections, one for each of their shards.
+ * The work of a leader that does not occupy a thread while it leads. Use it in processes that lead
+ * thousands of elections, such as one per shard.
  *
- * <p>All that {@link LeaderTask} promises holds here, where the completion of the stage stands for
- * the return of {@code lead}. A lambda is one only where this type is named: else it is a {@link
- * LeaderTask}, whose leadership ends when it returns.
+ * <p>All guarantees of {@link LeaderTask} apply, with the completion of the stage in place of the
+ * return of {@code lead}. To pass a lambda, cast it or assign it to this type. Otherwise it is a
+ * plain {@link LeaderTask}, whose leadership ends when the lambda returns.
  */
 public interface AsyncLeaderTask extends LeaderTask {
   /**
-   * Begins to lead, and returns soon. Called after every fence was claimed (S-4). The leadership
-   * lasts until the stage completes: it is released then, so that nothing of its work may go on.
-   * When the stop signal is set, stop and complete it.
+   * Starts the work and returns promptly. It is called after every fence has been claimed (S-4).
+   * The leadership is released when the returned stage completes, so no work may continue after
+   * that. When the stop signal is set, stop the work and complete the stage.
    *
-   * <p>The stage must not depend on {@link Candidacy#close}, which waits for it unless it is called
-   * within this method.
+   * <p>The stage must not depend on {@link Candidacy#close}, which waits for the stage unless it is
+   * called from within this method.
    *
-   * @throws Exception any: as if the stage had completed with it
+   * @throws Exception any exception has the same effect as completing the stage with it
    */
   CompletionStage<?> begin(Leadership leadership) throws Exception;
 
-  /** Begins to lead, and waits: for a coordinator that gives each leadership a thread. */
+  /**
+   * Calls {@link #begin} and waits for its stage. Coordinators that give each leadership its own
+   * thread use this method.
+   */
   @Override
   default void lead(Leadership leadership) throws Exception {
     CompletableFuture<?> work = begin(leadership).toCompletableFuture();

@@ -11,28 +11,29 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * How a candidate campaigns: immutable, validated when built.
+ * The settings of one candidate in one election. Immutable, and validated on construction.
  *
- * @param priority a higher one is granted first; −1,000 to 1,000, default 0
- * @param fences what will be claimed before the work starts; at most 64, with distinct names
- * @param fencing what makes predecessors harmless before the work starts, in this order; at most 16
- * @param metadata what observers see, at most 4 KiB
- * @param drainBound how long the work may go on after the stop signal before the leadership is
- *     abandoned; empty means up to the deadline as it stood at the signal, and no bound for a
- *     planned hand-over
- * @param maxTenure how long the work may lead before it is told to stop and the election goes to
- *     the next in the queue (to this candidate again, if nobody waits); 1 s to 365 days, empty for
- *     no bound
- * @param health when it is checked, and when it counts as unhealthy; empty for never
- * @param preference when it takes the leadership back from a holder of lower priority; empty for
- *     never
- * @param onlyIfVacant granted at once, or the candidacy finishes without having led. Over a store
- *     it first watches out a lease or lock delay that seems to be a dead holder's
- * @param campaignAgainAfterLoss whether to campaign again once the work of a lost leadership has
- *     returned
- * @param lockDelay the pause between an end of its leadership that nobody confirmed (its session
- *     fell silent, say) and the next grant to anybody; 0 to 1 h in whole milliseconds, default 0.
- *     Work without a fence that is still under way then gets that long to end
+ * @param priority candidates with a higher priority are elected first; −1,000 to 1,000, default 0
+ * @param fences the fences to claim before the work starts; at most 64, with distinct names
+ * @param fencing the actions that fence predecessors before the work starts, in order; at most 16
+ * @param metadata data that observers of the election see; at most 4 KiB
+ * @param drainBound how long the work may continue after the stop signal before the leadership is
+ *     abandoned. If empty, the limit is the lease deadline at the time of the signal, and a planned
+ *     handover has no limit
+ * @param maxTenure how long the work may lead before it is asked to stop and the next waiting
+ *     candidate is elected (this one again, if no other is waiting); 1 s to 365 days, or empty for
+ *     no limit
+ * @param health the candidate's health check and its thresholds; empty for no health check
+ * @param preference when this candidate takes the leadership from a leader of lower priority; empty
+ *     for never
+ * @param onlyIfVacant whether the candidacy finishes without leading unless it is elected
+ *     immediately. On a compare-and-set store, it first waits out a lease or lock delay that
+ *     appears to belong to a dead leader
+ * @param campaignAgainAfterLoss whether to rejoin the election after the work of a lost leadership
+ *     has returned
+ * @param lockDelay how long no leader is elected after this candidate's leadership ends without
+ *     confirmation, for example because its session expired. This gives unfenced work time to
+ *     finish. 0 to 1 h in whole milliseconds, default 0
  * @param fastFailover see {@link Builder#fastFailover}
  */
 public record CampaignConfig(
@@ -51,22 +52,22 @@ public record CampaignConfig(
     boolean campaignAgainAfterLoss,
     Duration lockDelay,
     boolean fastFailover) {
-  /** The longest lock delay. */
+  /** The maximum lock delay. */
   public static final Duration MAX_LOCK_DELAY = Duration.ofHours(1);
 
-  /** The most bytes of metadata. */
+  /** The maximum size of the metadata, in bytes. */
   public static final int MAX_METADATA_BYTES = 4 * 1024;
 
-  /** The most fences of one candidate. */
+  /** The maximum number of fences per candidate. */
   public static final int MAX_FENCES = 64;
 
-  /** The most fencing actions of one candidate. */
+  /** The maximum number of fencing actions per candidate. */
   public static final int MAX_FENCING_STEPS = 16;
 
   private static final Duration MIN_TENURE = Duration.ofSeconds(1);
   private static final Duration MAX_TENURE = Duration.ofDays(365);
 
-  /** The largest priority; its negative is the smallest. */
+  /** The highest priority. Its negative is the lowest. */
   public static final int MAX_PRIORITY = 1_000;
 
   public CampaignConfig {
@@ -79,8 +80,10 @@ public record CampaignConfig(
     maxTenure.ifPresent(t -> Ranges.require("maximum tenure", t, MIN_TENURE, MAX_TENURE));
     if (revocation == Revocation.ON_SUSPICION && fences.isEmpty()) {
       throw new IllegalArgumentException(
-          "revocation ON_SUSPICION needs a fence: 0 fences are registered, allowed 1 to "
-              + MAX_FENCES);
+          "revocation ON_SUSPICION needs a fence, but none is registered: expected 1"
+              + " to "
+              + MAX_FENCES
+              + " fences");
     }
     Ranges.require("lock delay", lockDelay, Duration.ZERO, MAX_LOCK_DELAY);
     requireDistinctNames(fences);
@@ -93,7 +96,7 @@ public record CampaignConfig(
     }
   }
 
-  /** A configuration without fast failover. */
+  /** Creates a configuration without fast failover. */
   public CampaignConfig(
       ElectionName election,
       CandidateName candidate,
@@ -127,7 +130,7 @@ public record CampaignConfig(
         false);
   }
 
-  /** Starts a configuration. */
+  /** Returns a builder for the given election and candidate. */
   public static Builder of(ElectionName election, CandidateName candidate) {
     return new Builder(election, candidate);
   }
@@ -138,12 +141,14 @@ public record CampaignConfig(
       Names.require("fence name", fence.name());
       if (!names.add(fence.name())) {
         throw new IllegalArgumentException(
-            "fence name '" + fence.name() + "' is used twice: allowed once a candidate");
+            "fence name '"
+                + fence.name()
+                + "' is used twice: expected a different name for each fence of a candidate");
       }
     }
   }
 
-  /** Builds a {@link CampaignConfig}. Not for use by several threads. */
+  /** Builds a {@link CampaignConfig}. Not thread-safe. */
   public static final class Builder {
     private final ElectionName election;
     private final CandidateName candidate;
@@ -172,8 +177,9 @@ public record CampaignConfig(
     }
 
     /**
-     * Registers the fences and declares that every write, and every read that must be current, goes
-     * through them: the default revocation becomes {@code ON_SUSPICION}.
+     * Registers the candidate's fences. By calling this, you declare that every write, and every
+     * read that must be current, goes through them. The default revocation policy becomes {@code
+     * ON_SUSPICION}.
      */
     public Builder fencedBy(Fence... value) {
       fences = listOf("fence", value);
@@ -181,15 +187,18 @@ public record CampaignConfig(
     }
 
     /**
-     * Fences each predecessor that did not end cleanly by these actions, in this order, after the
-     * fences were claimed and before the work starts (S-4).
+     * Sets the actions to run, in order, against each predecessor that did not end cleanly. They
+     * run after the fences are claimed and before the work starts (S-4).
      */
     public Builder fencePredecessors(FencingStep... value) {
       fencing = listOf("fencing action", value);
       return this;
     }
 
-    /** Overrides the default: {@code ON_SUSPICION} with fences, {@code AFTER_LEASE} without. */
+    /**
+     * Sets the revocation policy. The default is {@code ON_SUSPICION} with fences and {@code
+     * AFTER_LEASE} without.
+     */
     public Builder revocation(Revocation value) {
       revocation = Optional.of(Objects.requireNonNull(value, "revocation"));
       return this;
@@ -205,37 +214,46 @@ public record CampaignConfig(
       return this;
     }
 
-    /** Bounds how long the work may lead at a time. */
+    /** Limits how long a single leadership of this candidate may last. */
     public Builder maxTenure(Duration value) {
       maxTenure = Optional.of(Objects.requireNonNull(value, "maximum tenure"));
       return this;
     }
 
-    /** Stands only while it is healthy. */
+    /** Makes the candidate campaign only while its health check passes. */
     public Builder health(HealthConfig value) {
       health = Optional.of(Objects.requireNonNull(value, "health"));
       return this;
     }
 
-    /** Takes the leadership back from a candidate of lower priority: see {@link Preference}. */
+    /**
+     * Makes the candidate take the leadership from a leader of lower priority. See {@link
+     * Preference}.
+     */
     public Builder preferred(Duration after, Duration interval) {
       preference = Optional.of(new Preference(after, interval));
       return this;
     }
 
-    /** Leads only if the election is vacant now; otherwise the candidacy finishes at once. */
+    /**
+     * Makes the candidate lead only if the election is vacant now. Otherwise the candidacy finishes
+     * immediately.
+     */
     public Builder onlyIfVacant() {
       onlyIfVacant = true;
       return this;
     }
 
-    /** Finishes the candidacy when a leadership was lost, instead of campaigning again. */
+    /** Finishes the candidacy when a leadership is lost, instead of rejoining the election. */
     public Builder finishAfterLoss() {
       campaignAgainAfterLoss = false;
       return this;
     }
 
-    /** Lets nobody lead for so long after an end of its leadership that nobody confirmed. */
+    /**
+     * Sets how long no leader is elected after this candidate's leadership ends without
+     * confirmation.
+     */
     public Builder lockDelay(Duration value) {
       lockDelay = Objects.requireNonNull(value, "lock delay");
       return this;
@@ -243,12 +261,12 @@ public record CampaignConfig(
 
     /**
      * On PostgreSQL, lets a standby take over a fraction of a second after this leader's process
-     * dies, instead of after its lease (L-1). The built-in cluster does that for every fenced
-     * leader. Other stores log a warning and keep to the lease.
+     * dies, instead of after its lease expires (L-1). The built-in cluster does this for every
+     * fenced leader. Other stores log a warning and wait for the lease.
      *
-     * <p>NOT guaranteed: that the replaced leader is dead. Effects that bypass the fence can
-     * overlap (S-2), so {@link #build} throws {@link IllegalArgumentException} without a fence, or
-     * with {@link Revocation#AFTER_LEASE}.
+     * <p>Not guaranteed: that the replaced leader is dead. Effects that bypass the fence can
+     * overlap (S-2), so {@link #build} throws {@link IllegalArgumentException} if there is no fence
+     * or the policy is {@link Revocation#AFTER_LEASE}.
      */
     public Builder fastFailover() {
       fastFailover = true;

@@ -6,58 +6,66 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * One candidate's standing in one election, from {@link Coordinator#campaign} until it is closed,
- * its work returns by itself, or it is lost and was told to finish then.
+ * One candidate's participation in one election. It starts with {@link Coordinator#campaign}. It
+ * ends when it is closed, when its work returns without being asked to stop, or when its leadership
+ * is lost and it is configured to finish after a loss.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 public interface Candidacy extends AutoCloseable {
-  /** The leadership that it holds now and whose work has started, if any. */
+  /** Returns the current leadership, if this candidate holds one and its work has started. */
   Optional<Leadership> findLeadership();
 
   /**
-   * Asks the work to stop and, when it has returned, gives the election to the named candidate
-   * (L-4), or to the next if that one has left meanwhile. Campaigns again afterwards. If nobody of
-   * that name waits when this is called, nothing is asked of the work, and it goes on.
+   * Hands the leadership over to the named candidate (L-4). The work is asked to stop. When it has
+   * returned, the successor is elected, or the next waiting candidate if the successor has left in
+   * the meantime. This candidate then rejoins the election. If no candidate with that name is
+   * waiting at the time of the call, the work continues undisturbed.
    *
-   * @return completes when the leadership was released; with an {@code IncumbentException} if none
-   *     is held, or with the code {@code NOT_FOUND} if no candidate of that name waits
+   * @return a stage that completes when the leadership has been released. It fails with an {@code
+   *     IncumbentException} if this candidate is not the leader, or with the code {@code NOT_FOUND}
+   *     if no candidate with that name is waiting
    */
   CompletionStage<Void> handOver(CandidateName successor);
 
   /**
-   * Asks for the same after a delay, on the client's monotonic clock, as before a maintenance
-   * window; the work goes on until then.
+   * Schedules a {@link #handOver} after a delay, for example ahead of a maintenance window. The
+   * work continues until then. The delay is measured on the client's monotonic clock.
    *
    * @param delay 0 to 365 days
-   * @return as of {@link #handOver}; with an {@code IncumbentException}, too, if the leadership
-   *     that is held now ends before
+   * @return a stage like that of {@link #handOver}. It also fails with an {@code
+   *     IncumbentException} if the current leadership ends before the delay has passed
    */
   CompletionStage<Void> handOverAfter(Duration delay, CandidateName successor);
 
   /**
-   * Shows observers other metadata of this candidate from now on, whether it waits or leads now or
-   * later. Wait for one update before the next: two under way may take effect in either order.
+   * Replaces the metadata that observers see for this candidate, whether it is waiting or leading,
+   * now or later. Wait for one update to complete before you start the next, because concurrent
+   * updates can take effect in either order.
    *
    * @param metadata at most 4 KiB
-   * @return completes when the coordinator has it, or at once if the candidate does not stand now,
-   *     so that it goes along when it does; with an {@code IncumbentException} if it was refused or
-   *     the candidacy is over
+   * @return a stage that completes when the coordinator has the new metadata. If the candidate is
+   *     not campaigning at the moment, it completes immediately and the metadata is sent with the
+   *     next campaign. It fails with an {@code IncumbentException} if the update is rejected or the
+   *     candidacy has ended
    */
   CompletionStage<Void> updateMetadata(Bytes metadata);
 
   /**
-   * Completes when the candidacy is over and its last work has returned: with why its last
-   * leadership ended, empty if it never led; exceptionally with what the work threw. The release is
-   * on its way then ({@link Coordinator#close} waits for it), and the same candidate may campaign
-   * again at once.
+   * Returns a stage that completes when the candidacy has ended and its last work has returned. The
+   * result is the reason that its last leadership ended, or empty if it never led. If the work
+   * threw an exception, the stage fails with that exception.
+   *
+   * <p>At that point the release may still be in flight ({@link Coordinator#close} waits for it),
+   * but the same candidate can campaign again immediately.
    */
   CompletionStage<Optional<EndReason>> finished();
 
   /**
-   * Sets the stop signal, waits for the work to return, and releases; leaves the queue if it only
-   * waited. Idempotent. Waits at most for the drain bound, then abandons the leadership and
-   * returns. The leadership ends as {@link EndReason#RESIGNED}.
+   * Ends the candidacy. A leader sets the stop signal, waits for the work to return, and releases
+   * the leadership with the reason {@link EndReason#RESIGNED}. A waiting candidate leaves the
+   * queue. If the work does not return within the drain bound, the leadership is abandoned and this
+   * method returns. Idempotent.
    */
   @Override
   void close();

@@ -1,6 +1,9 @@
 package dev.incumbent.election;
 
-/** The name of a candidate: see {@link Names} for the rule it keeps. A value, ordered as text. */
+/**
+ * The name of a candidate. It must satisfy the rule in {@link Names}. Immutable, and ordered as
+ * text.
+ */
 public record CandidateName(String value) implements Comparable<CandidateName> {
   public CandidateName {
     Names.require("candidate name", value);

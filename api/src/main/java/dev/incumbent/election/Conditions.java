@@ -6,16 +6,19 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What keeps an election from being granted, what its next leader inherits, and what operators did
- * to it.
+ * The conditions that block an election, what its next leader inherits, and the log of operator
+ * actions.
  *
- * @param paused by an operator: nobody is granted it until it is resumed
- * @param heldOff the coordinator was restored, and grants nothing yet
- * @param lockDelay the pause after the last end, if it is not over
- * @param raises how many raises of the floor count towards the bound of an hour
- * @param failedPromotion the newest promotion, if it failed and none has succeeded since
- * @param inherited the leaderships whose work may still be writing
- * @param notes what operators did, newest first; as many as ended leaderships are kept
+ * @param paused whether an operator has paused the election; no leader is elected until it is
+ *     resumed
+ * @param heldOff whether the coordinator was restored from a backup and is not granting leaderships
+ *     yet
+ * @param lockDelay the lock delay after the last leadership, if it is still running
+ * @param raises how many raises of the token floor count towards the hourly limit
+ * @param failedPromotion the most recent promotion, if it failed and none has succeeded since
+ * @param inherited the former leaderships whose work may still be writing
+ * @param notes the operator actions, newest first; limited to the same number as the history of
+ *     leaderships
  */
 public record Conditions(
     boolean paused,
@@ -25,10 +28,10 @@ public record Conditions(
     Optional<FailedPromotion> failedPromotion,
     Inherited inherited,
     List<Note> notes) {
-  /** The longest detail of an end, in bytes of UTF-8. */
+  /** The maximum length of an end detail, in bytes of UTF-8. */
   public static final int MAX_DETAIL_BYTES = 255;
 
-  /** Nothing of it. */
+  /** No conditions. */
   public static final Conditions NONE =
       new Conditions(
           false, false, Optional.empty(), 0, Optional.empty(), Inherited.NOTHING, List.of());
@@ -37,32 +40,33 @@ public record Conditions(
     notes = List.copyOf(notes);
   }
 
-  /** The same with other notes. */
+  /** Returns a copy with the given notes. */
   public Conditions withNotes(List<Note> other) {
     return new Conditions(paused, heldOff, lockDelay, raises, failedPromotion, inherited, other);
   }
 
-  /** The pause after the unconfirmed end of the leadership with that token. */
+  /** The delay that follows the unconfirmed end of the leadership with this token. */
   public record LockDelay(FencingToken token, long millis) {}
 
   /**
-   * A promotion that failed.
+   * A failed promotion.
    *
-   * @param detail which fence or action, and why
-   * @param atMillis the submitting leader's wall clock, for people only
+   * @param detail which fence or fencing action failed, and why
+   * @param atMillis the wall-clock time of the coordinator node that logged it; for display only
    */
   public record FailedPromotion(
       FencingToken token, CandidateName candidate, String detail, long atMillis) {}
 
   /**
-   * The leaderships whose work may still be writing, and whose fences the next leader claims.
+   * The former leaderships whose work may still be writing. The next leader claims their fences.
    *
-   * @param known the oldest first; a view shows at most 100 of them
-   * @param count how many are known one by one
-   * @param mergedFences the fences of those that are no longer known one by one
+   * @param known the predecessors that are tracked individually, oldest first; a view shows at most
+   *     100
+   * @param count the total number of predecessors that are tracked individually
+   * @param mergedFences the fences of predecessors that are no longer tracked individually
    */
   public record Inherited(List<Predecessor> known, int count, List<String> mergedFences) {
-    /** None of them. */
+    /** No predecessors. */
     public static final Inherited NOTHING = new Inherited(List.of(), 0, List.of());
 
     public Inherited {
@@ -71,7 +75,7 @@ public record Conditions(
     }
   }
 
-  /** A leadership that has not ended cleanly. */
+  /** A leadership that did not end cleanly. */
   public record Predecessor(
       FencingToken token,
       SessionId session,
@@ -84,10 +88,10 @@ public record Conditions(
   }
 
   /**
-   * What an operator did.
+   * A record of an operator action.
    *
-   * @param atMillis the submitting leader's wall clock, for people only
-   * @param by how the operator's client called itself
+   * @param atMillis the wall-clock time of the coordinator node that logged it; for display only
+   * @param by the label of the operator's client
    */
   public record Note(long atMillis, String by, String what) {}
 }

@@ -5,72 +5,73 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A client's connection to what holds the elections, with at most one session in it, opened when
- * first needed and shared by all its candidacies and changes.
+ * A client's connection to the service that holds the elections. It has at most one session, which
+ * is opened on first use and shared by all of the client's candidacies and changes.
  *
- * <p>Guarantees: S-1 … S-10 and C-1 … C-4 as far as the coordinator behind it declares.
+ * <p>Guarantees: S-1 to S-10 and C-1 to C-4, to the extent that the underlying coordinator declares
+ * them.
  *
- * <p>Threads: safe for use by any thread. What returns a stage never blocks.
+ * <p>Thread-safe. Methods that return a stage never block.
  */
 public interface Coordinator extends AutoCloseable {
   /**
-   * Enters the contest and leads when granted: {@code task} runs after the promotion, as often as
-   * the candidacy is granted the election.
+   * Joins an election as a candidate. Each time the candidate is elected, {@code task} runs after
+   * the promotion has succeeded.
    *
-   * @throws dev.incumbent.error.RejectedException if the candidate stands in that election already
-   *     in this session
+   * @throws dev.incumbent.error.RejectedException if this candidate is already campaigning in that
+   *     election in this session
    */
   Candidacy campaign(CampaignConfig config, LeaderTask task);
 
-  /** Reads, observation, and an operator's wishes. */
+  /** Returns the interface for reading, observing and administering elections. */
   Elections elections();
 
   /**
-   * The coordinator's own fenced key-value storage. Without one ({@link
-   * CoordinatorCapabilities#keepsValues}) each of its calls is {@code REJECTED}.
+   * Returns the coordinator's own fenced key-value store. If the coordinator has none (see {@link
+   * CoordinatorCapabilities#keepsValues}), every call on it fails with {@code REJECTED}.
    */
   FencedStore store();
 
-  /** What this kind of coordinator can do at all. Never blocks. */
+  /** Returns the features that this kind of coordinator supports. Never blocks. */
   CoordinatorCapabilities capabilities();
 
-  /** What the coordinator can do for this client now. Never blocks. */
+  /** Returns the coordinator's current availability to this client. Never blocks. */
   CoordinatorHealth health();
 
   /**
-   * Shows in this client's {@link #health} that the job of an election is overdue. It stores
-   * nothing in the coordinator. Never blocks.
+   * Reports in this client's {@link #health} that the job of an election is overdue. Nothing is
+   * stored in the coordinator. Never blocks.
    *
-   * @param why one sentence that names the job; empty when it is no longer overdue
+   * @param why one sentence that names the job; empty when the job is no longer overdue
    */
   default void reportOverdue(ElectionName election, Optional<String> why) {}
 
   /**
-   * Tells {@code observer} what the coordinator can do: at once, and whenever that changes, {@code
-   * CLOSED} last. On a thread of its own, under no lock; while one call runs, what is overtaken by
-   * a newer state is not told.
+   * Passes the coordinator's health to {@code observer} immediately and after every change. The
+   * last state is {@code CLOSED}. The observer runs on its own thread, with no lock held. States
+   * that are superseded while a call is running are skipped.
    *
-   * @throws dev.incumbent.error.RejectedException beyond 1,000 such observations
+   * @throws dev.incumbent.error.RejectedException if 1,000 health observations are already open
    */
   Observation observeHealth(Consumer<CoordinatorHealth> observer);
 
-  /** What each node says of itself: one entry a node that is known, in order of address. */
+  /** Returns the status that each known node reports, in order of address. */
   List<NodeReport> nodes();
 
   /**
    * Logs in to the backend and reads its durability settings, for {@code incumbent doctor}. Blocks
-   * for a few round trips, and changes no election. The built-in cluster answers without a call.
+   * for a few round trips and changes no election. For the built-in cluster, it makes no request.
    *
    * @throws dev.incumbent.error.StoreDeniedException if the backend rejects the login
-   * @throws dev.incumbent.error.IncumbentException if it cannot be reached or used
+   * @throws dev.incumbent.error.IncumbentException if the backend cannot be reached or used
    */
   default BackendReport inspect() {
     return BackendReport.unknown("");
   }
 
   /**
-   * Closes every candidacy in the safe order (S-5), then the session. Idempotent. Blocks as long as
-   * the drain bounds allow.
+   * Closes every candidacy, stopping its work before releasing it (S-5), and then closes the
+   * session. It can block for as long as the drain bounds allow. Idempotent.
    */
   @Override
   void close();

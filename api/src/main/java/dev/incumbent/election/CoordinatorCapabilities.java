@@ -3,16 +3,18 @@ package dev.incumbent.election;
 import java.time.Duration;
 
 /**
- * What a kind of coordinator can do, as data: the same for as long as the client lives, whether or
- * not the coordinator can be reached.
+ * The features that a kind of coordinator supports. They are constant for the life of the client,
+ * whether or not the coordinator is reachable.
  *
- * @param keepsValues it has the fenced key-value storage ({@link Coordinator#store})
- * @param seesClosings the closing of every connection of a client ends its {@code ON_SUSPICION}
- *     leaderships at once; otherwise they last to their lease, as {@code AFTER_LEASE} does
- * @param suspects a silent client's {@code ON_SUSPICION} leaderships end before their lease
- * @param backsUp {@link Elections#backup} gives a backup
- * @param pushes what changes is told at once; otherwise it is found out by polling
- * @param smallestLease the shortest time to live of a session
+ * @param keepsValues whether it has a fenced key-value store ({@link Coordinator#store})
+ * @param seesClosings whether a client's {@code ON_SUSPICION} leaderships end immediately when all
+ *     its connections close. Otherwise they last until the lease expires, as with {@code
+ *     AFTER_LEASE}
+ * @param suspects whether a silent client's {@code ON_SUSPICION} leaderships end before the lease
+ *     expires
+ * @param backsUp whether it supports {@link Elections#backup}
+ * @param pushes whether it pushes changes to clients; otherwise clients poll for them
+ * @param smallestLease the minimum time to live of a session
  */
 public record CoordinatorCapabilities(
     boolean keepsValues,
@@ -22,7 +24,10 @@ public record CoordinatorCapabilities(
     boolean pushes,
     Duration smallestLease) {
 
-  /** A coordinator that can do all of it, down to the shortest lease that there is. */
+  /**
+   * Returns the capabilities of a coordinator that supports every feature, with the given minimum
+   * lease.
+   */
   public static CoordinatorCapabilities all(Duration smallestLease) {
     return new CoordinatorCapabilities(true, true, true, true, true, smallestLease);
   }

@@ -3,58 +3,61 @@ package dev.incumbent.election;
 import java.time.Duration;
 
 /**
- * What the coordinator can do for this client now, so that an application can go on in a degraded
- * mode instead of running into refusals.
+ * The coordinator's current availability to this client. An application can use it to switch to a
+ * degraded mode instead of running into failed calls.
  *
  * <pre>
  * state         leader-only operations (changes, linearizable    stale reads
  *               reads, campaigns)
- * AVAILABLE     done                                             served, with their age
- * DEGRADED      refused at once with NO_QUORUM where a node      served by any node that is reached,
- *               knows it, else within the call's timeout; a      with their age
+ * AVAILABLE     served                                           served, with their age
+ * DEGRADED      fail with NO_QUORUM, immediately if a node       served by any reachable node,
+ *               knows, otherwise within the call's timeout; a    with their age
  *               campaign waits
- * UNREACHABLE   refused with UNAVAILABLE after the timeout; a    refused with UNAVAILABLE after the
+ * UNREACHABLE   fail with UNAVAILABLE after the timeout; a       fail with UNAVAILABLE after the
  *               campaign waits                                   timeout
- * CLOSED        refused with UNAVAILABLE                         refused with UNAVAILABLE
+ * CLOSED        fail with UNAVAILABLE                            fail with UNAVAILABLE
  * </pre>
  *
- * <p>NOT guaranteed: that the next call finds the same. And it says nothing about a leadership: one
- * that is held stays valid to its deadline whatever the coordinator does ({@link
- * Leadership#inJeopardy}).
+ * <p>Not guaranteed: that the next call finds the same state. Health also says nothing about a
+ * leadership, which stays valid until its deadline regardless of the coordinator's availability
+ * (see {@link Leadership#inJeopardy}).
  *
- * <p>A value: immutable and safe for use by any thread.
+ * <p>Immutable and thread-safe.
  *
- * @param since how long it has been in that state, as of when it was asked
- * @param why for people; while it is available, what else keeps a candidate of this client from
- *     leading, such as a fence whose scope is missing, or else which of its jobs is overdue; empty
- *     if all is well
- * @param problem what kind of problem {@code why} describes
+ * @param since how long the coordinator had been in this state at the time of the query
+ * @param why a human-readable explanation, or empty if there is no problem. In the state {@code
+ *     AVAILABLE}, it describes anything else that prevents a candidate of this client from leading,
+ *     such as a fence whose scope is missing, or else names an overdue job
+ * @param problem the kind of problem that {@code why} describes
  */
 public record CoordinatorHealth(State state, Duration since, String why, Problem problem) {
-  /** Why it is unreachable at first, before each node was tried. */
+  /** The explanation of the initial unreachable state, before every node has been tried. */
   public static final String NOT_TRIED = "no node is connected yet";
 
-  /** A health whose problem, if it has one, is of no particular kind. */
+  /** Creates a health whose problem, if any, is of no specific kind. */
   public CoordinatorHealth(State state, Duration since, String why) {
     this(state, since, why, why.isEmpty() ? Problem.NONE : Problem.OTHER);
   }
 
-  /** The kinds of problem that programs treat differently. */
+  /** The kinds of problem that a program may need to distinguish. */
   public enum Problem {
     NONE,
     /** The store rejects this client's login, or keeps rejecting its calls. */
     DENIED,
     /** This client can lead, but a scheduled job in which it takes part is overdue. */
     OVERDUE,
-    /** An outage, or something else that keeps a candidate from leading. */
+    /** An outage, or any other problem that prevents a candidate from leading. */
     OTHER
   }
 
-  /** What it can do. */
+  /** The availability of the coordinator. */
   public enum State {
-    /** A node that leads and serves is connected, and answers. */
+    /** The client is connected to the coordinator's leader node, which is responding. */
     AVAILABLE,
-    /** Nodes are connected, but none of them leads and answers: no quorum, or a failover. */
+    /**
+     * Nodes are connected, but no leader node is responding: there is no quorum, or a failover is
+     * in progress.
+     */
     DEGRADED,
     /** No node is connected. */
     UNREACHABLE,

@@ -11,28 +11,29 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The leadership under which a thread works, so that code far below a task finds its token: a
- * fenced data source, for example.
+ * Gives access to the leadership that the current thread is working under, so that code deep in the
+ * call stack, such as a fenced data source, can find the token.
  *
- * <p>A thread has one while it runs {@link LeaderTask#lead}, {@link AsyncLeaderTask#begin} or what
- * {@link Leadership#call} was given. No other thread has it, unless it runs what was wrapped here.
+ * <p>A thread has a current leadership while it runs {@link LeaderTask#lead}, {@link
+ * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none,
+ * unless they run a task wrapped by this class.
  *
- * <p>NOT guaranteed: that the leadership is still valid. Only a fence decides that (S-3).
+ * <p>Not guaranteed: that the leadership is still valid. Only a fence can decide that (S-3).
  */
 public final class CurrentLeadership {
   private static final ThreadLocal<@Nullable Leadership> HELD = new ThreadLocal<>();
 
   private CurrentLeadership() {}
 
-  /** The calling thread's leadership; empty if it has none. */
+  /** Returns the calling thread's leadership, or empty if it has none. */
   public static Optional<Leadership> find() {
     return Optional.ofNullable(HELD.get());
   }
 
   /**
-   * Runs {@code work} on the calling thread, which has {@code leadership} meanwhile.
+   * Runs {@code work} on the calling thread, with {@code leadership} as its current leadership.
    *
-   * @throws Exception whatever the work throws
+   * @throws Exception if the work throws it
    */
   public static <T extends @Nullable Object> T call(Leadership leadership, Callable<T> work)
       throws Exception {
@@ -45,35 +46,38 @@ public final class CurrentLeadership {
     }
   }
 
-  /** The same work under the leadership of the thread that calls this, whoever runs it. */
+  /**
+   * Returns a task that runs {@code work} under the calling thread's current leadership, on
+   * whichever thread executes it.
+   */
   public static Runnable wrap(Runnable work) {
     Leadership leadership = HELD.get();
     return leadership == null ? work : () -> run(leadership, work);
   }
 
-  /** Runs each task under the leadership of the thread that submits it. */
+  /** Returns an executor that runs each task under the leadership of the thread that submits it. */
   public static Executor wrap(Executor executor) {
     return work -> executor.execute(wrap(work));
   }
 
   /**
-   * Runs each task under the leadership of the thread that submits it. Shutting the result down
-   * shuts {@code executor} down.
+   * Returns an executor service that runs each task under the leadership of the thread that submits
+   * it. Shutting it down also shuts down {@code executor}.
    */
   public static ExecutorService wrap(ExecutorService executor) {
     return new WrappedExecutorService(executor);
   }
 
   /**
-   * Like {@link #wrap(Runnable)}, for work that returns a value. It is no overload, because a
-   * lambda would then fit several.
+   * Like {@link #wrap(Runnable)}, for work that returns a value. It has its own name because an
+   * overload would make lambdas ambiguous.
    */
   public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
     Leadership leadership = HELD.get();
     return leadership == null ? work : () -> call(leadership, work);
   }
 
-  /** Like {@link #wrapCallable}, for {@code CompletableFuture.supplyAsync} and the like. */
+  /** Like {@link #wrapCallable}, for methods such as {@code CompletableFuture.supplyAsync}. */
   public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
     Leadership leadership = HELD.get();
     return leadership == null ? work : () -> get(leadership, work);

@@ -7,15 +7,15 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * What an observer of an election is told.
+ * A change in an election, as delivered to an observer.
  *
- * @param position its place in the order of all events: strictly growing, without promise of being
- *     dense
- * @param token the leadership it is about; empty for {@code JOINED}, {@code LEFT} and {@code
- *     UPDATED}
- * @param reason why a leadership ended or was withdrawn; empty otherwise
- * @param metadata what the candidate shows, for {@code JOINED}, {@code GRANTED} and {@code
- *     UPDATED}; empty otherwise
+ * @param position the event's place in the order of all events; strictly increasing, but possibly
+ *     with gaps
+ * @param token the token of the leadership concerned; empty for {@code JOINED}, {@code LEFT} and
+ *     {@code UPDATED}
+ * @param reason why the leadership ended or was withdrawn; empty for other events
+ * @param metadata the candidate's metadata for {@code JOINED}, {@code GRANTED} and {@code UPDATED};
+ *     empty for other events
  */
 public record ElectionEvent(
     Position position,
@@ -28,7 +28,7 @@ public record ElectionEvent(
     Optional<EndReason> reason,
     Bytes metadata) {
 
-  /** The log index of the entry, and the event's ordinal within that entry, from 0. */
+  /** The index of the log entry, and the zero-based ordinal of the event within that entry. */
   public record Position(long index, int ordinal) implements Comparable<Position> {
     @Override
     public int compareTo(Position other) {
@@ -37,21 +37,21 @@ public record ElectionEvent(
     }
   }
 
-  /** What happened. */
+  /** The type of an event. */
   public enum Kind {
-    /** A candidate entered the queue. */
+    /** A candidate joined the queue. */
     JOINED(1),
-    /** A candidate left the queue without being granted. */
+    /** A candidate left the queue without being elected. */
     LEFT(2),
-    /** A candidate was granted the election. */
+    /** A candidate was elected. */
     GRANTED(3),
-    /** The holder reported that it claimed every fence. */
+    /** The leader reported that it has claimed every fence. */
     PROMOTED(4),
-    /** The leadership was withdrawn: it will end. */
+    /** The leadership was withdrawn and is about to end. */
     WITHDRAWN(5),
     /** The leadership ended. */
     ENDED(6),
-    /** A candidate that waits or leads is shown with other metadata from now on. */
+    /** The metadata of a waiting or leading candidate changed. */
     UPDATED(7);
 
     private final int wireNumber;
@@ -60,15 +60,15 @@ public record ElectionEvent(
       this.wireNumber = wireNumber;
     }
 
-    /** The number by which the wire knows this kind. */
+    /** Returns the number that represents this kind in the wire protocol. */
     public int wireNumber() {
       return wireNumber;
     }
 
     /**
-     * The kind with that wire number.
+     * Returns the kind with the given wire number.
      *
-     * @throws IllegalArgumentException if there is none
+     * @throws IllegalArgumentException if the number is unknown
      */
     public static Kind ofWireNumber(int number) {
       for (Kind kind : values()) {

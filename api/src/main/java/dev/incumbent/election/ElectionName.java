@@ -7,11 +7,12 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * The name of an election: see {@link Names} for the rule it keeps. A value, ordered as text.
+ * The name of an election. It must satisfy the rule in {@link Names}. Immutable, and ordered as
+ * text.
  *
- * <p>People read some names as one that are other characters: the last letter of "Café" is one
- * character on Linux, and two in a file's name on a Mac. They are different values, and yet name
- * one election ({@link #forms}).
+ * <p>Names that look the same can consist of different Unicode characters: the last letter of
+ * "Café" is one character on Linux, and two in a file name on macOS. Such names are not equal, but
+ * they refer to the same election (see {@link #forms}).
  */
 public record ElectionName(String value) implements Comparable<ElectionName> {
   public ElectionName {
@@ -19,10 +20,10 @@ public record ElectionName(String value) implements Comparable<ElectionName> {
   }
 
   /**
-   * In the order in which an election is looked for: this very name, its composed form (Unicode's
-   * NFC), its decomposed form (NFD); each once. The first under which one is stored is meant.
+   * Returns the distinct forms of this name in lookup order: as given, composed (NFC), and
+   * decomposed (NFD). The name refers to the election stored under the first form that exists.
    *
-   * <p>NOT guaranteed: forms of characters that are newer than this JVM.
+   * <p>Not guaranteed: normalization of characters that are newer than this JVM.
    */
   public List<ElectionName> forms() {
     return isAscii()
@@ -33,19 +34,19 @@ public record ElectionName(String value) implements Comparable<ElectionName> {
             .toList();
   }
 
-  /** The composed form, under which a new election is stored. */
+  /** Returns the composed form (NFC), under which a new election is stored. */
   public ElectionName composed() {
     return isAscii() ? this : form(Normalizer.Form.NFC).orElse(this);
   }
 
-  /** Empty if it is longer than a name may be. */
+  /** Returns empty if that form exceeds the maximum length of a name. */
   private Optional<ElectionName> form(Normalizer.Form form) {
     return Optional.of(Normalizer.normalize(value, form))
         .filter(it -> it.getBytes(StandardCharsets.UTF_8).length <= Names.MAX_BYTES)
         .map(ElectionName::new);
   }
 
-  /** Such a name has no other form. */
+  /** An ASCII name has no other form. */
   private boolean isAscii() {
     for (int at = 0; at < value.length(); at++) {
       if (value.charAt(at) >= 0x80) {
@@ -60,7 +61,10 @@ public record ElectionName(String value) implements Comparable<ElectionName> {
     return value.compareTo(other.value);
   }
 
-  /** Said out because servers run with a compiler to which a record's own is dear. */
+  /**
+   * Written out because a record's generated method is slow under the JIT compiler that servers
+   * use.
+   */
   @Override
   public boolean equals(Object other) {
     return other instanceof ElectionName name && value.equals(name.value);

@@ -3,23 +3,25 @@ package dev.incumbent.election;
 import java.util.List;
 
 /**
- * Is told what happens in the elections it observes: in order, without a gap, or told to resync.
+ * Receives the events of the observed elections, in order and without gaps. Whenever events were
+ * missed, it receives a {@link #resync} instead.
  *
- * <p>Threads: called by one thread at a time, never under a lock; while it does not return, events
- * queue up to a bound, and beyond it the next call is a {@link #resync}.
+ * <p>Threading: called by one thread at a time, with no lock held. While a call is running, events
+ * are queued up to a limit. If the limit is exceeded, the next call is a {@link #resync}.
  */
 public interface ElectionObserver {
   /**
-   * The observed elections as they are: first of all, and whenever what happened between is not
-   * known.
+   * Receives the current state of the observed elections. It is called first, and again whenever
+   * events may have been missed.
    */
   void resync(ElectionEvent.Position at, List<ElectionView> views);
 
-  /** One event after the last position told. */
+  /** Receives the next event after the last position delivered. */
   void event(ElectionEvent event);
 
   /**
-   * The connection is lost, or back: events stop meanwhile, and a {@link #resync} or events follow.
+   * Called when the connection is lost or restored. No events arrive while it is lost. Afterwards,
+   * either a {@link #resync} or the next events follow.
    */
   default void connected(boolean connected) {}
 }

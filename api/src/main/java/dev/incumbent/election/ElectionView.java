@@ -8,13 +8,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One election as a read shows it: part of the state as of one log index.
+ * The state of one election at one log index.
  *
- * @param queue who waits, in the order in which they would be granted
- * @param history the newest ended leaderships, newest first, at most the configured number
- * @param conditions what else decides about the next grant
- * @param lastRun the completed run of its leaders' work that began last ({@link
- *     Elections#recordRun})
+ * @param queue the waiting candidates, in the order in which they would be elected
+ * @param history the most recently ended leaderships, newest first, up to the configured number
+ * @param conditions the other conditions that affect the next grant
+ * @param lastRun the completed run with the latest start time (see {@link Elections#recordRun})
  */
 public record ElectionView(
     ElectionName election,
@@ -28,7 +27,7 @@ public record ElectionView(
     history = List.copyOf(history);
   }
 
-  /** An election that keeps no completed run. */
+  /** Creates a view without a completed run. */
   public ElectionView(
       ElectionName election,
       Optional<Holder> holder,
@@ -38,13 +37,13 @@ public record ElectionView(
     this(election, holder, queue, history, conditions, Optional.empty());
   }
 
-  /** An election about which there is nothing more to say. */
+  /** Creates a view without conditions or a completed run. */
   public ElectionView(
       ElectionName election, Optional<Holder> holder, List<Waiting> queue, List<Past> history) {
     this(election, holder, queue, history, Conditions.NONE);
   }
 
-  /** How many tokens are left above the newest one that it shows. */
+  /** Returns how many tokens remain above the newest token in this view. */
   public long tokensLeft() {
     return FencingToken.left(
         holder
@@ -57,9 +56,10 @@ public record ElectionView(
   /**
    * The current leadership.
    *
-   * @param grantedAtMillis the submitting leader's wall clock, for people only
-   * @param ttlMillis the holder's session's time to live
-   * @param withdrawn why it was withdrawn, if it was
+   * @param grantedAtMillis the wall-clock time of the coordinator node that logged the grant; for
+   *     display only
+   * @param ttlMillis the time to live of the leader's session
+   * @param withdrawn why the leadership was withdrawn; empty if it was not
    */
   public record Holder(
       SessionId session,
@@ -75,14 +75,14 @@ public record ElectionView(
       long ttlMillis) {}
 
   /**
-   * A run of the work that was completed.
+   * A completed run of the work.
    *
-   * @param token of the leadership that completed it
-   * @param beganAtMillis when it began, by that leader's wall clock
+   * @param token the token of the leadership that completed it
+   * @param beganAtMillis when it started, by that leader's wall clock
    */
   public record Run(FencingToken token, long beganAtMillis) {}
 
-  /** A candidate that waits. */
+  /** A waiting candidate. */
   public record Waiting(
       SessionId session,
       CandidateName candidate,
@@ -91,10 +91,11 @@ public record ElectionView(
       int priority) {}
 
   /**
-   * A leadership that has ended; times are the submitting leaders' wall clocks, for people only.
+   * A leadership that has ended. Its times come from the wall clocks of the coordinator nodes that
+   * logged them, and are for display only.
    *
-   * @param detail more about the reason (which fence failed a promotion, and why); at most 255
-   *     bytes, empty if there is nothing to say
+   * @param detail more about the reason, such as which fence failed the promotion and why; at most
+   *     255 bytes, possibly empty
    */
   public record Past(
       CandidateName candidate,

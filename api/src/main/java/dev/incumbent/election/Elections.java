@@ -2,6 +2,7 @@ package dev.incumbent.election;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import java.time.Instant;
 import java.util.List;
@@ -10,96 +11,113 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Reads of elections, their observation, and what an operator may ask for.
+ * Reads, observes and administers elections.
  *
- * <p>Errors: each future completes exceptionally with an {@code IncumbentException}, whose code
- * tells what the caller then knows. Threads: safe for use by any thread; futures complete on a
- * thread of the client's.
+ * <p>Errors: a future fails with an {@code IncumbentException}, whose code indicates whether the
+ * change may have been applied.
+ *
+ * <p>Thread-safe. Futures complete on one of the client's threads.
  */
 public interface Elections {
-  /** One election as it is; empty if nobody ever stood in it. */
+  /** Reads one election. The value is empty if the election has never had a candidate. */
   CompletableFuture<Read<Optional<Listed>>> find(ElectionName election, Freshness freshness);
 
   /**
-   * A page of elections in order of name.
+   * Reads a page of elections, in order of name.
    *
-   * @param after the last name of the page before, empty for the first
+   * @param after the last name of the previous page; empty for the first page
    * @param limit 1 to 1,000
    */
   CompletableFuture<Read<Page>> list(String prefix, String after, int limit, Freshness freshness);
 
-  /** Observes the listed elections, or all if none is listed, until closed. */
+  /**
+   * Observes the listed elections, or all elections if the list is empty, until the observation is
+   * closed.
+   */
   Observation observe(List<ElectionName> elections, ElectionObserver observer);
 
   /**
-   * Asks the holder to hand over to the candidate of that name.
+   * Asks the current leader to hand over to the named candidate.
    *
-   * @return the token of the leadership that was asked; it has happened when that leadership has
-   *     ended
+   * @return the token of the leadership that was asked. The handover is complete when that
+   *     leadership has ended
    */
   CompletableFuture<FencingToken> requestHandover(ElectionName election, CandidateName to);
 
   /**
-   * Revokes one leadership; the holder is told to stop.
+   * Revokes the leadership with the given token. Its holder is asked to stop.
    *
-   * @return when it was noted; it has happened when that leadership has ended
+   * @return a future that completes when the revocation is recorded. The revocation is complete
+   *     when that leadership has ended
    */
   CompletableFuture<Void> revoke(ElectionName election, FencingToken token);
 
   /**
-   * An operator's act.
+   * Applies an operator action to an election.
    *
-   * @return when it was logged and applied; with {@code NOT_FOUND} if there is no such election, or
-   *     nothing in it that the act is about
+   * @return a future that completes when the action is logged and applied. It fails with {@code
+   *     NOT_FOUND} if the election, or the target of the action, does not exist
    */
   default CompletableFuture<Void> operate(ElectionName election, OperatorAct act) {
     return CompletableFuture.failedFuture(
-        Failure.rejected(
-                "operator's act",
+        new Failure(
+                FailureCode.REJECTED,
+                "this coordinator does not support operator actions",
                 act.getClass().getSimpleName(),
-                "none: this coordinator keeps no log of them")
+                "none")
             .toException());
   }
 
   /**
-   * Removes an election in which nobody stands, for good: its history, and whose work may still be
-   * writing, are forgotten, and lists show it no more. So whoever asks for it states that none of
-   * its former leaders writes any more. The name is free; no token of it is ever granted again
-   * (S-1). Keys that its leaders wrote stay. Observers are not told of it one by one.
+   * Permanently removes an election that has no candidates. Its history and its predecessors are
+   * discarded, and it no longer appears in listings. By calling this, you assert that none of its
+   * former leaders can still write.
    *
-   * <p>Over a store, the call first finds out whether waiters, and a holder that has missed a
-   * renewal, are alive. That can take their TTLs, so use a client whose timeout allows for it. A
-   * small record remains as the election's token floor.
+   * <p>The name can be reused, but its tokens are never granted again (S-1). Keys that its leaders
+   * wrote are kept. Observers receive no event for the removal.
    *
-   * @return when it is removed; with {@code REJECTED} while anybody stands in it or leads it, or
-   *     its lock delay runs, and {@code NOT_FOUND} if there is no such election
+   * <p>On a compare-and-set store, the call first checks whether the waiting candidates, and a
+   * leader that has missed a renewal, are alive. That can take as long as their TTLs, so use a
+   * client with a long enough timeout. A small record remains as the election's token floor.
+   *
+   * @return a future that completes when the election is removed. It fails with {@code REJECTED}
+   *     while the election has a candidate, a leader or a running lock delay, and with {@code
+   *     NOT_FOUND} if it does not exist
    */
   default CompletableFuture<Void> remove(ElectionName election) {
     return CompletableFuture.failedFuture(
-        Failure.rejected(
-                "removal of election", election.value(), "none: this coordinator keeps all")
+        new Failure(
+                FailureCode.REJECTED,
+                "this coordinator does not support removing elections",
+                election.value(),
+                "none")
             .toException());
   }
 
   /**
-   * Records that a leader has completed a run of its work, for those that run once in a period:
-   * {@link ElectionView#lastRun} tells when the last one began. One that began earlier than what is
-   * recorded changes nothing.
+   * Records that a leader has completed a run of periodic work. {@link ElectionView#lastRun} then
+   * shows when that run started. A run that started earlier than the recorded one changes nothing.
    *
-   * @param leadership which completed it, and is current: a stale one is refused
-   * @param began when the run began, by this machine's wall clock; for people and this purpose only
-   * @return when it is recorded; with {@code LEADERSHIP_LOST} if the leadership has ended, and
-   *     {@code REJECTED} where candidates of an earlier version stand that could not read it
+   * @param leadership the leadership that completed the run; a stale one is rejected
+   * @param began when the run started, by this machine's wall clock; used only for display and for
+   *     scheduling
+   * @return a future that completes when the run is recorded. It fails with {@code LEADERSHIP_LOST}
+   *     if the leadership has ended, and with {@code REJECTED} if the election has candidates of an
+   *     older release that could not read the record
    */
   default CompletableFuture<Void> recordRun(Leadership leadership, Instant began) {
     return CompletableFuture.failedFuture(
-        Failure.rejected("completed run", began.toString(), "none: this coordinator keeps none")
+        new Failure(
+                FailureCode.REJECTED,
+                "this coordinator does not record completed runs",
+                began.toString(),
+                "none")
             .toException());
   }
 
   /**
-   * Elections of which an operator should know something, in order of name: paused ones, those
-   * whose last promotion failed, those whose next grant waits.
+   * Lists the elections that need an operator's attention, in order of name: those that are paused,
+   * whose last promotion failed, or whose next grant is delayed.
    *
    * @param limit 1 to 1,000
    */
@@ -108,36 +126,40 @@ public interface Elections {
         new Read<>(new Page(List.of(), false), 0, false, OptionalLong.empty()));
   }
 
-  /** The whole replicated state, as a backup file's bytes. */
+  /** Returns the entire replicated state as the contents of a backup file. */
   CompletableFuture<Bytes> backup();
 
   /**
-   * An election and what the leader counts of its lease.
+   * An election together with the state of its lease.
    *
-   * @param leaseLeftMillis the time left to the holder's lease; −1 if there is no holder, or the
-   *     node asked does not know
-   * @param renewalAgeMillis over a store, the time since the holder's last renewal. It is advisory:
-   *     unless this client has seen the holder renew, it compares the wall clocks of two machines.
-   *     Empty without a holder, for a holder of an earlier version, and in the built-in cluster,
-   *     which ends a dead holder's lease itself
-   * @param stalled over a store, whether dead processes seem to block the election, so that a
-   *     candidate that keeps waiting will unblock it: the holder or a lock delay is overdue, or no
-   *     waiter has taken the vacant election. Advisory, and never true while it is paused
+   * @param leaseLeftMillis the time until the leader's lease expires; −1 if there is no leader, or
+   *     if the queried node does not know
+   * @param renewalAgeMillis on a compare-and-set store, the time since the leader's last renewal.
+   *     It is advisory: unless this client has seen the leader renew, it compares the wall clocks
+   *     of two machines. Empty if there is no leader, if the leader runs an older release, and in
+   *     the built-in cluster, which expires a dead leader's lease itself
+   * @param stalled on a compare-and-set store, whether dead processes appear to block the election:
+   *     the leader or a lock delay is overdue, or no waiting candidate has taken the vacant
+   *     election. A live candidate that keeps waiting will unblock it. Advisory, and never true
+   *     while the election is paused
    */
   record Listed(
       ElectionView view, long leaseLeftMillis, OptionalLong renewalAgeMillis, boolean stalled) {
-    /** An election about whose renewals nothing is known. */
+    /** Creates an entry without information about renewals. */
     public Listed(ElectionView view, long leaseLeftMillis) {
       this(view, leaseLeftMillis, OptionalLong.empty(), false);
     }
 
-    /** Whether the holder's last renewal is older than its TTL, so that it is probably dead. */
+    /**
+     * Returns whether the leader's last renewal is older than its TTL, which means that it is
+     * probably dead.
+     */
     public boolean isOverdue() {
       return view.holder().filter(it -> renewalAgeMillis.orElse(0) > it.ttlMillis()).isPresent();
     }
   }
 
-  /** A page of a listing. */
+  /** One page of a listing. */
   record Page(List<Listed> elections, boolean more) {
     public Page {
       elections = List.copyOf(elections);

@@ -1,42 +1,53 @@
 package dev.incumbent.election;
 
-/** Why a leadership ended, as the coordinator's history and the holder's callback tell it. */
+/**
+ * The reason that a leadership ended, as shown in the election's history and passed to {@link
+ * LeaderTask#ended}.
+ */
 public enum EndReason {
   /**
-   * The holder released it after its work had returned: by itself, at its maximum tenure, or
-   * because the candidacy or the client was closed.
+   * The leader released it after its work had returned. The work finished on its own, reached its
+   * maximum tenure, or was stopped because the candidacy or the client was closed.
    */
   RESIGNED(1, true),
-  /** The holder gave it back for a named successor, after its work had returned. */
+  /** The leader released it to a named successor after its work had returned. */
   HANDED_OVER(2, true),
   /**
-   * The work stated that its process is shutting down ({@link Leadership#endsAs}), or the session
+   * The work declared that its process is shutting down ({@link Leadership#endsAs}), or the session
    * was closed before the release arrived.
    */
   CLOSED(3, true),
   /**
-   * The holder gave it back unused: its fences could not be claimed, or its deadline had passed.
+   * The leader released it without starting the work, because its fences could not be claimed or
+   * its deadline had passed.
    */
   PROMOTION_FAILED(4, false),
-  /** The holder's session was silent for its whole time to live. */
+  /** The leader's session was not renewed within its time to live. */
   EXPIRED(5, false),
-  /** An {@code ON_SUSPICION} holder's connections were all closed by its side: it crashed. */
+  /**
+   * All connections of an {@code ON_SUSPICION} leader were closed from its side, which indicates a
+   * crash.
+   */
   CRASHED(6, false),
   /** An operator revoked it. */
   REVOKED(7, false),
-  /** The work did not return within its bound, and the lease ran out. */
+  /** The work did not return within the drain bound, and the lease expired. */
   ABANDONED(8, false),
   /**
-   * Told to a holder only: its deadline passed, or the coordinator no longer knows the leadership.
+   * The deadline passed, or the coordinator no longer knows the leadership. This reason is reported
+   * only to the leader itself.
    */
   LOST(9, false),
-  /** An {@code ON_SUSPICION} holder fell silent, its connections open: it is paused. */
+  /**
+   * An {@code ON_SUSPICION} leader stopped renewing while its connections stayed open, which
+   * indicates a pause.
+   */
   SILENT(10, false),
-  /** The holder's health check failed, and its work has returned. */
+  /** The leader's health check failed, and its work has returned. */
   UNHEALTHY(11, true),
-  /** The coordinator was restored from a backup in which it was held. */
+  /** The coordinator was restored from a backup that was taken during this leadership. */
   RESTORED(12, false),
-  /** It was confirmed that every process of the holder's is dead. */
+  /** All of the leader's processes were confirmed dead. */
   CONFIRMED_DEAD(13, true);
 
   private final int wireNumber;
@@ -47,24 +58,25 @@ public enum EndReason {
     this.clean = clean;
   }
 
-  /** The number by which the wire and the log know this reason. */
+  /** Returns the number that represents this reason in the wire protocol and the log. */
   public int wireNumber() {
     return wireNumber;
   }
 
   /**
-   * Whether an end that the coordinator decides on for this reason is clean: the work is known to
-   * have returned, or its process to be dead, so that nothing of it can land late. A leadership
-   * that its holder gives back ends cleanly whatever the reason: its work has returned (S-5).
+   * Returns whether the end is clean when the coordinator ends a leadership for this reason. Clean
+   * means that the work is known to have returned or its process to be dead, so none of its writes
+   * can arrive late. A leadership that the leader itself releases always ends cleanly, because its
+   * work has returned (S-5).
    */
   public boolean clean() {
     return clean;
   }
 
   /**
-   * The reason with that wire number.
+   * Returns the reason with the given wire number.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the number is unknown
    */
   public static EndReason ofWireNumber(int number) {
     for (EndReason reason : values()) {

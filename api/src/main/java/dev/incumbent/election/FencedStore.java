@@ -9,47 +9,50 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * The coordinator's own fenced key-value storage: small values that only an election's current
- * leader writes. All keys of an election are one scope, and the grant is the claim.
+ * The coordinator's own fenced key-value store, for small values that only an election's current
+ * leader may write. All keys of an election form one scope, and the grant itself acts as the claim.
  *
- * <p>Guarantees: S-3, S-8, S-9, S-10. A key belongs to the election that first wrote it; another's
- * write is {@code REJECTED}. Keys keep the rule of names; values have at most 64 KiB.
+ * <p>Guarantees: S-3, S-8, S-9, S-10. A key belongs to the election that first wrote it, and a
+ * write from another election is {@code REJECTED}. Keys follow the rule in {@link Names}. Values
+ * are limited to 64 KiB.
  *
- * <p>Errors: each future completes exceptionally with an {@code IncumbentException}: {@code
- * STALE_TOKEN} (another token is current), {@code LEADERSHIP_LOST} (the token's leadership has
- * ended and nobody leads), {@code REJECTED}, {@code COMPARE_FAILED}, {@code NO_QUORUM}, {@code
- * UNAVAILABLE}: surely not applied; {@code OUTCOME_UNKNOWN}: once or not at all.
+ * <p>Errors: a future fails with an {@code IncumbentException}. With the code {@code
+ * OUTCOME_UNKNOWN}, the change was applied either once or not at all. With these codes it was
+ * definitely not applied: {@code STALE_TOKEN} (another token is current), {@code LEADERSHIP_LOST}
+ * (the token's leadership has ended and the election has no leader), {@code REJECTED}, {@code
+ * COMPARE_FAILED}, {@code NO_QUORUM} and {@code UNAVAILABLE}.
  */
 public interface FencedStore {
-  /** Who writes: the leadership's election, token and grant id. */
+  /** Identifies the leadership that writes, by its election, token and grant id. */
   record Writer(ElectionName election, FencingToken token, GrantId grant) {
-    /** The writer that a leadership is. */
+    /** Returns the writer for the given leadership. */
     public static Writer of(Leadership leadership) {
       return new Writer(leadership.election(), leadership.token(), leadership.grant());
     }
   }
 
-  /** A stored value: which version, of which election, and by which leadership it was written. */
+  /** A stored value with its version, the election that owns it, and the token that wrote it. */
   record Stored(Bytes value, long version, ElectionName election, FencingToken token) {}
 
   /**
    * Writes a key.
    *
-   * @param ifVersion the version that it must have, 0 for none; empty to write in any case
-   * @return its new version, from 1
+   * @param ifVersion the version that the key must have, or 0 if it must not exist; empty to write
+   *     unconditionally
+   * @return the key's new version, starting at 1
    */
   CompletableFuture<Long> put(Writer writer, String key, Bytes value, OptionalLong ifVersion);
 
   /**
    * Deletes a key.
    *
-   * @return the version that it had; {@code NOT_FOUND} if there was none
+   * @return the version that the key had. Fails with {@code NOT_FOUND} if the key does not exist
    */
   CompletableFuture<Long> delete(Writer writer, String key, OptionalLong ifVersion);
 
   /** Reads a key. */
   CompletableFuture<Read<Optional<Stored>>> get(String key, Freshness freshness);
 
-  /** This storage as a fence of a candidate: its claim is the grant itself. */
+  /** Returns this store as a fence for a candidate. The grant itself acts as the claim. */
   Fence asFence();
 }

@@ -2,8 +2,11 @@ package dev.incumbent.election;
 
 /** How current a read must be. */
 public enum Freshness {
-  /** It reflects every change acknowledged before it was asked; needs a quorum. */
+  /** The read reflects every change that was acknowledged before it started. Requires a quorum. */
   LINEARIZABLE,
-  /** Whatever the node asked knows, at once; it says how old that can be (S-10). */
+  /**
+   * The read immediately returns the queried node's local state, with an upper bound on its age
+   * (S-10).
+   */
   STALE
 }

@@ -1,19 +1,21 @@
 package dev.incumbent.election;
 
 /**
- * Whether a candidate is fit to lead: its database answers, its disk has room.
+ * Checks whether a candidate is fit to lead, for example that its database responds or its disk has
+ * free space.
  *
- * <p>Threads: one call at a time for each candidacy, on a thread of that candidacy's own, under no
- * lock and never on one that renews (C-2). It is not interrupted (C-4): one that does not return
- * within its timeout counts as failed, and again in each period in which it still runs.
+ * <p>Threading: one call at a time per candidacy, on a thread dedicated to that candidacy, with no
+ * lock held. It never runs on a thread that renews the lease (C-2) and is never interrupted (C-4).
+ * A check that exceeds its timeout counts as failed, and counts again in every period in which it
+ * is still running.
  */
 @FunctionalInterface
 public interface HealthCheck {
   /**
-   * Returns if the candidate is healthy.
+   * Returns normally if the candidate is healthy.
    *
-   * @throws Exception if it is not; the message says why, and stands in the history with the end of
-   *     a leadership that it costs
+   * @throws Exception if the candidate is unhealthy. If that ends a leadership, the exception's
+   *     message is recorded in the election's history
    */
   void check() throws Exception;
 }

@@ -4,18 +4,20 @@ import java.time.Duration;
 import java.util.Objects;
 
 /**
- * When a candidate is checked, and when it counts as unhealthy: immutable, validated when made.
+ * The schedule and thresholds of a candidate's health check. Immutable, and validated on
+ * construction.
  *
- * <p>A candidate does not stand before {@code healthyAfter} checks in a row have passed. When
- * {@code unhealthyAfter} in a row have failed it leaves the queue; if it leads, its work is told to
- * stop, and the election is released when that has returned (S-5), with the reason {@code
- * UNHEALTHY}. It stands again when it has been healthy for the hold time without a failed check.
+ * <p>A candidate joins the election only after {@code healthyAfter} consecutive checks have passed.
+ * After {@code unhealthyAfter} consecutive failures, it leaves the queue. If it is the leader, its
+ * work is asked to stop, and the leadership is released with the reason {@code UNHEALTHY} once the
+ * work has returned (S-5). The candidate rejoins after it has been healthy for the hold time
+ * without a failed check.
  *
- * @param period between the beginnings of two checks; 100 ms to 1 h
- * @param timeout how long a check may take; 1 ms to the period
- * @param unhealthyAfter failed checks in a row; 1 to 100
- * @param healthyAfter passed checks in a row; 1 to 100
- * @param hold how long one that was unhealthy stays out after that; 0 to 1 day
+ * @param period the time between the starts of two checks; 100 ms to 1 h
+ * @param timeout how long a check may take; from 1 ms up to the period
+ * @param unhealthyAfter the number of consecutive failed checks; 1 to 100
+ * @param healthyAfter the number of consecutive passed checks; 1 to 100
+ * @param hold how long a recovered candidate waits before it rejoins; 0 to 1 day
  */
 public record HealthConfig(
     HealthCheck check,
@@ -33,31 +35,31 @@ public record HealthConfig(
     Objects.requireNonNull(check, "health check");
     Ranges.require("health check period", period, MIN_PERIOD, MAX_PERIOD);
     Ranges.require("health check timeout", timeout, Duration.ofMillis(1), period);
-    Ranges.require("failed health checks in a row", unhealthyAfter, 1, MAX_THRESHOLD);
-    Ranges.require("passed health checks in a row", healthyAfter, 1, MAX_THRESHOLD);
+    Ranges.require("consecutive failed health checks", unhealthyAfter, 1, MAX_THRESHOLD);
+    Ranges.require("consecutive passed health checks", healthyAfter, 1, MAX_THRESHOLD);
     Ranges.require("hold time", hold, Duration.ZERO, MAX_HOLD);
   }
 
   /**
-   * The defaults: checked every 5 s within 2 s; unhealthy after 3 failed checks, healthy after 2
-   * passed ones, held for 30 s.
+   * Returns the defaults: a check every 5 s with a timeout of 2 s, unhealthy after 3 failures,
+   * healthy after 2 passes, and a hold time of 30 s.
    */
   public static HealthConfig of(HealthCheck check) {
     return new HealthConfig(
         check, Duration.ofSeconds(5), Duration.ofSeconds(2), 3, 2, Duration.ofSeconds(30));
   }
 
-  /** The same with other times between checks, and for one. */
+  /** Returns a copy with the given period and timeout. */
   public HealthConfig every(Duration newPeriod, Duration newTimeout) {
     return new HealthConfig(check, newPeriod, newTimeout, unhealthyAfter, healthyAfter, hold);
   }
 
-  /** The same with other numbers of checks in a row. */
+  /** Returns a copy with the given numbers of consecutive checks. */
   public HealthConfig thresholds(int newUnhealthyAfter, int newHealthyAfter) {
     return new HealthConfig(check, period, timeout, newUnhealthyAfter, newHealthyAfter, hold);
   }
 
-  /** The same with another hold time. */
+  /** Returns a copy with the given hold time. */
   public HealthConfig hold(Duration newHold) {
     return new HealthConfig(check, period, timeout, unhealthyAfter, healthyAfter, newHold);
   }

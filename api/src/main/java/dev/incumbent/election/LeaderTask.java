@@ -1,40 +1,43 @@
 package dev.incumbent.election;
 
 /**
- * What a candidate does while it leads.
+ * The work that a candidate does while it is the leader.
  *
- * <p>C-1: every {@link #lead} that was called is followed by exactly one {@link #ended} with the
- * same leadership, after {@code lead} has returned or thrown. C-2: both run on a thread of the
- * candidacy's own, under no lock; a slow or throwing task hurts only its own candidacy (C-3). C-4:
- * the thread is never interrupted; watch {@link Leadership#stopSignal()}.
+ * <p>Every call of {@link #lead} is followed by exactly one call of {@link #ended} with the same
+ * leadership, after {@code lead} has returned or thrown (C-1). Both run on a thread dedicated to
+ * the candidacy, with no lock held (C-2). A slow or failing task affects only its own candidacy
+ * (C-3). The thread is never interrupted (C-4), so watch {@link Leadership#stopSignal()}.
  *
- * <p>To lead thousands of elections without as many threads, see {@link AsyncLeaderTask}.
+ * <p>To lead thousands of elections without a thread for each, use {@link AsyncLeaderTask}.
  */
 @FunctionalInterface
 public interface LeaderTask {
   /**
-   * Leads. Called after every fence was claimed (S-4). Returning ends the leadership: it is
-   * released, and the candidacy is finished unless the leadership was lost before. When the stop
-   * signal is set, stop and return: only then is the election given to another (S-5).
+   * Does the leader's work. It is called after every fence has been claimed (S-4). Returning
+   * releases the leadership and finishes the candidacy, unless the leadership had already been
+   * lost. When the stop signal is set, stop the work and return: the leadership is released to
+   * another candidate only after that (S-5).
    *
-   * @throws Exception any: the leadership is released and the candidacy finishes with it
+   * @throws Exception any exception releases the leadership, and the candidacy finishes with that
+   *     exception
    */
   void lead(Leadership leadership) throws Exception;
 
   /**
-   * The coordinator has not answered for a while: see {@link Leadership#inJeopardy}. A chance to
-   * quiesce while the leadership is still valid.
+   * Called when the coordinator has not acknowledged a renewal for a while (see {@link
+   * Leadership#inJeopardy}). Use it to quiesce while the leadership is still valid.
    *
-   * <p>Runs on a thread beside that of {@link #lead}, under no lock, after {@code lead} was called
-   * and before {@code ended} is; the leadership is not released before it has returned. Calls of
-   * this and {@link #onSafe} alternate and never overlap; while one runs, changes that cancel each
-   * other out are not told. None is begun once the leadership was told to stop.
+   * <p>It runs concurrently with {@link #lead} on another thread, with no lock held, after {@code
+   * lead} has been called and before {@code ended} is. The leadership is not released until it
+   * returns. Calls of this method and {@link #onSafe} alternate and never overlap. Changes that
+   * cancel each other out while a call is running are not reported. No call starts after the stop
+   * signal is set.
    */
   default void onJeopardy(Leadership leadership) {}
 
-  /** The coordinator answers again, in time: as before {@link #onJeopardy}. */
+  /** Called after {@link #onJeopardy} when the coordinator responds again before the deadline. */
   default void onSafe(Leadership leadership) {}
 
-  /** Told once after {@link #lead} has returned: why the leadership ended. */
+  /** Called once, after {@link #lead} has returned, with the reason that the leadership ended. */
   default void ended(Leadership leadership, EndReason reason) {}
 }

@@ -7,80 +7,84 @@ import java.time.Duration;
 import java.util.concurrent.Callable;
 
 /**
- * One grant of one election to one candidate, with the token that it came with (S-6).
+ * One grant of an election to a candidate, together with its fencing token (S-6).
  *
- * <p>There is no {@code isLeader()}: between a check and the act the leadership can end. Carry the
- * token to a fenced storage, or run the act with {@link #call}.
+ * <p>There is deliberately no {@code isLeader()}, because the leadership can end between the check
+ * and the action. Pass the token to a fenced store, or run the action with {@link #call}.
  *
- * <p>Threads: safe for use by any thread; nothing here blocks on the coordinator.
+ * <p>Thread-safe. No method blocks on the coordinator.
  */
 public interface Leadership {
   ElectionName election();
 
   CandidateName candidate();
 
-  /** The token, captured at the grant: it never changes. */
+  /** Returns the fencing token. It is assigned with the grant and never changes. */
   FencingToken token();
 
-  /** The grant id, which a fenced write carries next to the token. */
+  /** Returns the grant id, which a fenced write carries along with the token. */
   GrantId grant();
 
-  /** Where the token comes from. */
+  /** Returns the cluster and election that issued the token. */
   TokenSpace space();
 
   /**
-   * The time left to the deadline, computed now (S-7); zero once it has passed or the leadership
-   * ended.
+   * Returns the time left until the deadline, computed on each call (S-7). It is zero once the
+   * deadline has passed or the leadership has ended.
    */
   Duration remaining();
 
   /**
-   * Whether the coordinator has not answered for a while: half of the time that the last answered
-   * renewal earned is over. Computed now, readable from any thread. New work had better wait; what
-   * must not be left half done had better be finished. False again once a renewal is answered, and
-   * once the deadline has passed or the leadership ended, which {@link #remaining} tells.
+   * Returns whether the coordinator has stopped acknowledging renewals: half of the validity gained
+   * by the last acknowledged renewal has elapsed. In jeopardy, avoid starting new work, and finish
+   * anything that must not be left half done.
+   *
+   * <p>The result is computed on each call. It becomes false again when a renewal is acknowledged.
+   * It is also false once the deadline has passed or the leadership has ended; use {@link
+   * #remaining} to detect that.
    */
   boolean inJeopardy();
 
-  /** The word to stop. */
+  /** Returns the signal that asks the work to stop. */
   StopSignal stopSignal();
 
   /**
-   * Returns if the leadership is valid now; between that and an effect it can still end: only a
-   * fence decides (S-3).
+   * Checks that the leadership is valid now. It can still end between this check and a later
+   * effect, which only a fence can prevent (S-3).
    *
-   * @throws dev.incumbent.error.LeadershipLostException if it is not
+   * @throws dev.incumbent.error.LeadershipLostException if the leadership is no longer valid
    */
   void requireValid();
 
   /**
-   * States why the work is about to return, for the history and {@link LeaderTask#ended}: what only
-   * the work itself knows. The last word before the return counts, and only if nobody else had told
-   * the work to stop. Does nothing where the coordinator's client cannot tell it.
+   * Declares why the work is about to return, for the history and for {@link LeaderTask#ended}. The
+   * last call before the work returns takes effect, and only if the work had not already been asked
+   * to stop. Does nothing if the coordinator's client does not support it.
    *
-   * @param reason {@code LOST}: the work stopped early, because it expected the deadline to pass,
-   *     and the candidate campaigns again as after any loss. {@code CLOSED}: somebody else than the
-   *     coordinator told the work to stop, and the candidacy is finished
-   * @param why for people: one line, of which at most 255 bytes are kept; may be empty
-   * @throws IllegalArgumentException for any other reason
+   * @param reason {@code LOST} if the work stopped early because it expected the deadline to pass;
+   *     the candidate then rejoins the election as after any loss. {@code CLOSED} if something
+   *     other than the coordinator stopped the work; the candidacy then finishes
+   * @param why one human-readable line, truncated to 255 bytes; may be empty
+   * @throws IllegalArgumentException if {@code reason} is neither {@code LOST} nor {@code CLOSED}
    */
   default void endsAs(EndReason reason, String why) {}
 
   /**
    * Appends a note to the detail of this leadership's end, without changing the reason. The last
-   * note before the work returns is kept, provided that the holder itself releases the election.
+   * note before the work returns is kept, provided that the leader itself releases the election.
    *
-   * @param note one line; the detail has 255 bytes, and the rest of it is shortened to fit the note
+   * @param note one line. The detail is limited to 255 bytes, and the rest of it is shortened to
+   *     fit the note
    */
   default void annotateEnd(String note) {}
 
   /**
-   * Runs {@code work} under this leadership, on the calling thread. The election is not released
-   * before it has returned (S-5).
+   * Runs {@code work} under this leadership, on the calling thread. The leadership is not released
+   * until the work has returned (S-5).
    *
-   * @throws dev.incumbent.error.LeadershipLostException if the leadership is not valid or was told
-   *     to stop; the work did not start
-   * @throws Exception whatever the work throws
+   * @throws dev.incumbent.error.LeadershipLostException if the leadership is not valid or has been
+   *     asked to stop; the work was not started
+   * @throws Exception if the work throws it
    */
   <T> T call(Callable<T> work) throws Exception;
 }

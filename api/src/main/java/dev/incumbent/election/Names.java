@@ -4,24 +4,26 @@ import java.nio.charset.StandardCharsets;
 import java.util.Objects;
 
 /**
- * The one rule for names (elections, candidates, nodes, fences): said once, so that it is one rule.
+ * Validates the names of elections, candidates, nodes and fences. A name has 1 to 255 bytes of
+ * UTF-8, no control characters, and no leading or trailing space.
  */
 public final class Names {
-  /** The longest name, in bytes of UTF-8. */
+  /** The maximum length of a name, in bytes of UTF-8. */
   public static final int MAX_BYTES = 255;
 
-  /** The rule in words, for messages. */
+  /** A description of the rule, for error messages. */
   public static final String ALLOWED =
       "allowed 1 to " + MAX_BYTES + " bytes of UTF-8, no control characters, no space at the ends";
 
   private Names() {}
 
   /**
-   * Returns {@code name} if it keeps the rule.
+   * Returns {@code name} if it is valid.
    *
-   * @param what what is named, for the message: "election name"
-   * @throws IllegalArgumentException naming the value and what is allowed
-   * @throws NullPointerException naming what is missing
+   * @param what what the name is for, such as "election name"; used in the error message
+   * @throws IllegalArgumentException if the name is invalid; the message gives the value and the
+   *     rule
+   * @throws NullPointerException if the name is null
    */
   public static String require(String what, String name) {
     Objects.requireNonNull(name, () -> what + " is null: " + ALLOWED);
@@ -41,11 +43,11 @@ public final class Names {
     }
     if (hasForbidden(name)) {
       throw new IllegalArgumentException(
-          what + " '" + printable(name) + "' has a control character: " + ALLOWED);
+          what + " '" + printable(name) + "' contains a control character: " + ALLOWED);
     }
     if (isSpace(name.codePointAt(0)) || isSpace(name.codePointBefore(name.length()))) {
       throw new IllegalArgumentException(
-          what + " '" + name + "' begins or ends with a space: " + ALLOWED);
+          what + " '" + name + "' starts or ends with a space: " + ALLOWED);
     }
     return name;
   }

@@ -5,7 +5,7 @@ import dev.incumbent.session.NodeView;
 import java.util.Optional;
 
 /**
- * What one node of the coordinator says of itself, or why it does not answer: exactly one of the
- * two is present.
+ * The status that one coordinator node reports, or the reason that it did not respond. Exactly one
+ * of the two is present.
  */
 public record NodeReport(String address, Optional<NodeView> view, Optional<Failure> failure) {}

@@ -4,50 +4,53 @@ import dev.incumbent.fencing.FencingToken;
 import java.util.function.Function;
 
 /**
- * What an operator may do to one election: each is logged, applied once, and noted in the election
- * with who did it.
+ * An operator action on one election. Each action is logged, applied once, and recorded in the
+ * election together with who performed it.
  */
 public sealed interface OperatorAct {
-  /** Nobody is granted the election from now on; a holder goes on until its leadership ends. */
+  /** Stops electing new leaders. The current leader continues until its leadership ends. */
   record Pause() implements OperatorAct {}
 
-  /** The election is granted again. */
+  /** Resumes electing leaders. */
   record Resume() implements OperatorAct {}
 
   /**
-   * States that nothing can write through the fence of that name any more: no leader claims it for
-   * its predecessors' sake.
+   * Asserts that nothing can write through the named fence any more. New leaders no longer have to
+   * claim it on account of their predecessors.
    */
   record RetireFence(String fence) implements OperatorAct {}
 
   /**
-   * States that nothing of the ended leadership with that token can write any more: no leader
-   * claims its fences or acts against its processes.
+   * Asserts that the ended leadership with this token can no longer write. New leaders no longer
+   * claim its fences or run fencing actions against it.
    */
   record ForgetPredecessor(FencingToken token) implements OperatorAct {}
 
   /**
-   * States that every process of the leadership with that token is dead. If it is the current one
-   * it ends at once; if it has ended, its end counts as clean.
+   * Asserts that every process of the leadership with this token is dead. If it is the current
+   * leadership, it ends immediately. If it has already ended, its end counts as clean.
    */
   record ConfirmDead(FencingToken token) implements OperatorAct {}
 
   /**
-   * Raises the coordinator's counter, so that each later grant has a token above this one. A
-   * current leadership keeps its token.
+   * Raises the coordinator's token counter, so that every later grant has a token greater than
+   * {@code above}. A current leadership keeps its token.
    *
-   * @param above 1 to 2^53 − 2; unless it is forced, at most {@link FencingToken#highestFloor}
-   * @param forced it may use up more than half of the tokens that are left. There is no way back:
-   *     once all are used up nothing is granted any more
+   * @param above 1 to 2^53 − 2; at most {@link FencingToken#highestFloor} unless forced
+   * @param forced whether the raise may use up more than half of the remaining tokens. A raise
+   *     cannot be undone, and no leader can be elected once all tokens are used up
    */
   record RaiseFloor(long above, boolean forced) implements OperatorAct {
-    /** A raise that leaves half of the tokens, or is refused. */
+    /**
+     * Creates an unforced raise, which is rejected if it would use up more than half of the
+     * remaining tokens.
+     */
     public RaiseFloor(long above) {
       this(above, false);
     }
   }
 
-  /** Takes it apart: calls the function of its own case. */
+  /** Calls the function that corresponds to this action's type, and returns its result. */
   default <R> R match(
       Function<? super Pause, ? extends R> pause,
       Function<? super Resume, ? extends R> resume,

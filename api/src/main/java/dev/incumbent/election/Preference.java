@@ -3,18 +3,18 @@ package dev.incumbent.election;
 import java.time.Duration;
 
 /**
- * That a candidate takes the leadership back from one of lower priority: immutable, validated when
- * made.
+ * Makes a candidate take the leadership from a leader of lower priority. Immutable, and validated
+ * on construction.
  *
- * <p>It asks for a planned hand-over (S-5: the holder's work stops and returns first) once it has
- * stood, healthy and without a break, for {@code after}, and has seen the same leadership hold for
- * {@code interval}. Both are counted on its own clock, from when its session knows that it waits: a
- * candidate that restarts counts anew. So between the grant of a leadership and its end for a
- * preferred candidate lies at least {@code interval}, however often the preferred one comes and
- * goes.
+ * <p>The candidate requests a planned handover, in which the leader's work stops and returns first
+ * (S-5). It does so once it has been continuously healthy and campaigning for {@code after}, and
+ * has seen the same leadership last for {@code interval}. It measures both on its own clock, from
+ * the time its session learns that it is waiting, so a restart resets them. A leadership therefore
+ * lasts at least {@code interval} before it is preempted, however often the preferred candidate
+ * comes and goes.
  *
- * <p>NOT guaranteed: that it leads in the end; the holder's work may not return, or an operator may
- * wish for another.
+ * <p>Not guaranteed: that the candidate eventually leads. The leader's work may not return, or an
+ * operator may choose another successor.
  *
  * @param after 0 to 30 days
  * @param interval 1 s to 30 days

@@ -3,14 +3,14 @@ package dev.incumbent.election;
 import java.time.Duration;
 import java.util.Objects;
 
-/** The one way to refuse a setting that is out of its range: named, with what is allowed. */
+/** Range checks for settings. The error names the setting and the allowed range. */
 final class Ranges {
   private Ranges() {}
 
   static void require(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          what + " " + value + " is out of range: allowed " + min + " to " + max);
+          what + " " + value + " is out of range: expected " + min + " to " + max);
     }
   }
 
@@ -21,7 +21,7 @@ final class Ranges {
           what
               + " "
               + value.toMillis()
-              + " ms is out of range: allowed "
+              + " ms is out of range: expected "
               + min.toMillis()
               + " to "
               + max.toMillis()

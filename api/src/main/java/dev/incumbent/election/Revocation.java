@@ -1,14 +1,20 @@
 package dev.incumbent.election;
 
-/** How a holder that falls silent loses an election: chosen by the candidate, per leadership. */
+/**
+ * Determines when an unresponsive leader loses its leadership. Each candidate chooses the policy
+ * for its own leaderships.
+ */
 public enum Revocation {
-  /** It keeps the election until its lease ends. The only choice where effects have no fence. */
+  /**
+   * The leader keeps the leadership until its lease expires. This is the only safe choice for
+   * unfenced effects.
+   */
   AFTER_LEASE(1),
   /**
-   * Its leadership ends as soon as the coordinator saw its connections closed by its side. Only for
-   * a candidate that registered fences and makes every write, and every read that must be current,
-   * through them: old and new leadership may overlap until the old one hears of it, and S-3
-   * decides.
+   * The leadership ends as soon as the coordinator sees that the leader's connections were closed
+   * from its side. Use it only for a candidate that registers fences and sends every write, and
+   * every read that must be current, through them. The old and the new leadership can overlap until
+   * the old leader is notified, and only the fence separates them (S-3).
    */
   ON_SUSPICION(2);
 
@@ -18,15 +24,15 @@ public enum Revocation {
     this.wireNumber = wireNumber;
   }
 
-  /** The number by which the wire and the log know this policy. */
+  /** Returns the number that represents this policy in the wire protocol and the log. */
   public int wireNumber() {
     return wireNumber;
   }
 
   /**
-   * The policy with that wire number.
+   * Returns the policy with the given wire number.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the number is unknown
    */
   public static Revocation ofWireNumber(int number) {
     for (Revocation revocation : values()) {

@@ -5,36 +5,43 @@ import java.util.Optional;
 import java.util.concurrent.CompletionStage;
 
 /**
- * The word to stop: a state of the leadership, set at once, readable from any thread, never unset,
- * and never queued behind a callback (C-2). It is set as soon as the deadline has passed, too: a
- * reading computes that itself (S-7).
+ * Signals that a leader's work must stop. The signal is set immediately, never waits behind a
+ * callback (C-2), is never cleared, and can be read from any thread. It is also set as soon as the
+ * deadline has passed, because every read checks the clock (S-7).
  */
 public interface StopSignal {
-  /** Why to stop. */
+  /** The reason for stopping. */
   enum Cause {
     /**
-     * The leadership ended or its deadline passed: effects are no longer protected. Stop at once.
+     * The leadership ended or its deadline passed, so effects are no longer protected. Stop
+     * immediately.
      */
     LOST,
-    /** The coordinator withdrew it: stop before the frozen deadline. */
+    /**
+     * The coordinator withdrew the leadership. Stop before the deadline, which is no longer
+     * extended.
+     */
     WITHDRAWN,
-    /** A planned hand-over was asked for, or is due: finish in good order. */
+    /** A planned handover was requested or is due. Stop gracefully. */
     HANDOVER,
-    /** The application closes the candidacy. */
+    /** The application is closing the candidacy. */
     CLOSING,
-    /** The candidate's health check failed: somebody else had better lead. */
+    /** The candidate's health check failed, so another candidate should lead. */
     UNHEALTHY
   }
 
-  /** The first cause for which it was set, if it is set. */
+  /** Returns the first cause for which the signal was set, or empty if it is not set. */
   Optional<Cause> cause();
 
-  /** Waits until it is set. */
+  /** Waits until the signal is set. */
   void await() throws InterruptedException;
 
-  /** Waits until it is set, at most so long; whether it is set. */
+  /** Waits up to {@code atMost} for the signal, and returns whether it is set. */
   boolean await(Duration atMost) throws InterruptedException;
 
-  /** Completes when it is set, on a thread of the client's: do not block in what depends on it. */
+  /**
+   * Returns a stage that completes when the signal is set. It completes on one of the client's
+   * threads, so dependent actions must not block.
+   */
   CompletionStage<Cause> asStage();
 }

@@ -1,4 +1,4 @@
-/** The nouns users meet: elections, candidates, leaderships, and the reasons for which one ends. */
+/** The core API: elections, candidates, leaderships, and the reasons that a leadership ends. */
 @NullMarked
 package dev.incumbent.election;
 

@@ -1,22 +1,21 @@
 package dev.incumbent.error;
 
 /**
- * A "no" as data: what crosses the wire, stands in the log as a stored reply, and is shown to
- * people.
+ * A failure as data. It is sent over the wire, stored in the log as a reply, and shown to users.
  *
- * @param message one sentence for people; names the value where there is one
- * @param value the offending value as text, empty if there is none (for a stale token: the one
- *     offered)
- * @param allowed the allowed range as text, empty if there is none (for a stale token: the
- *     high-water)
+ * @param message one human-readable sentence, which includes the offending value if there is one
+ * @param value the offending value, or empty if there is none. For a stale token, the token that
+ *     was offered
+ * @param allowed the allowed range, or empty if there is none. For a stale token, the high-water
+ *     token
  */
 public record Failure(FailureCode code, String message, String value, String allowed) {
-  /** A failure that is about no value. */
+  /** Returns a failure that has no offending value. */
   public static Failure of(FailureCode code, String message) {
     return new Failure(code, message, "", "");
   }
 
-  /** Bad input: the value, and what would have been allowed. */
+  /** Returns a failure for invalid input, with the value and what is allowed. */
   public static Failure rejected(String what, String value, String allowed) {
     return new Failure(
         FailureCode.REJECTED,
@@ -25,7 +24,7 @@ public record Failure(FailureCode code, String message, String value, String all
         allowed);
   }
 
-  /** A token that is not the fence's: S-3's refusal. */
+  /** Returns the failure for a token that a fence rejected as stale (S-3). */
   public static Failure staleToken(String where, long offered, long highWater) {
     return new Failure(
         FailureCode.STALE_TOKEN,
@@ -34,7 +33,7 @@ public record Failure(FailureCode code, String message, String value, String all
         Long.toString(highWater));
   }
 
-  /** The exception that tells a Java caller the same. */
+  /** Returns the exception that corresponds to this failure. */
   public IncumbentException toException() {
     return switch (code) {
       case STALE_TOKEN -> new StaleTokenException(this);

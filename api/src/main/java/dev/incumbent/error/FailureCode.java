@@ -1,28 +1,31 @@
 package dev.incumbent.error;
 
 /**
- * What kind of "no" an answer is, and so what the caller knows.
+ * The kind of a failure, which determines whether the change may have been applied.
  *
- * <p>The ordinal is never stored or sent: {@link #wireNumber()} is, and a number is never reused.
+ * <p>Only {@link #wireNumber()} is stored or sent, never the ordinal. Wire numbers are never
+ * reused.
  */
 public enum FailureCode {
-  /** Surely not applied: this node is not the leader, or not yet ready. Another node may be. */
+  /** Not applied: this node is not the leader, or is not ready yet. Another node may be. */
   NOT_LEADER(1, true),
-  /** Surely not applied: the token offered is not the one that the fence was last claimed with. */
+  /** Not applied: the token is not the one that the fence was last claimed with. */
   STALE_TOKEN(2, true),
-  /** Surely not applied: no majority of the coordinator's nodes answers. */
+  /** Not applied: a majority of the coordinator's nodes is not responding. */
   NO_QUORUM(3, true),
-  /** Surely not applied: no node could be reached, or the node is stopping or over its bounds. */
+  /** Not applied: no node could be reached, or the node is stopping or overloaded. */
   UNAVAILABLE(4, true),
-  /** Surely not applied: bad input. The failure names the value and the allowed range. */
+  /** Not applied: the input is invalid. The failure gives the value and the allowed range. */
   REJECTED(5, true),
-  /** Surely not applied: the key's version was not the expected one. */
+  /** Not applied: the key did not have the expected version. */
   COMPARE_FAILED(6, true),
-  /** Surely not applied: there is no such election, candidate or key. */
+  /** Not applied: the election, candidate or key does not exist. */
   NOT_FOUND(7, true),
-  /** Applied once or not at all: an attempt may have got further than its answer tells. */
+  /**
+   * Applied either once or not at all: an attempt may have succeeded without being acknowledged.
+   */
   OUTCOME_UNKNOWN(8, false),
-  /** Surely not applied: the leadership that it belongs to has ended. Stop now. */
+  /** Not applied: the leadership that made the request has ended. Stop the work immediately. */
   LEADERSHIP_LOST(9, true);
 
   private final int wireNumber;
@@ -33,20 +36,20 @@ public enum FailureCode {
     this.surelyNotApplied = surelyNotApplied;
   }
 
-  /** The number by which the wire and the log know this code. */
+  /** Returns the number that represents this code in the wire protocol and the log. */
   public int wireNumber() {
     return wireNumber;
   }
 
-  /** Whether the change asked for surely took no effect. */
+  /** Returns whether the requested change definitely had no effect. */
   public boolean surelyNotApplied() {
     return surelyNotApplied;
   }
 
   /**
-   * The code with that wire number.
+   * Returns the code with the given wire number.
    *
-   * @throws IllegalArgumentException if there is none
+   * @throws IllegalArgumentException if the number is unknown
    */
   public static FailureCode ofWireNumber(int number) {
     for (FailureCode code : values()) {

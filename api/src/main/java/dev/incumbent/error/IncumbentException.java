@@ -1,10 +1,11 @@
 package dev.incumbent.error;
 
 /**
- * The root of what Incumbent throws: a {@link Failure} on its way to a Java caller.
+ * The base class of Incumbent's exceptions. It wraps a {@link Failure}.
  *
- * <p>{@link FailureCode#surelyNotApplied()} of {@link #failure()} tells whether the change surely
- * took no effect; the subclasses exist for those answers that callers commonly treat apart.
+ * <p>Call {@link FailureCode#surelyNotApplied()} on {@link #code()} to find out whether the change
+ * definitely had no effect. There are subclasses for the failures that callers commonly handle
+ * separately.
  */
 public class IncumbentException extends RuntimeException {
   private static final long serialVersionUID = 1L;
@@ -21,12 +22,12 @@ public class IncumbentException extends RuntimeException {
     this.failure = failure;
   }
 
-  /** The failure as data. */
+  /** Returns the failure as data. */
   public final Failure failure() {
     return failure;
   }
 
-  /** What kind of failure it is. */
+  /** Returns the kind of failure. */
   public final FailureCode code() {
     return failure.code();
   }

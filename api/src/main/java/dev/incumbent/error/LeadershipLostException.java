@@ -1,6 +1,8 @@
 package dev.incumbent.error;
 
-/** The leadership that the call belongs to has ended or passed its deadline: stop the work now. */
+/**
+ * Thrown when the leadership of a call has ended or passed its deadline. Stop the work immediately.
+ */
 public final class LeadershipLostException extends IncumbentException {
   private static final long serialVersionUID = 1L;
 

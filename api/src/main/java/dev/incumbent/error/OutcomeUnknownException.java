@@ -1,7 +1,8 @@
 package dev.incumbent.error;
 
 /**
- * The change took effect once or not at all, and nobody can tell which: read before trying again.
+ * Thrown when a change was applied either once or not at all, and it is not known which. Read the
+ * current state before you retry.
  */
 public final class OutcomeUnknownException extends IncumbentException {
   private static final long serialVersionUID = 1L;

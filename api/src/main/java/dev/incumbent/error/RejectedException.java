@@ -1,6 +1,9 @@
 package dev.incumbent.error;
 
-/** Bad input: the message names the value and the allowed range; nothing took effect. */
+/**
+ * Thrown when the input is invalid. The message gives the value and the allowed range. Nothing was
+ * changed.
+ */
 public final class RejectedException extends IncumbentException {
   private static final long serialVersionUID = 1L;
 

@@ -1,8 +1,8 @@
 package dev.incumbent.error;
 
 /**
- * A storage refused a token that is not the one it was last claimed with (S-3); nothing took
- * effect.
+ * Thrown when a fenced store rejects a token that is not the one it was last claimed with (S-3).
+ * Nothing was changed.
  */
 public final class StaleTokenException extends IncumbentException {
   private static final long serialVersionUID = 1L;

@@ -1,12 +1,13 @@
 package dev.incumbent.error;
 
 /**
- * A store rejected a call for a reason that retrying does not change: a wrong password, a missing
- * privilege. Nothing took effect.
+ * Thrown when a store rejects a call for a reason that a retry cannot fix, such as a wrong password
+ * or a missing privilege. Nothing was changed.
  *
- * <p>Thrown by a {@link dev.incumbent.store.LeaseStore}. The client reports the message immediately
- * in its log and its health, and retries slowly, so that it recovers once an operator has removed
- * the cause. The message states the cause first and the remedy second, and contains no secret.
+ * <p>A {@link dev.incumbent.store.LeaseStore} throws this exception. The client reports the message
+ * immediately in its log and its health, and retries slowly, so that it recovers once an operator
+ * has removed the cause. The message states the cause first and the remedy second, and contains no
+ * secrets.
  */
 public final class StoreDeniedException extends UnavailableException {
   private static final long serialVersionUID = 1L;

@@ -3,24 +3,25 @@ package dev.incumbent.error;
 import java.time.Duration;
 
 /**
- * A store rejected a call because it is overloaded, and named a time to wait (HTTP's {@code
- * Retry-After}). Nothing took effect.
+ * Thrown when an overloaded store rejects a call and specifies a time to wait, as with HTTP's
+ * {@code Retry-After}. Nothing was changed.
  *
- * <p>Thrown by a {@link dev.incumbent.store.LeaseStore}. The client makes no call of that store
- * until the time has passed, even if a lease runs out meanwhile. It waits at most one minute.
+ * <p>A {@link dev.incumbent.store.LeaseStore} throws this exception. The client does not call that
+ * store until the time has passed, even if a lease expires in the meantime. It waits at most one
+ * minute.
  */
 public final class StoreThrottledException extends UnavailableException {
   private static final long serialVersionUID = 1L;
 
   private final Duration retryAfter;
 
-  /** A negative time counts as none. */
+  /** Creates the exception. A negative {@code retryAfter} is treated as zero. */
   public StoreThrottledException(String message, Duration retryAfter) {
     super(Failure.of(FailureCode.UNAVAILABLE, message));
     this.retryAfter = retryAfter.isNegative() ? Duration.ZERO : retryAfter;
   }
 
-  /** How long the store asks not to be called. */
+  /** Returns how long the store asked the client to wait. */
   public Duration retryAfter() {
     return retryAfter;
   }

@@ -1,8 +1,8 @@
 package dev.incumbent.error;
 
 /**
- * No coordinator that could do it was reached: not the leader, no quorum, or no node at all;
- * nothing took effect.
+ * Thrown when no coordinator could serve the request: the node is not the leader, there is no
+ * quorum, or no node is reachable. Nothing was changed.
  */
 public sealed class UnavailableException extends IncumbentException
     permits StoreDeniedException, StoreThrottledException {

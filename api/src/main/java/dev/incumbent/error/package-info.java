@@ -1,4 +1,7 @@
-/** What a caller knows after a failure: surely not applied, unknown, or lost. */
+/**
+ * Failures and exceptions. Each indicates whether the change was not applied, its outcome is
+ * unknown, or the leadership is lost.
+ */
 @NullMarked
 package dev.incumbent.error;
 

@@ -4,10 +4,10 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * What a new leader offers a fence: who it is, and for how long it is still valid.
+ * A new leader's request to take over a fence: its identity, and how long it remains valid.
  *
- * @param remaining the time left to the leadership's deadline, computed anew at each call; zero
- *     when it has passed. A fence asks it before every step that could hurt somebody else.
+ * @param remaining the time left until the leadership's deadline, computed on each call; zero once
+ *     it has passed. A fence checks it before every step that could affect another leader
  */
 public record Claim(
     TokenSpace space, FencingToken token, GrantId grant, Supplier<Duration> remaining) {}

@@ -1,40 +1,46 @@
 package dev.incumbent.fencing;
 
 /**
- * The port of a storage that checks tokens: the part of promotion that Incumbent itself calls. How
- * a write carries its token differs by storage and stands on each fence's own type.
+ * A store that checks fencing tokens. This interface covers the claim, which Incumbent makes during
+ * promotion. How a write carries its token depends on the store, and is documented on each
+ * implementation.
  *
- * <p>Guarantees of every implementation: S-3 (once claimed with a token, nothing carrying another
- * takes effect in its scope until a larger claim; a missing fence refuses; check and effect are one
- * atomic step, and a claim waits for, or aborts, every step that passed its check before it) and
- * S-4 (a claim is committed by itself, before anything is read).
+ * <p>Every implementation guarantees S-3 and S-4. Once the fence is claimed with a token, nothing
+ * that carries another token takes effect in its scope until it is claimed with a larger one. A
+ * missing fence rejects writes. The check and the effect are one atomic step, and a claim waits
+ * for, or aborts, every step that passed its check earlier (S-3). A claim is committed on its own,
+ * before anything is read (S-4).
  *
- * <p>Threads: safe for use by any thread; {@link #claim} blocks on the storage, bounded by the
- * claim's validity.
+ * <p>Implementations are thread-safe. {@link #claim} blocks on the store, for no longer than the
+ * claim is valid.
  */
 public interface Fence {
-  /** The fence's name within its election, as the grant records it: 1–255 bytes of UTF-8. */
+  /**
+   * Returns the fence's name within its election, as recorded with the grant: 1 to 255 bytes of
+   * UTF-8.
+   */
   String name();
 
   /**
-   * Raises the fence's high-water token to the claim's and records its grant id. Repeating the
-   * claim of the same grant succeeds and changes nothing.
+   * Raises the fence's high-water token to the claim's token, and records its grant id. Repeating
+   * the claim of the same grant succeeds and changes nothing.
    *
-   * @throws dev.incumbent.error.StaleTokenException if the fence's token is larger, or equal with
-   *     another grant id; nothing was changed
+   * @throws dev.incumbent.error.StaleTokenException if the fence's token is larger, or is equal
+   *     with a different grant id; nothing was changed
    * @throws dev.incumbent.error.RejectedException if the fence belongs to another token space, or
    *     was never created
-   * @throws dev.incumbent.error.OutcomeUnknownException if the storage did not say whether it
-   *     committed
+   * @throws dev.incumbent.error.OutcomeUnknownException if the store did not report whether the
+   *     claim was committed
    */
   void claim(Claim claim) throws InterruptedException;
 
   /**
-   * Does what a claim takes without claiming anything, so that the first claim in a failover is not
-   * the first time that a connection is made and code is run. Called in the background when a
-   * candidate begins to stand. By default there is nothing to do.
+   * Warms up the fence without claiming it, so that the first claim in a failover does not have to
+   * open connections and load code. It is called in the background when a candidate starts to
+   * campaign. The default does nothing.
    *
-   * @throws Exception whatever a claim would meet now, too; it is logged, and the candidate stands
+   * @throws Exception if a claim would fail now. The exception is logged, and the candidate still
+   *     campaigns
    */
   default void rehearse() throws Exception {}
 }

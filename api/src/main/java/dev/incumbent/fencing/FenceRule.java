@@ -1,15 +1,15 @@
 package dev.incumbent.fencing;
 
-/** S-3's comparison, said once for every storage. */
+/** The token comparison of S-3, shared by all fences. */
 public final class FenceRule {
   private FenceRule() {}
 
   /**
-   * Whether a storage takes a write: only if its token and its grant id are those of the last
-   * claim.
+   * Returns whether a store accepts a write, which it does only if both the token and the grant id
+   * match the last claim.
    *
-   * @param claimedToken the storage's high-water token, 0 if it was never claimed
-   * @param claimedGrant the text of the grant id that set it, empty if it was never claimed
+   * @param claimedToken the store's high-water token; 0 if it was never claimed
+   * @param claimedGrant the grant id of the last claim as text; empty if it was never claimed
    */
   public static boolean admits(
       long claimedToken, String claimedGrant, FencingToken token, GrantId grant) {

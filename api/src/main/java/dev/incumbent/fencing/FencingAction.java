@@ -1,26 +1,26 @@
 package dev.incumbent.fencing;
 
 /**
- * The port of what makes a former leader harmless from outside, where no storage checks its token:
- * ends its process, cuts its power, closes its database sessions.
+ * Isolates a former leader from the outside, for effects that no store checks by token. An action
+ * might kill its process, cut its power, or close its database sessions.
  *
- * <p>Guarantees of every implementation: it goes by the predecessor's incarnation and never by its
- * name, and hurts nobody that it cannot tell to be that incarnation; it may be repeated, for the
- * same predecessor too; after it has returned nothing of the predecessor, as far as the action's
- * page says, has an effect any more.
+ * <p>Every implementation guarantees the following. It identifies the predecessor by incarnation,
+ * never by name, and affects nothing that it cannot identify as that incarnation. It can be
+ * repeated, even for the same predecessor. After it returns, the predecessor has no further effect,
+ * within the limits that the action documents.
  *
- * <p>Threads: one call at a time for each candidacy, on a thread of that candidacy's own, under no
- * lock. When the step's timeout is over, that thread is interrupted; an action that does not mind
- * it holds up the next promotion of its candidacy, and nobody else.
+ * <p>Threading: one call at a time per candidacy, on a thread dedicated to that candidacy, with no
+ * lock held. The thread is interrupted when the step times out. An action that ignores the
+ * interrupt delays only the next promotion of its own candidacy.
  */
 public interface FencingAction {
-  /** What it is, for people: in logs, and in the reason for which a promotion failed. */
+  /** Returns a human-readable name, used in logs and in the reason for a failed promotion. */
   String name();
 
   /**
-   * Fences one predecessor, or finds it fenced.
+   * Fences one predecessor, or verifies that it is already fenced.
    *
-   * @throws Exception if the predecessor may still have effects; the message says why
+   * @throws Exception if the predecessor may still have effects; the message explains why
    */
   void fence(FencingTarget target) throws Exception;
 }

@@ -3,15 +3,14 @@ package dev.incumbent.fencing;
 import java.time.Duration;
 
 /**
- * A fencing action's place in a promotion: how long it may take, and whether the promotion fails
- * with it.
+ * A fencing action as a step of a promotion, with its timeout and whether it is required.
  *
- * @param timeout 1 ms to 10 minutes, for each predecessor
- * @param must whether the promotion fails if the action does; else the failure is logged and the
- *     promotion goes on
+ * @param timeout the time allowed per predecessor; 1 ms to 10 minutes
+ * @param must whether the promotion fails if the action fails. Otherwise the failure is logged and
+ *     the promotion continues
  */
 public record FencingStep(FencingAction action, Duration timeout, boolean must) {
-  /** The longest timeout. */
+  /** The maximum timeout. */
   public static final Duration MAX_TIMEOUT = Duration.ofMinutes(10);
 
   public FencingStep {
@@ -21,18 +20,18 @@ public record FencingStep(FencingAction action, Duration timeout, boolean must) 
               + timeout.toMillis()
               + " ms of fencing action '"
               + action.name()
-              + "' is out of range: allowed 1 ms to "
+              + "' is out of range: expected 1 ms to "
               + MAX_TIMEOUT.toMinutes()
               + " minutes");
     }
   }
 
-  /** A step without which there is no leadership. */
+  /** Returns a required step: if the action fails, the promotion fails. */
   public static FencingStep must(FencingAction action, Duration timeout) {
     return new FencingStep(action, timeout, true);
   }
 
-  /** A step that is tried. */
+  /** Returns an optional step: if the action fails, the promotion continues. */
   public static FencingStep bestEffort(FencingAction action, Duration timeout) {
     return new FencingStep(action, timeout, false);
   }

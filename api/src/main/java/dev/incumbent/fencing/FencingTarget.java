@@ -4,14 +4,14 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Whom a fencing action is to fence, and for whom.
+ * The input of a fencing action: which predecessor to fence, and for which successor.
  *
- * @param space the election that it is about
- * @param predecessor whom to fence
- * @param successor the token of the leadership that fences
- * @param remaining the time left to the step, to the promotion and to that leadership, whichever
- *     ends first, computed anew at each call; zero when it has passed. An action asks it before
- *     every step that could hurt somebody else.
+ * @param space the cluster and election
+ * @param predecessor the former leadership to fence
+ * @param successor the token of the new leadership
+ * @param remaining the time left until the step, the promotion or the new leadership ends,
+ *     whichever is first. It is computed on each call, and is zero once that time has passed. An
+ *     action checks it before every step that could affect another process
  */
 public record FencingTarget(
     TokenSpace space,

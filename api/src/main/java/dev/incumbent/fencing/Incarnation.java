@@ -3,29 +3,29 @@ package dev.incumbent.fencing;
 import java.util.Optional;
 
 /**
- * Which process, of all that ever ran, a leadership was granted to: what a fencing action goes by,
- * because a name or a process id may belong to somebody else by then.
+ * Uniquely identifies the process that a leadership was granted to. Fencing actions rely on it,
+ * because a candidate name or a process id may since have been reused.
  *
- * <p>Its text is {@code host/pid/start/client}, and {@code /pod} after that where there is one. The
- * coordinator keeps the text and never takes it apart, but for the question whether two campaigns
- * come from the same client of the same process.
+ * <p>Its text form is {@code host/pid/start/client}, followed by {@code /pod} if there is a pod.
+ * The coordinator stores the text as is, and uses it only to determine whether two campaigns come
+ * from the same client in the same process.
  *
- * <p>NOT guaranteed: that host names tell machines apart; that is the operator's to see to.
+ * <p>Not guaranteed: that host names are unique. That is the operator's responsibility.
  *
- * <p>A value: immutable and safe for use by any thread.
+ * <p>Immutable and thread-safe.
  *
- * @param host the machine's name as the process saw it
+ * @param host the host name as the process saw it
  * @param pid the process id on that host
- * @param startMillis when the process started, in milliseconds since 1970 as the operating system
- *     tells it: tells the process from a later one with the same id
- * @param client a random text that tells the clients of one process apart
- * @param podUid the UID of the Kubernetes pod that it ran in, if it was told
+ * @param startMillis the process start time in epoch milliseconds, as reported by the operating
+ *     system; distinguishes the process from a later one with the same id
+ * @param client a random string that distinguishes the clients of one process
+ * @param podUid the UID of the Kubernetes pod that the process ran in, if it was provided
  */
 public record Incarnation(
     String host, long pid, long startMillis, String client, Optional<String> podUid) {
   private static final int PARTS = 4;
 
-  /** The incarnation that a text shows; empty if it is of another form. */
+  /** Parses an incarnation from its text form. Returns empty if the text has another form. */
   public static Optional<Incarnation> find(String text) {
     String[] parts = text.split("/", -1);
     if (parts.length < PARTS || parts.length > PARTS + 1) {

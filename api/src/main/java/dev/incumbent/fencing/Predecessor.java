@@ -5,12 +5,12 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * A former leadership of the election whose work may not have returned: the new leader fences it
- * before its own work starts (S-4).
+ * A former leadership of the election whose work may not have returned. The new leader fences it
+ * before starting its own work (S-4).
  *
  * @param session the session that it was granted to
- * @param candidate its name, for people: fencing goes by the other fields
- * @param incarnation the text of the {@link Incarnation} that it was granted to
+ * @param candidate the candidate's name, for display only; fencing uses the other fields
+ * @param incarnation the text form of the {@link Incarnation} that it was granted to
  */
 public record Predecessor(
     FencingToken token,
@@ -18,7 +18,7 @@ public record Predecessor(
     SessionId session,
     CandidateName candidate,
     String incarnation) {
-  /** The process that it was, if the candidate told it in the known form. */
+  /** Returns the predecessor's process, or empty if its incarnation is not in the standard form. */
   public Optional<Incarnation> process() {
     return Incarnation.find(incarnation);
   }

@@ -3,8 +3,8 @@ package dev.incumbent.fencing;
 import dev.incumbent.election.ElectionName;
 
 /**
- * Where a token comes from: the coordinator's cluster and the election. Tokens of two spaces are
- * never compared; a claim from another space than the fence's is {@code Rejected} (S-1).
+ * The origin of a token: the coordinator's cluster and the election. Tokens from different spaces
+ * are never compared, and a fence rejects a claim from a space other than its own (S-1).
  *
  * @param cluster the coordinator's cluster id, as text
  */

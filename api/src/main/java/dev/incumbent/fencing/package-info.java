@@ -1,4 +1,4 @@
-/** Fencing tokens, grants, and the port of a storage that refuses a stale one. */
+/** Fencing tokens, grant ids, and the interfaces for fences, which reject stale tokens. */
 @NullMarked
 package dev.incumbent.fencing;
 

@@ -5,25 +5,27 @@ import java.util.Locale;
 import java.util.Objects;
 
 /**
- * The timings of one client's lease, validated together, and the arithmetic of S-2 and S-7.
+ * The timings of a client's lease, validated together, and the deadline arithmetic of S-2 and S-7.
  *
  * <p>{@code deadline = sentAt + ttl × (1 − ρ) − margin}, where {@code sentAt} is the client's
- * monotonic clock read before the acknowledged renewal left. Two renewals must fit between a lost
- * one and the deadline, so {@code ttl × (1 − ρ) − margin ≥ 3 × renewal}.
+ * monotonic clock just before it sent the acknowledged renewal. Two more renewals must fit between
+ * a lost one and the deadline, so {@code ttl × (1 − ρ) − margin ≥ 3 × renewal}.
  *
- * @param ttl the session's time to live, 500 ms to the cluster's maximum
- * @param renewal the time between two renewals
- * @param margin the time to stop, before the lease could end; 0 up to half the TTL
- * @param clockRateBound ρ, the bound on how far the ratio of two clocks' rates is from 1; 0 to 0.1
+ * @param ttl the session's time to live; from 500 ms up to the cluster's maximum
+ * @param renewal the interval between renewals
+ * @param margin the time reserved for stopping before the lease can expire; from 0 to less than
+ *     half the TTL
+ * @param clockRateBound ρ, the maximum relative difference between the rates of two clocks; 0 to
+ *     0.1
  */
 public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, double clockRateBound) {
-  /** The shortest time to live. */
+  /** The minimum time to live. */
   public static final Duration MIN_TTL = Duration.ofMillis(500);
 
-  /** The longest time to live that a cluster's maximum can be set to. */
+  /** The upper limit for a cluster's maximum time to live. */
   public static final Duration MAX_TTL = Duration.ofHours(1);
 
-  /** The default bound on clock rates, 1 %. */
+  /** The default bound on clock-rate differences, 1%. */
   public static final double DEFAULT_CLOCK_RATE_BOUND = 0.01;
 
   private static final Duration DEFAULT_TTL = Duration.ofSeconds(5);
@@ -36,27 +38,27 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
       throw new IllegalArgumentException(
           "margin "
               + text(margin)
-              + " is out of range: allowed 0 ms up to, not including, half the ttl of "
+              + " is out of range: expected at least 0 ms and less than half the ttl of "
               + text(ttl));
     }
     if (!(clockRateBound >= 0 && clockRateBound <= MAX_CLOCK_RATE_BOUND)) {
       throw new IllegalArgumentException(
           "clock-rate bound "
               + clockRateBound
-              + " is out of range: allowed 0 to "
+              + " is out of range: expected 0 to "
               + MAX_CLOCK_RATE_BOUND);
     }
     requireRoom(ttl, renewal, margin, clockRateBound);
   }
 
-  /** The defaults: a TTL of 5 s, renewed every second, with a margin of 500 ms and ρ = 1 %. */
+  /** Returns the defaults: a TTL of 5 s, a renewal every second, a margin of 500 ms, and ρ = 1%. */
   public static LeaseTimings defaults() {
     return ofTtl(DEFAULT_TTL);
   }
 
   /**
-   * The defaults for a given TTL: renewed every fifth of it, with a margin of a tenth, at least 100
-   * ms.
+   * Returns the defaults for a given TTL. The renewal interval is a fifth of the TTL. The margin is
+   * a tenth of it, but at least 100 ms.
    */
   public static LeaseTimings ofTtl(Duration ttl) {
     requireRange("ttl", ttl, MIN_TTL, MAX_TTL);
@@ -65,23 +67,24 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
     return new LeaseTimings(ttl, ttl.dividedBy(5), margin, DEFAULT_CLOCK_RATE_BOUND);
   }
 
-  /** The same with another time between renewals. */
+  /** Returns a copy with the given renewal interval. */
   public LeaseTimings withRenewal(Duration newRenewal) {
     return new LeaseTimings(ttl, newRenewal, margin, clockRateBound);
   }
 
   /**
-   * The deadline, on the clock of {@code sentAtNanos}, that a renewal sent then earns once
-   * acknowledged.
+   * Returns the deadline that results from an acknowledged renewal sent at {@code sentAtNanos}, on
+   * the same clock.
    */
   public long deadlineNanos(long sentAtNanos) {
     return sentAtNanos + validNanos(ttl, margin, clockRateBound);
   }
 
   /**
-   * Refuses a time between the stop signal and the kill that leaves no room for two renewals.
+   * Checks that a grace period, the time between the stop signal and the kill, leaves room for two
+   * renewals.
    *
-   * @throws IllegalArgumentException with the arithmetic
+   * @throws IllegalArgumentException if it does not; the message shows the calculation
    */
   public void requireGrace(Duration grace) {
     long left = validNanos(ttl, margin, clockRateBound) - grace.toNanos();
@@ -89,7 +92,7 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
       throw new IllegalArgumentException(
           "grace "
               + text(grace)
-              + " leaves no room: ttl "
+              + " leaves no room for renewals: ttl "
               + text(ttl)
               + " × (1 − "
               + clockRateBound
@@ -107,14 +110,14 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
   private static void requireRoom(Duration ttl, Duration renewal, Duration margin, double rho) {
     if (renewal.isNegative() || renewal.isZero()) {
       throw new IllegalArgumentException(
-          "renewal " + text(renewal) + " is out of range: allowed above 0 ms");
+          "renewal " + text(renewal) + " is out of range: expected more than 0 ms");
     }
     long valid = validNanos(ttl, margin, rho);
     if (valid < 3 * renewal.toNanos()) {
       throw new IllegalArgumentException(
           "renewal "
               + text(renewal)
-              + " leaves no room for two more after a lost one: ttl "
+              + " leaves no room for two more attempts after a lost one: ttl "
               + text(ttl)
               + " × (1 − "
               + rho
@@ -135,7 +138,13 @@ public record LeaseTimings(Duration ttl, Duration renewal, Duration margin, doub
     Objects.requireNonNull(value, what);
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {
       throw new IllegalArgumentException(
-          what + " " + text(value) + " is out of range: allowed " + text(min) + " to " + text(max));
+          what
+              + " "
+              + text(value)
+              + " is out of range: expected "
+              + text(min)
+              + " to "
+              + text(max));
     }
   }
 

@@ -1,4 +1,4 @@
-/** Lease arithmetic: until when a leadership may call itself valid. */
+/** Lease timings, and the calculation of how long a leadership is valid. */
 @NullMarked
 package dev.incumbent.lease;
 

@@ -5,16 +5,16 @@ import java.util.OptionalLong;
 import java.util.SortedMap;
 
 /**
- * What one node knows of itself and of its peers, as of now and without asking anybody.
+ * A node's local view of itself and its peers, produced without contacting any other node.
  *
- * @param role what it is in Raft
- * @param ready it is the leader and serves
- * @param quorum it is in touch with a majority: as leader by their answers, as follower by the
- *     leader's
- * @param leader the leader's front address, empty if unknown
- * @param ageMillis how old its state can be (S-10); empty if unknown
- * @param insecure it listens beyond loopback without transport security
- * @param counters name → value, only ever added to
+ * @param role its Raft role
+ * @param ready whether it is the Raft leader and is serving requests
+ * @param quorum whether it is in contact with a majority. A leader knows this from the replies of
+ *     its followers, and a follower from its leader
+ * @param leader the client address of the Raft leader; empty if unknown
+ * @param ageMillis an upper bound on the age of its state (S-10); empty if unknown
+ * @param insecure whether it listens on a non-loopback address without transport security
+ * @param counters counter values by name; names are added but never removed
  */
 public record NodeView(
     String cluster,
@@ -36,15 +36,15 @@ public record NodeView(
     voters = List.copyOf(voters);
   }
 
-  /** What a node is in Raft. */
+  /** The Raft role of a node. */
   public enum Role {
     LEADER,
     FOLLOWER,
     CANDIDATE,
-    /** Not a member yet: it waits for the group to be formed. */
+    /** Not a member yet: the node is waiting for the cluster to form. */
     FORMING
   }
 
-  /** A member of the group. */
+  /** A voting member of the cluster. */
   public record Voter(String node, String address) {}
 }

@@ -1,4 +1,4 @@
-/** What people see of the sessions and nodes of a coordinator. */
+/** Session ids, and the status of a coordinator's nodes. */
 @NullMarked
 package dev.incumbent.session;
 

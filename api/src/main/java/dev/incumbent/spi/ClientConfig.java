@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * How a client talks to a coordinator: immutable, validated when made.
+ * The settings of a client's connection to a coordinator. Immutable, and validated on construction.
  *
- * @param timings of its session's lease
- * @param label who it is, for people: shown with its session; at most 255 bytes
- * @param timeout how long a read or a change may take; empty for no bound
+ * @param timings the timings of the session's lease
+ * @param label a human-readable name of the client, shown with its session; at most 255 bytes
+ * @param timeout how long a read or a change may take; empty for no limit
  */
 public record ClientConfig(LeaseTimings timings, String label, Optional<Duration> timeout) {
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
@@ -24,28 +24,32 @@ public record ClientConfig(LeaseTimings timings, String label, Optional<Duration
             throw new IllegalArgumentException(
                 "timeout "
                     + t.toMillis()
-                    + " ms is out of range: allowed 1 ms to "
+                    + " ms is out of range: expected 1 ms to "
                     + MAX_TIMEOUT.toDays()
                     + " days");
           }
         });
   }
 
-  /** The defaults under a label: default timings, 5 s for a call. */
+  /** Returns a configuration with the given label, the default timings, and a timeout of 5 s. */
   public static ClientConfig of(String label) {
     return new ClientConfig(LeaseTimings.defaults(), label, Optional.of(Duration.ofSeconds(5)));
   }
 
-  /** The defaults under this host's name and this process' number: {@code app-3/4711}. */
+  /**
+   * Returns the default configuration, labelled with this host's name and the process id, such as
+   * {@code app-3/4711}.
+   */
   public static ClientConfig ofThisProcess() {
     return of(ThisHost.process());
   }
 
   /**
-   * The same with another time to live of its lease, and timings that go with it. After a crash
-   * another leads when it is over at the latest; a shorter one forgives shorter pauses.
+   * Returns a copy with the given time to live and the default timings for it. After a crash,
+   * another candidate takes over when the TTL expires, at the latest. A shorter TTL fails over
+   * sooner, but tolerates only shorter pauses.
    *
-   * @param ttl 500 ms to 1 h, and no shorter than the coordinator can keep up with
+   * @param ttl 500 ms to 1 h, and at least the coordinator's minimum
    */
   public ClientConfig withTtl(Duration ttl) {
     return new ClientConfig(LeaseTimings.ofTtl(ttl), label, timeout);

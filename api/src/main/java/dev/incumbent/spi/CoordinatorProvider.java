@@ -9,43 +9,46 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Makes coordinators of one kind reachable by URI; found by {@link java.util.ServiceLoader}.
+ * Connects to one kind of coordinator, identified by its URI scheme. Providers are discovered with
+ * {@link java.util.ServiceLoader}.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Implementations are thread-safe.
  */
 public interface CoordinatorProvider {
-  /** The URI scheme that it serves, in lower case: {@code incumbent}. */
+  /** Returns the URI scheme of this provider in lower case, such as {@code incumbent}. */
   String scheme();
 
   /**
-   * Connects in the background: returns at once, and calls wait or fail by the configured timeout.
+   * Returns a client immediately and connects in the background. Until it is connected, calls wait
+   * for up to the configured timeout and then fail.
    *
-   * @throws IllegalArgumentException if the URI is not of the provider's form; names it and the
-   *     form
+   * @throws IllegalArgumentException if the URI is not valid for this provider; the message gives
+   *     the URI and the expected form
    */
   Coordinator connect(URI uri, ClientConfig config);
 
-  /** The time to live for clients that do not choose one. */
+  /** Returns the time to live for clients that do not set one. */
   default Duration defaultTtl() {
     return LeaseTimings.defaults().ttl();
   }
 
   /**
-   * Reads whether another library's elector holds the election's lock. Always empty, without any
-   * request, unless the coordinator shares its locks with other libraries.
+   * Checks whether another library's elector holds the election's lock. Unless the coordinator
+   * shares its locks with other libraries, it returns empty without making a request.
    *
-   * @throws dev.incumbent.error.IncumbentException if it cannot be read within the timeout
+   * @throws dev.incumbent.error.IncumbentException if the lock cannot be read within the timeout
    */
   default Optional<ForeignHolder> foreignHolder(URI uri, ElectionName election, Duration timeout) {
     return Optional.empty();
   }
 
   /**
-   * The statements that make what the coordinator keeps its elections in, exactly as it would run
-   * them itself, for those who make it by hand; none if it needs none. Contacts nothing.
+   * Returns the statements that create the coordinator's schema, exactly as it would run them, so
+   * that you can create the schema manually. The list is empty if no schema is needed. Makes no
+   * connection.
    *
-   * @param uri of the provider's scheme; it may leave out where that is
-   * @throws IllegalArgumentException if the URI is not of the provider's form
+   * @param uri a URI with this provider's scheme; the server's location may be omitted
+   * @throws IllegalArgumentException if the URI is not valid for this provider
    */
   default List<String> schema(URI uri) {
     return List.of();

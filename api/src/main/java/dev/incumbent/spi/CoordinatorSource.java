@@ -3,12 +3,12 @@ package dev.incumbent.spi;
 import dev.incumbent.election.Coordinator;
 
 /**
- * What a coordinator can be had from: a node that runs in this process, say.
+ * A source of coordinator clients, such as a node embedded in this process.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Implementations are thread-safe.
  */
 @FunctionalInterface
 public interface CoordinatorSource {
-  /** Connects a new client in the background; whoever asked closes it. */
+  /** Returns a new client that connects in the background. The caller must close it. */
   Coordinator connect(ClientConfig config);
 }

@@ -14,20 +14,23 @@ import java.util.regex.Pattern;
 import java.util.stream.Stream;
 
 /**
- * A coordinator's URI as a user typed it, and the part of it that may be printed. It accepts any
- * text, so that errors about a malformed URI can use it, too.
+ * A coordinator URI as the user typed it, with a form that is safe to print. It accepts any text,
+ * so it can also be used in errors about a malformed URI.
  *
- * <p>{@link #toString} has the scheme, hosts and path, and never the login or the settings. Where a
- * malformed URI leaves it unclear what is a password, all that could be one is left out.
+ * <p>{@link #toString} includes the scheme, hosts and path, but never the credentials or the
+ * parameters. If a malformed URI makes it unclear which part is the password, everything that could
+ * be a password is omitted.
  *
- * <p>Not guaranteed: hiding a password that reads as a host name, a port or a path.
+ * <p>Not guaranteed: hiding a password that looks like a host name, a port or a path.
  *
- * <p>A value: immutable and safe for use by any thread.
+ * <p>Immutable and thread-safe.
  */
 public final class CoordinatorUri {
   private static final int MAX_LABEL = 200;
 
-  /** Shorter parts of a password are masked only in context: they are words of any message. */
+  /**
+   * Shorter parts of a password are masked only in context, because they can occur in any message.
+   */
   private static final int MIN_SECRET = 3;
 
   private static final Pattern SCHEME =
@@ -40,7 +43,7 @@ public final class CoordinatorUri {
 
   private static final Pattern SETTING = Pattern.compile("[?;][\\w.-]+=");
 
-  /** A colon that no port follows: a login whose '@' or host is missing. */
+  /** A colon without a port after it, which indicates credentials whose '@' or host is missing. */
   private static final Pattern NO_PORT =
       Pattern.compile("(?i)\\[[\\p{XDigit}:.%]+]|%5B.*?%5D|:(?!\\d*(?:[,/]|\\z))([^,/]*)");
 
@@ -55,9 +58,9 @@ public final class CoordinatorUri {
   private final String place;
   private final String settings;
 
-  /** The user and password before the host, decoded. */
+  /** The decoded user name and password that precede the host. */
   public record UserInfo(String user, Optional<String> password) {
-    /** The user only. */
+    /** Returns only the user name. */
     @Override
     public String toString() {
       return user;
@@ -87,9 +90,9 @@ public final class CoordinatorUri {
   }
 
   /**
-   * Reads any text. The scheme may be in upper case, a list of hosts may have spaces, and {@code
-   * postgres://}, {@code postgresql://}, {@code mysql://} and {@code mariadb://} mean their {@code
-   * jdbc:} forms.
+   * Parses any text. The scheme may be in upper case, and a list of hosts may contain spaces.
+   * {@code postgres://}, {@code postgresql://}, {@code mysql://} and {@code mariadb://} are aliases
+   * of their {@code jdbc:} forms.
    */
   public static CoordinatorUri of(String typed) {
     return new CoordinatorUri(typed.strip());
@@ -105,22 +108,27 @@ public final class CoordinatorUri {
     return FILE.matcher(prefix).matches();
   }
 
-  /** The scheme in lower case, such as {@code jdbc}; empty if there is none. */
+  /**
+   * Returns the scheme in lower case, such as {@code jdbc}, or an empty string if there is none.
+   */
   public String scheme() {
     return prefix.substring(0, Math.max(0, prefix.indexOf(':')));
   }
 
-  /** The whole URI in its standard form, <b>with its secrets</b>. */
+  /** Returns the whole URI in its standard form, <b>including its secrets</b>. */
   public String text() {
     return text;
   }
 
-  /** Like {@link #text}, without the {@link #userInfo}. The settings may still hold secrets. */
+  /**
+   * Like {@link #text}, but without the {@link #userInfo}. The parameters may still contain
+   * secrets.
+   */
   public String withoutUserInfo() {
     return prefix + place + settings;
   }
 
-  /** The user and password before the host, if there is an '@'. */
+  /** Returns the user name and password that precede the host, if there is an '@'. */
   public Optional<UserInfo> userInfo() {
     if (userInfo.isEmpty()) {
       return Optional.empty();
@@ -131,20 +139,21 @@ public final class CoordinatorUri {
   }
 
   /**
-   * Parses {@link #text}.
+   * Parses {@link #text} as a URI.
    *
-   * @throws IllegalArgumentException if it is malformed; the exception holds no secret
+   * @throws IllegalArgumentException if it is malformed; the exception contains no secrets
    */
   public URI toUri() {
     if (hasUnclearLogin()) {
       throw rejected(
-          "its user or password has an unescaped character. There, '/', '?', '#' and '@' are"
-              + " written %2F, %3F, %23 and %40");
+          "its user name or password contains an unescaped character. Write '/', '?',"
+              + " '#' and '@' as %2F, %3F, %23 and %40");
     }
     Matcher tls = FOREIGN_TLS.matcher(settings);
     if (converted && !prefix.contains("postgresql") && tls.find()) {
       throw rejected(
-          "the JDBC driver would ignore '%s' and not encrypt. Use its setting sslMode instead"
+          ("the JDBC driver would ignore '%s' and connect without encryption. Use the"
+                  + " driver's sslMode setting instead")
               .formatted(tls.group(1)));
     }
     try {
@@ -156,7 +165,7 @@ public final class CoordinatorUri {
           e.getReason()
               + " at index "
               + e.getIndex()
-              + " (a space is written %20, and a percent sign %25)");
+              + " (write a space as %20 and a percent sign as %25)");
     }
   }
 
@@ -165,15 +174,18 @@ public final class CoordinatorUri {
   }
 
   /**
-   * Whether the login has a character that must be escaped, so that a parser would take a part of
-   * the password for a host or a path.
+   * Returns whether the credentials contain an unescaped character that would make a parser read
+   * part of the password as a host or a path.
    */
   public boolean hasUnclearLogin() {
     return prefix.endsWith("//")
         && (userInfo.matches("(?s).*[/?#].*") || SECRET_SETTING.matcher(userInfo).find());
   }
 
-  /** Decodes the percent escapes of a part of a URI. A '+' stays, and so does an invalid escape. */
+  /**
+   * Decodes the percent escapes in a part of a URI. A '+' and any invalid escape are left
+   * unchanged.
+   */
   public static String decode(String part) {
     String escaped = part.replaceAll("%(?!\\p{XDigit}{2})", "%25").replace("+", "%2B");
     return URLDecoder.decode(escaped, StandardCharsets.UTF_8);
@@ -236,7 +248,10 @@ public final class CoordinatorUri {
     return end == place.length() ? place : place.substring(0, end) + Secrets.MASK;
   }
 
-  /** What may be printed: the scheme, hosts and path, in at most about 200 characters. */
+  /**
+   * Returns the form that is safe to print: the scheme, hosts and path, limited to about 200
+   * characters.
+   */
   @Override
   public String toString() {
     // Without slashes, what reads as a scheme may be a user, and what follows it the password.

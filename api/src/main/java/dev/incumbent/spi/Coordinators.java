@@ -14,10 +14,7 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/**
- * Where an application starts: finds the coordinator that a URI names among those on the class
- * path.
- */
+/** Connects to a coordinator by URI, using the providers on the class path. */
 public final class Coordinators {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:https?://)?(?<hosts>[^/]+:(?<port>\\d+))/?");
@@ -25,11 +22,11 @@ public final class Coordinators {
   private Coordinators() {}
 
   /**
-   * Connects to the coordinator of {@code uri}, in the background. {@link CoordinatorUri#of} lists
-   * the spellings that are accepted.
+   * Connects to the coordinator at {@code uri} in the background. See {@link CoordinatorUri#of} for
+   * the accepted spellings.
    *
-   * @throws IllegalArgumentException if no provider serves its scheme, naming it and the artifact
-   *     to add or the schemes that are served, or if the URI is malformed
+   * @throws IllegalArgumentException if the URI is malformed, or if no provider supports its
+   *     scheme. In that case the message names the artifact to add, or lists the supported schemes
    */
   public static Coordinator connect(String uri, ClientConfig config) {
     Objects.requireNonNull(config, "config");
@@ -37,30 +34,30 @@ public final class Coordinators {
   }
 
   /**
-   * The statements that make what the coordinator of {@code uri} keeps its elections in; see {@link
+   * Returns the statements that create the schema for the coordinator at {@code uri}. See {@link
    * CoordinatorProvider#schema}.
    *
-   * @throws IllegalArgumentException as {@link #connect} throws it
+   * @throws IllegalArgumentException in the same cases as {@link #connect}
    */
   public static List<String> schema(String uri) {
     return withProvider(uri, CoordinatorProvider::schema);
   }
 
   /**
-   * The time to live that suits the coordinator of {@code uri}: 15 s on Kubernetes, 5 s elsewhere.
-   * Pass it to {@link ClientConfig#withTtl}.
+   * Returns the default time to live for the coordinator at {@code uri}: 15 s on Kubernetes and 5 s
+   * elsewhere. Pass it to {@link ClientConfig#withTtl}.
    *
-   * @throws IllegalArgumentException if no provider serves its scheme
+   * @throws IllegalArgumentException if no provider supports the scheme
    */
   public static Duration defaultTtl(String uri) {
     return provider(CoordinatorUri.of(Objects.requireNonNull(uri, "uri"))).defaultTtl();
   }
 
   /**
-   * Reads whether another library's elector holds the election's lock; see {@link
+   * Checks whether another library's elector holds the election's lock. See {@link
    * CoordinatorProvider#foreignHolder}.
    *
-   * @throws IllegalArgumentException as {@link #connect} throws it
+   * @throws IllegalArgumentException in the same cases as {@link #connect}
    */
   public static Optional<ForeignHolder> foreignHolder(
       String uri, ElectionName election, Duration timeout) {
@@ -68,7 +65,9 @@ public final class Coordinators {
         uri, (provider, parsed) -> provider.foreignHolder(parsed, election, timeout));
   }
 
-  /** No provider has to be careful about what its errors repeat of the URI. */
+  /**
+   * Redacts errors here, so that providers need not keep the URI's secrets out of their messages.
+   */
   private static <T> T withProvider(String typed, BiFunction<CoordinatorProvider, URI, T> call) {
     CoordinatorUri uri = CoordinatorUri.of(Objects.requireNonNull(typed, "uri"));
     CoordinatorProvider provider = provider(uri);
@@ -91,7 +90,7 @@ public final class Coordinators {
       String served =
           providers.keySet().stream().map(it -> it + ":").collect(Collectors.joining(", "));
       throw new IllegalArgumentException(
-          "coordinator '%s' %s allowed %s"
+          "coordinator '%s' %s allowed: %s"
               .formatted(uri, whyUnknown(uri), served.isEmpty() ? "none" : served));
     }
     return provider;
@@ -100,14 +99,14 @@ public final class Coordinators {
   private static String whyUnknown(CoordinatorUri uri) {
     Optional<String> artifact = missingArtifact(uri.scheme());
     if (artifact.isPresent()) {
-      return "needs dev.incumbent:" + artifact.get() + " on the class path; without it";
+      return "needs dev.incumbent:" + artifact.get() + " on the class path; currently";
     }
     if (uri.text().matches("(?s)[\\p{Pi}\\p{Pf}„\"'].*")) {
-      return "begins with a quotation mark; remove it, or use plain quotes in a shell:";
+      return "starts with a quotation mark: remove it, or use plain quotes in the shell;";
     }
     return suggestion(uri)
-        .map(it -> "has no known scheme; write " + it + ":")
-        .orElse("has no known scheme:");
+        .map(it -> "has no known scheme: use " + it + ";")
+        .orElse("has no known scheme;");
   }
 
   /** The URI that was probably meant, by the well-known port of an HTTP URL or a bare address. */
@@ -131,7 +130,10 @@ public final class Coordinators {
     };
   }
 
-  /** What serves a scheme of ours; an application adds only what it uses. */
+  /**
+   * Returns the artifact that provides one of Incumbent's schemes. Applications add only those that
+   * they use.
+   */
   private static Optional<String> missingArtifact(String scheme) {
     return switch (scheme) {
       case "incumbent" -> Optional.of("incumbent-cluster");

@@ -1,16 +1,18 @@
 package dev.incumbent.spi;
 
 /**
- * Where Incumbent counts what it does, so that a metrics library can be put behind it.
+ * Receives Incumbent's metrics. Implement it to connect a metrics library.
  *
- * <p>Threads: safe for use by any thread; never blocks. Names are lower case with dots, {@code
- * grants}, {@code ends.expired}, {@code renewals.acknowledged}, {@code writes.stale.refused},
- * {@code queue.proposals}; they are only ever added to.
+ * <p>Names are lower case and separated by dots, such as {@code grants}, {@code ends.expired},
+ * {@code renewals.acknowledged}, {@code writes.stale.refused} and {@code queue.proposals}. Names
+ * are added but never removed.
+ *
+ * <p>Implementations are thread-safe and never block.
  */
 public interface Counters {
-  /** Adds to a count that only grows. */
+  /** Increments a monotonic counter. */
   void add(String name, long amount);
 
-  /** Sets a value that goes up and down, such as a queue's depth. */
+  /** Sets a gauge, such as the depth of a queue. */
   void set(String name, long value);
 }

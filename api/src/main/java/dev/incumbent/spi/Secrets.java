@@ -17,7 +17,7 @@ import java.util.regex.Pattern;
  * of a known URI, use {@link CoordinatorUri#redact}.
  */
 public final class Secrets {
-  /** What is printed in place of a secret. */
+  /** The text printed in place of a secret. */
   public static final String MASK = "***";
 
   private static final int MAX_FILE_BYTES = 4_096;
@@ -30,8 +30,8 @@ public final class Secrets {
   private Secrets() {}
 
   /**
-   * Returns the content of the file that {@code variable + "_FILE"} names, without its final line
-   * break, or else the value of {@code variable}. An empty variable counts as unset.
+   * Returns the contents of the file named by {@code variable + "_FILE"}, without the final line
+   * break, or otherwise the value of {@code variable}. An empty variable counts as unset.
    *
    * @throws IllegalArgumentException if the file is unreadable, empty or not one line of UTF-8, or
    *     if the JVM could not decode the variable. The message names the variable, never its value
@@ -44,7 +44,8 @@ public final class Secrets {
     String value = environment.getOrDefault(variable, "");
     if (isUndecoded(value)) {
       throw new IllegalArgumentException(
-          "$%1$s has characters that this locale cannot decode. Set LC_ALL=C.UTF-8, or use $%1$s_FILE"
+          ("$%1$s contains characters that this locale cannot decode. Set"
+                  + " LC_ALL=C.UTF-8, or use $%1$s_FILE")
               .formatted(variable));
     }
     return Optional.of(value).filter(it -> !it.isEmpty());
@@ -80,7 +81,7 @@ public final class Secrets {
 
   private static IllegalArgumentException unusable(String variable, String problem) {
     return new IllegalArgumentException(
-        "the file that $%s names %s. Name a readable file that holds only the password"
+        ("the file named by $%s %s. Specify a readable file that contains only the" + " password")
             .formatted(variable, problem));
   }
 

@@ -13,8 +13,8 @@ public final class ThisHost {
   private ThisHost() {}
 
   /**
-   * Its own name, whether or not that can be resolved; {@code unknown-host} if the system does not
-   * tell it. The same for all processes of one machine (and container).
+   * Returns the host name, whether or not it can be resolved, or {@code unknown-host} if the system
+   * does not report one. It is the same for all processes of one machine or container.
    */
   public static String name() {
     try {
@@ -24,7 +24,7 @@ public final class ThisHost {
     }
   }
 
-  /** Its name and this process' number: {@code app-3/4711}. */
+  /** Returns the host name and the process id, such as {@code app-3/4711}. */
   public static String process() {
     return name() + "/" + ProcessHandle.current().pid();
   }

@@ -1,4 +1,7 @@
-/** The ports behind which coordinators and nodes live. */
+/**
+ * The service provider interfaces for coordinators, and the classes that configure and connect a
+ * client.
+ */
 @NullMarked
 package dev.incumbent.spi;
 

@@ -9,58 +9,66 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.Consumer;
 
 /**
- * A storage with one record an election, changed only by compare-and-set: all that the shared
- * protocol needs of a database to hold elections in it.
+ * A store that keeps one record per election and updates it by compare-and-set. Implement this
+ * interface to run elections on a new backend.
  *
- * <p>What an adapter promises: {@link #read} and {@link #compareAndSet} are linearizable for each
- * election, a write that was answered is as durable as the storage makes it, and the record's
- * {@code version} and {@code body} are kept exactly. No clock decides what it answers, though its
- * own waits have time-outs. It tries nothing again: a second try of a write that was done finds its
- * record, and would call it refused.
+ * <p>An adapter guarantees that {@link #read} and {@link #compareAndSet} are linearizable per
+ * election, that an acknowledged write is as durable as the backend makes it, and that a record's
+ * {@code version} and {@code body} are preserved exactly. Its results must not depend on a clock,
+ * although its own waits have timeouts. It must not retry: the retry of a successful write would
+ * find the new record and report a conflict.
  *
- * <p>NOT promised: that a record is still there. A deleted or restored one is found out by the
- * protocol as far as its fences and its observers remember it (S-1).
+ * <p>Not guaranteed: that a record continues to exist. The protocol detects a deleted or restored
+ * record to the extent that its fences and observers remember it (S-1).
  *
- * <p>Threads: called by several threads at once, each of which it may block. A call is given up
- * after {@code StoreCoordinators.callTimeout}, and not interrupted: it keeps its thread, and its
- * write may still be done. So the storage's own timeouts belong below that. A storage that answers
- * later ({@link #sightLater}, {@link #compareAndSetLater}) blocks none.
+ * <p>Threading: methods are called concurrently and may block. After {@code
+ * StoreCoordinators.callTimeout}, the client stops waiting for a call but does not interrupt it, so
+ * the call keeps its thread and its write can still succeed. Set the backend's own timeouts below
+ * that value. An asynchronous adapter can override {@link #sightLater} and {@link
+ * #compareAndSetLater} to avoid blocking threads.
  *
- * <p>Errors: {@link dev.incumbent.error.UnavailableException} if surely nothing took effect, {@link
- * dev.incumbent.error.OutcomeUnknownException} if a write may have; {@link
- * dev.incumbent.error.LeadershipLostException} if what was read and written here so far is not what
- * others read and write any more: who leads by it is told to stop at once. Any other exception is
- * taken as an unknown outcome. When in doubt it is unknown: the protocol finds its own write by a
- * mark in the record. Two kinds of {@code UnavailableException} say more: {@link
- * dev.incumbent.error.StoreDeniedException} for a rejected login or a missing privilege, and {@link
- * dev.incumbent.error.StoreThrottledException} for a request to wait.
+ * <p>Errors:
  *
- * <p>How to write one, with a class to begin from: {@code docs/internals/adapters.md}. What it must
- * pass: the {@code LeaseStoreKit}.
+ * <ul>
+ *   <li>{@link dev.incumbent.error.UnavailableException} if the call definitely had no effect. Use
+ *       its subclass {@link dev.incumbent.error.StoreDeniedException} for a rejected login or a
+ *       missing privilege, and {@link dev.incumbent.error.StoreThrottledException} for a request to
+ *       back off.
+ *   <li>{@link dev.incumbent.error.OutcomeUnknownException} if a write may have taken effect. Any
+ *       exception not listed here is treated the same way. When in doubt, report an unknown
+ *       outcome: the protocol recognizes its own write by a marker in the record.
+ *   <li>{@link dev.incumbent.error.LeadershipLostException} if the records that this client has
+ *       been using are no longer the ones that other clients use. Its leaders are asked to stop
+ *       immediately.
+ * </ul>
+ *
+ * <p>See {@code docs/internals/adapters.md} for a guide and a template. An adapter must pass the
+ * {@code LeaseStoreKit}.
  */
 public interface LeaseStore extends AutoCloseable {
   /**
-   * What the storage can do, as data; the same for as long as the store is open. Asked before
-   * anything is contacted.
+   * Returns the backend's capabilities, which must not change while the store is open. It is called
+   * before any connection is made.
    */
   StoreCapabilities capabilities();
 
   /**
-   * Names what the tokens of this store belong to, for the fences: the same for every client of the
-   * same records, and another for every other store. Random, made by whichever client comes first,
-   * in one atomic step, as durably as a record, and kept beside the records, so that a backup has
-   * both.
+   * Returns the id that fences use to identify this store's tokens. It is the same for all clients
+   * of the same records, and different for every other store. The first client generates it
+   * randomly and writes it atomically, as durably as a record. It is stored next to the records, so
+   * that a backup contains both.
    *
-   * <p>Asked whenever the client connects, before any record is used; it may contact the storage,
-   * and fails as a read does. A store that has answered once keeps to it: if the place has another
-   * id later, or none, {@link #read} and {@link #compareAndSet} throw {@link
-   * dev.incumbent.error.LeadershipLostException}.
+   * <p>It is called whenever the client connects, before any record is used. It may contact the
+   * backend, and fails in the same ways as a read. Once it has returned an id, that id is fixed: if
+   * the backend later has a different id or none, {@link #read} and {@link #compareAndSet} throw
+   * {@link dev.incumbent.error.LeadershipLostException}.
    */
   String clusterId();
 
   /**
-   * Logs in and reports whether the storage's settings keep acknowledged writes, for {@code
-   * incumbent doctor}. Fails as a read does. By default the settings are reported as unknown.
+   * Logs in and reports whether the backend's settings preserve acknowledged writes, for {@code
+   * incumbent doctor}. Fails in the same ways as a read. The default reports the settings as
+   * unknown.
    */
   default BackendReport inspect() {
     var unused = clusterId();
@@ -68,38 +76,39 @@ public interface LeaseStore extends AutoCloseable {
   }
 
   /**
-   * The record as it is now: no older than any write, of any client, that was answered before the
-   * call; older only if {@link StoreCapabilities#staleReads} says so. It is as durable as a write
-   * that was answered: a client whose own write was given up leads if it finds it here.
+   * Returns the current record. It reflects every write, from any client, that was acknowledged
+   * before the call, unless {@link StoreCapabilities#staleReads} is set. It must be as durable as
+   * an acknowledged write, because a client whose write timed out becomes the leader if it finds
+   * that write here.
    */
   Optional<StoredRecord> read(ElectionName election);
 
   /**
-   * The same, with the server that answered, in the same step. A storage that can fail over to a
-   * replica which lags tells it: what others wrote last may be gone then, though nothing in the
-   * record shows that.
+   * Like {@link #read}, but also identifies the server that replied, in the same step. Override it
+   * if the backend can fail over to a lagging replica, where recent writes can be lost without any
+   * sign in the record.
    */
   default Sighting sight(ElectionName election) {
     return new Sighting(read(election), Optional.empty());
   }
 
   /**
-   * Sets the record to {@code next} if its version is {@code ifVersion} now, in one atomic step.
+   * Atomically replaces the record with {@code next} if its current version is {@code ifVersion}.
    *
-   * <p>A storage that compares only revisions of its own reads the record first, and writes on
-   * condition of the revision that it read then. One that was kept from an earlier call may belong
-   * to a record that was deleted and made anew since.
+   * <p>If the backend can compare only its own revisions, read the record first and make the write
+   * conditional on the revision just read. Do not reuse a revision from an earlier call, because
+   * the record may have been deleted and recreated since.
    *
-   * @param ifVersion the version it must have; 0 if there must be none
-   * @return whether it was set; false: nothing changed
+   * @param ifVersion the version that the record must have, or 0 if it must not exist
+   * @return true if the record was replaced; false if nothing was changed
    */
   boolean compareAndSet(ElectionName election, long ifVersion, StoredRecord next);
 
   /**
-   * The same, if it is that server which answers.
+   * Like the other {@code compareAndSet}, but only if the given server handles the request.
    *
-   * @param server as {@link #sight} told it; empty for any
-   * @return whether it was set; false: nothing changed
+   * @param server the server as reported by {@link #sight}; empty for any server
+   * @return true if the record was replaced; false if nothing was changed
    */
   default boolean compareAndSet(
       ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
@@ -107,54 +116,61 @@ public interface LeaseStore extends AutoCloseable {
   }
 
   /**
-   * {@link #sight}, for a storage whose client needs no thread for a call under way: it may return
-   * before the answer is there. What fails is thrown, or completes the stage.
+   * The asynchronous form of {@link #sight}, for backends with a non-blocking client. A failure may
+   * be thrown or may complete the stage.
    */
   default CompletionStage<Sighting> sightLater(ElectionName election) {
     return CompletableFuture.completedStage(sight(election));
   }
 
-  /** {@link #compareAndSet}, likewise. */
+  /** The asynchronous form of {@link #compareAndSet}. See {@link #sightLater}. */
   default CompletionStage<Boolean> compareAndSetLater(
       ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
     return CompletableFuture.completedStage(compareAndSet(election, ifVersion, next, server));
   }
 
   /**
-   * A page of elections that have a record, in order of name: of its characters or of its bytes in
-   * UTF-8, but one order for all pages.
+   * Returns a page of the elections that have a record, in order of name. The order may be by
+   * characters or by UTF-8 bytes, but must be the same for all pages.
    *
-   * @param prefix what their names begin with, letter by letter: no pattern; empty for all
-   * @param after the last name of the page before, or any other text; empty for the first
+   * @param prefix a literal prefix of the names, not a pattern; empty for all
+   * @param after the last name of the previous page, or any other text; empty for the first page
    * @param limit 1 to 1,000
    */
   List<ElectionName> list(String prefix, String after, int limit);
 
   /**
-   * Makes the cheapest request that shows that the storage can serve a read now, and fails as a
-   * read does. A client that leads nothing calls it up to once per renewal. Override it if listing
-   * is expensive, or needs a privilege that a candidate may lack.
+   * Makes the cheapest request that shows that the backend can serve a read now, and fails in the
+   * same ways as a read. A client that leads nothing calls it at most once per renewal interval.
+   * Override it if listing is expensive, or requires a privilege that a candidate may lack.
    */
   default void ping() {
     List<ElectionName> unused = list("", "", 1);
   }
 
   /**
-   * Calls {@code changed} soon after a record was changed by any client, on a thread of the
-   * store's; at least once a change while {@link StoreCapabilities#pushes} holds and the connection
-   * lives. A hint only: the protocol polls too. Called once, before any other call that contacts
-   * the storage, and returns without waiting for it. Does nothing if the storage cannot.
+   * Registers a listener that is called, on one of the store's threads, soon after any client
+   * changes a record. While {@link StoreCapabilities#pushes} is set and the connection is alive, it
+   * is called at least once per change. Notifications are only hints, because the protocol also
+   * polls.
+   *
+   * <p>This method is called once, before any other call that contacts the backend, and must not
+   * wait for the backend. It does nothing if the backend has no notifications.
    */
   void onChange(Consumer<ElectionName> changed);
 
-  /** The locks that fast failover needs, if the store has them; the same object on each call. */
+  /**
+   * Returns the locks that fast failover requires, if the store supports them. Every call returns
+   * the same object.
+   */
   default Optional<LivenessLocks> livenessLocks() {
     return Optional.empty();
   }
 
   /**
-   * Frees what the store holds: connections and threads, too. Idempotent. Changes no record. Calls
-   * may be under way; their threads were interrupted just before.
+   * Releases the store's resources, including connections and threads, without changing any record.
+   * Idempotent. Other calls may still be in progress; their threads were interrupted just before
+   * this call.
    */
   @Override
   void close();

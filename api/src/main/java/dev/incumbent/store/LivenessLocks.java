@@ -6,15 +6,16 @@ import java.util.TreeSet;
 
 /**
  * Locks that a store releases as soon as their owner's connection closes, such as PostgreSQL's
- * advisory locks. Fast failover uses them to detect a crashed leader before its lease ends (L-1).
+ * advisory locks. Fast failover uses them to detect a crashed leader before its lease expires
+ * (L-1).
  *
- * <p>Each client holds one lock, under a random key. NOT promised: that the owner of a released
- * lock is dead. Only fenced leaderships are ended by it (S-3).
+ * <p>Each client holds one lock, under a random key. Not guaranteed: that the owner of a released
+ * lock is dead. A released lock therefore ends only fenced leaderships (S-3).
  *
- * <p>Threads and errors: as for {@link LeaseStore}.
+ * <p>Threading and errors are the same as for {@link LeaseStore}.
  */
 public interface LivenessLocks {
-  /** Receives changes of this client's own lock, in order, on a thread of the store's. */
+  /** Receives changes of this client's own lock, in order, on one of the store's threads. */
   interface Owner {
     /** The lock is held. After a loss the store acquires the same key again as soon as it can. */
     void acquired(long key);
@@ -33,8 +34,8 @@ public interface LivenessLocks {
   /**
    * The result of {@link #probe}.
    *
-   * @param server names the server that answered; another name after each restart or failover
-   * @param held those of the keys that a client holds
+   * @param server identifies the server that replied; changes after each restart or failover
+   * @param held the probed keys that some client holds
    */
   record Probe(String server, Set<Long> held) {
     public Probe {
@@ -45,6 +46,6 @@ public interface LivenessLocks {
   /** Registers the receiver. Called once, before {@link LeaseStore#onChange}; does not block. */
   void onOwnLock(Owner owner);
 
-  /** Finds out which of these locks are held now, in one request. Keeps none of them. */
+  /** Determines in one request which of these locks are currently held. It keeps none of them. */
   Probe probe(Set<Long> keys);
 }

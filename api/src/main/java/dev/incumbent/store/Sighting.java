@@ -3,12 +3,12 @@ package dev.incumbent.store;
 import java.util.Optional;
 
 /**
- * What a read told, and who told it.
+ * The result of a read, and the server that returned it.
  *
  * @param stored the record; empty if there is none
- * @param server names the server that answered, also where there is no record: another name for
- *     another one, or for the same after it may have lost what it had answered; always the same if
- *     the storage keeps every answered write through each failover; empty if it does not tell: then
- *     any call that fails, of any election, has each lease counted anew
+ * @param server identifies the server that replied, even if there is no record. It must change when
+ *     another server replies, or when the same server may have lost acknowledged writes. It is
+ *     constant if the backend preserves every acknowledged write through every failover. If it is
+ *     empty, any failed call, for any election, restarts the timing of every lease
  */
 public record Sighting(Optional<StoredRecord> stored, Optional<String> server) {}

@@ -3,18 +3,19 @@ package dev.incumbent.store;
 import java.time.Duration;
 
 /**
- * What a storage can do for the shared protocol.
+ * The capabilities of a compare-and-set store.
  *
- * @param pushes changes are told; otherwise they are found by polling alone
- * @param pollEvery how often a record that somebody waits for is read, by each client that waits:
- *     while changes are told, only in case one was missed (1 s, say; 100 ms without)
- * @param smallestLease the shortest time to live that the storage can keep up with: a leader writes
- *     five times in it, and a call has a quarter of it, where the slowest write that is normal has
- *     to fit in well (1 s for a local disk, say)
- * @param largestBodyBytes the longest {@link StoredRecord#body} that it takes, {@value
- *     #LEAST_BODY_BYTES} to {@value #DEFAULT_BODY_BYTES}: an election's history shrinks to it
- * @param staleReads whether a read may show the record as it was some time before the call. The
- *     protocol then decides nothing by a read alone, and calls no view linearizable
+ * @param pushes whether the store sends change notifications; otherwise changes are found only by
+ *     polling
+ * @param pollEvery how often each waiting client reads the record. With notifications, polling only
+ *     catches missed ones, and 1 s is typical. Without them, 100 ms is typical
+ * @param smallestLease the minimum time to live that the store can sustain. A leader writes five
+ *     times per TTL, and a call times out after a quarter of it, which must comfortably exceed the
+ *     slowest normal write. 1 s is typical for a local disk
+ * @param largestBodyBytes the maximum size of a {@link StoredRecord#body}, from {@value
+ *     #LEAST_BODY_BYTES} to {@value #DEFAULT_BODY_BYTES}. An election's history is shortened to fit
+ * @param staleReads whether a read may return an outdated record. If so, the protocol never decides
+ *     from a read alone, and reports no view as linearizable
  */
 public record StoreCapabilities(
     boolean pushes,
@@ -22,25 +23,31 @@ public record StoreCapabilities(
     Duration smallestLease,
     int largestBodyBytes,
     boolean staleReads) {
-  /** What a body may be unless the storage takes less. */
+  /** The default maximum size of a body. */
   public static final int DEFAULT_BODY_BYTES = 1 << 20;
 
-  /** What every storage must take: an election with a few candidates and its last writes. */
+  /**
+   * The body size that every store must support: enough for an election with a few candidates and
+   * its latest writes.
+   */
   public static final int LEAST_BODY_BYTES = 1 << 16;
 
   public StoreCapabilities {
     if (largestBodyBytes < LEAST_BODY_BYTES || largestBodyBytes > DEFAULT_BODY_BYTES) {
       throw new IllegalArgumentException(
-          "largest body "
+          "maximum body size "
               + largestBodyBytes
-              + " bytes is out of range: allowed "
+              + " bytes is out of range: expected "
               + LEAST_BODY_BYTES
               + " to "
               + DEFAULT_BODY_BYTES);
     }
   }
 
-  /** A storage that takes bodies of {@value #DEFAULT_BODY_BYTES} bytes and reads the newest. */
+  /**
+   * Creates the capabilities of a store that accepts bodies of {@value #DEFAULT_BODY_BYTES} bytes
+   * and has no stale reads.
+   */
   public StoreCapabilities(boolean pushes, Duration pollEvery, Duration smallestLease) {
     this(pushes, pollEvery, smallestLease, DEFAULT_BODY_BYTES, false);
   }

@@ -3,17 +3,18 @@ package dev.incumbent.store;
 import dev.incumbent.codec.Bytes;
 
 /**
- * A record as a storage keeps it. Only {@code version} and {@code body} mean something to the
- * protocol; the rest is a copy of what the body says, for people who look into the storage.
+ * An election's record as a store keeps it. The protocol uses only {@code version} and {@code
+ * body}. The other fields repeat information from the body for anyone who inspects the store
+ * directly.
  *
- * @param version chosen by the protocol: random for a new record and a random step more for each
- *     write, so that a record which was deleted and made again, or put back to an old copy and
- *     written since, is not taken for the one that was known. Any number of 64 bits, also a
- *     negative one, but never 0: a double cannot hold it
- * @param token the last token granted, at most 2^53 − 1; 0 if none ever was
- * @param holder the candidate that leads, up to 255 bytes of UTF-8 without control characters;
- *     empty if nobody does
- * @param body what the protocol keeps, in its own versioned format: any bytes, at most {@link
- *     StoreCapabilities#largestBodyBytes} of them
+ * @param version chosen by the protocol. It starts at a random value and advances by a random step
+ *     on each write, so that a record that was deleted and recreated, or rolled back and then
+ *     written, is not mistaken for the known one. It can be any 64-bit value except 0, including a
+ *     negative one, so it does not fit in a double
+ * @param token the last token granted, at most 2^53 − 1; 0 if none has been granted
+ * @param holder the leader's candidate name, up to 255 bytes of UTF-8 without control characters;
+ *     empty if there is no leader
+ * @param body the protocol's state in its own versioned format: arbitrary bytes, at most {@link
+ *     StoreCapabilities#largestBodyBytes}
  */
 public record StoredRecord(long version, long token, String holder, Bytes body) {}

@@ -1,5 +1,5 @@
 /**
- * The port that a storage implements to hold elections: one record an election, changed by
+ * The interface that a backend implements to hold elections: one record per election, updated by
  * compare-and-set.
  */
 @NullMarked

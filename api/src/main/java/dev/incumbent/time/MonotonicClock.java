@@ -1,15 +1,16 @@
 package dev.incumbent.time;
 
 /**
- * The one source of elapsed time: nanoseconds of a clock that is never set and never goes back.
+ * The only source of elapsed time: a nanosecond clock that is never adjusted and never runs
+ * backwards.
  *
- * <p>Its origin is arbitrary and differs from process to process: a reading is compared only with
- * readings of the same clock, by subtraction, as {@link System#nanoTime()} asks.
+ * <p>Its origin is arbitrary and differs between processes. As with {@link System#nanoTime()},
+ * compare only readings of the same clock, and do so by subtraction.
  *
- * <p>Threads: implementations are safe for use by any thread and do not block.
+ * <p>Implementations are thread-safe and do not block.
  */
 @FunctionalInterface
 public interface MonotonicClock {
-  /** The current reading in nanoseconds. */
+  /** Returns the current reading in nanoseconds. */
   long nanos();
 }

@@ -1,20 +1,21 @@
 package dev.incumbent.time;
 
 /**
- * The one source of randomness: identifiers, jitter, tie-breaks.
+ * The only source of randomness, used for identifiers, jitter and tie-breaking.
  *
- * <p>A host gives a seeded-from-the-system one; a simulation gives one drawn from its seed, so that
- * a run repeats byte for byte.
+ * <p>In production it is seeded by the system. The simulation derives it from its own seed, so that
+ * a run is exactly reproducible.
  *
- * <p>Threads: implementations are safe for use by any thread.
+ * <p>Implementations are thread-safe.
  */
 @FunctionalInterface
 public interface RandomSource {
-  /** Sixty-four uniformly distributed bits. */
+  /** Returns 64 uniformly distributed bits. */
   long nextLong();
 
   /**
-   * A uniformly distributed number from 0 up to, not including, {@code bound} (which is positive).
+   * Returns a uniformly distributed number from 0 (inclusive) to {@code bound} (exclusive). The
+   * bound must be positive.
    */
   default long nextLong(long bound) {
     if (bound <= 0) {

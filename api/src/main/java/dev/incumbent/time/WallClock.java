@@ -1,16 +1,16 @@
 package dev.incumbent.time;
 
 /**
- * The machine's wall clock, which people and time servers set.
+ * The machine's wall clock, which administrators and time servers can adjust.
  *
- * <p>Used for what people read (history, logs) and for S-7's second opinion: a wall clock that
- * gained on the monotonic one counts as expiry. No decision ever compares two machines' wall
- * clocks.
+ * <p>It is used for timestamps in the history and in logs, and as a second check on the lease: if
+ * the wall clock advances faster than the monotonic clock, the extra time counts towards expiry
+ * (S-7). No decision compares the wall clocks of two machines.
  *
- * <p>Threads: implementations are safe for use by any thread and do not block.
+ * <p>Implementations are thread-safe and do not block.
  */
 @FunctionalInterface
 public interface WallClock {
-  /** Milliseconds since 1970-01-01T00:00Z. */
+  /** Returns the milliseconds since 1970-01-01T00:00Z. */
   long epochMillis();
 }

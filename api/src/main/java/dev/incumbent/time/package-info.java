@@ -1,5 +1,6 @@
 /**
- * The ports for time and randomness: nothing else in the protocol reads a clock or draws a number.
+ * The interfaces for time and randomness. The protocol reads clocks and generates random numbers
+ * only through them.
  */
 @NullMarked
 package dev.incumbent.time;

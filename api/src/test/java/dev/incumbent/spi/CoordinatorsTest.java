@@ -36,6 +36,6 @@ final class CoordinatorsTest {
   void refusesASchemeThatNobodyKnowsAndShowsNoPassword(String uri, String shown) {
     assertThatThrownBy(() -> Coordinators.connect(uri, CONFIG))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("coordinator '" + shown + "' has no known scheme: allowed none");
+        .hasMessage("coordinator '" + shown + "' has no known scheme; allowed: none");
   }
 }

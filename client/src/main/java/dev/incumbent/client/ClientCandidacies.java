@@ -246,11 +246,11 @@ final class ClientCandidacies {
         FailureCode.REJECTED,
         "candidate '"
             + config.candidate()
-            + "' stands in election '"
+            + "' is already campaigning in election '"
             + config.election()
-            + "' already: allowed once a client",
+            + "' on this client: close that candidacy first, or use another candidate name",
         config.candidate().value(),
-        "once a client");
+        "once per client");
   }
 
   /** What a campaign of one client says to the coordinator, and to the protocol. */

@@ -123,7 +123,7 @@ final class ClientCandidacy implements Candidacy {
       throw new IllegalArgumentException(
           "delay "
               + delay.toMillis()
-              + " ms is out of range: allowed 0 to "
+              + " ms is out of range: expected 0 to "
               + MAX_DELAY.toMillis()
               + " ms");
     }

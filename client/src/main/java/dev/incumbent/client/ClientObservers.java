@@ -41,12 +41,12 @@ final class ClientObservers {
       throw new RejectedException(
           Failure.rejected(
               "observation",
-              byId.size() + " standing, " + elections.size() + " elections in this one",
+              byId.size() + " already open, " + elections.size() + " elections in this one",
               "up to "
                   + MAX_OBSERVATIONS
-                  + " observations of up to "
+                  + " observations, each of up to "
                   + MAX_ELECTIONS
-                  + " elections each, or of all"));
+                  + " elections or of all elections"));
     }
     long id = last.incrementAndGet();
     ObserverThread thread = new ObserverThread(id, observer, this::overflowed, this::ended, slow);

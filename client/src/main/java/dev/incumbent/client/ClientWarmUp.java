@@ -96,7 +96,7 @@ final class ClientWarmUp {
       fence.rehearse();
       return Optional.empty();
     } catch (InterruptedException e) {
-      LOG.log(Level.DEBUG, "fence '" + fence.name() + "' was not rehearsed", e);
+      LOG.log(Level.DEBUG, "cannot warm up fence '" + fence.name() + "'", e);
       return Optional.empty();
     } catch (Throwable t) {
       return Optional.of("fence '" + fence.name() + "': " + t.getMessage());

@@ -55,7 +55,7 @@ final class CoordinatorStoreFence implements Fence {
     String own = cluster(claim);
     if (!own.equals(claim.space().cluster())) {
       throw Failure.rejected(
-              "token space", claim.space().toString(), "those of cluster '" + own + "'")
+              "token space", claim.space().toString(), "the token spaces of cluster '" + own + "'")
           .toException();
     }
     Query query = new Query.Election(claim.space().election());
@@ -80,7 +80,8 @@ final class CoordinatorStoreFence implements Fence {
   private static Optional<Failure> refusal(Claim claim, Optional<ElectionView> view) {
     if (view.isEmpty()) {
       return Optional.of(
-          Failure.rejected("election", claim.space().toString(), "one that was ever granted"));
+          Failure.rejected(
+              "election", claim.space().toString(), "a token that the coordinator has granted"));
     }
     Optional<ElectionView.Holder> holder = view.get().holder();
     long highWater =
@@ -96,19 +97,19 @@ final class CoordinatorStoreFence implements Fence {
     return Optional.of(
         another || highWater > claim.token().value()
             ? Failure.staleToken(where(claim), claim.token().value(), highWater)
-            : lost(claim, "does not stand: the newest grant has token " + highWater));
+            : lost(claim, "is not current: the latest grant has token " + highWater));
   }
 
   private static <T> T await(Claim claim, CompletableFuture<T> answer) throws InterruptedException {
     try {
       return answer.get(claim.remaining().get().toNanos(), TimeUnit.NANOSECONDS);
     } catch (TimeoutException e) {
-      throw lost(claim, "had no time left before the coordinator answered").toException();
+      throw lost(claim, "ran out of time before the coordinator replied").toException();
     } catch (ExecutionException e) {
       if (e.getCause() instanceof IncumbentException refused) {
         throw refused;
       }
-      throw new IllegalStateException("the coordinator could not be asked", e.getCause());
+      throw new IllegalStateException("the coordinator could not be queried", e.getCause());
     }
   }
 

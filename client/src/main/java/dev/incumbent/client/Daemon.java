@@ -43,7 +43,12 @@ public final class Daemon {
       work.run();
       return true;
     } catch (RuntimeException | Error e) {
-      report(LOG, "thread " + Thread.currentThread().getName() + " failed and goes on", e);
+      report(
+          LOG,
+          "thread "
+              + Thread.currentThread().getName()
+              + " caught an unexpected error and continues",
+          e);
       return false;
     }
   }

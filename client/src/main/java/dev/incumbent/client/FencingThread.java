@@ -33,14 +33,14 @@ final class FencingThread {
   /** Runs one action; returns why the predecessor may not be fenced, or empty. */
   Optional<String> run(FencingStep step, FencingTarget target) throws InterruptedException {
     if (!lastEnded(target)) {
-      return Optional.of("an earlier action of this candidate has not ended");
+      return Optional.of("an earlier fencing action of this candidate is still running");
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Thread thread = Daemon.thread("incumbent-fencing-" + name, () -> act(step, target, done));
     try {
       thread.start();
     } catch (OutOfMemoryError e) {
-      return Optional.of("no thread can be started for it: " + e.getMessage());
+      return Optional.of("cannot start a thread for it: " + e.getMessage());
     }
     last = Optional.of(thread);
     return awaited(done, step, target, thread);
@@ -72,7 +72,7 @@ final class FencingThread {
       } catch (TimeoutException e) {
         if (left == 0) {
           thread.interrupt();
-          return Optional.of("it did not end within " + step.timeout().toMillis() + " ms");
+          return Optional.of("it did not finish within " + step.timeout().toMillis() + " ms");
         }
       } catch (InterruptedException e) {
         thread.interrupt();

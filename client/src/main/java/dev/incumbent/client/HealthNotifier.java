@@ -135,7 +135,10 @@ final class HealthNotifier {
     try {
       observer.accept(health(newest));
     } catch (Throwable t) {
-      LOG.log(Level.ERROR, "health observer " + observer.getClass().getName() + " threw", t);
+      LOG.log(
+          Level.ERROR,
+          "health observer " + observer.getClass().getName() + " threw an exception",
+          t);
     } finally {
       slow.end(running);
     }

@@ -151,7 +151,7 @@ final class HeldLeadership implements Leadership {
   public void endsAs(EndReason reason, String why) {
     if (reason != EndReason.LOST && reason != EndReason.CLOSED) {
       throw new IllegalArgumentException(
-          "end reason '" + reason + "' is not the work's to state: allowed LOST, CLOSED");
+          "the work cannot declare the end reason '" + reason + "': expected LOST or CLOSED");
     }
     statedEnd = Optional.of(new ClientEvent.StatedEnd(reason, why));
   }
@@ -168,7 +168,7 @@ final class HeldLeadership implements Leadership {
     }
     try {
       if (signal.cause().isPresent()) {
-        throw lost("was told to stop");
+        throw lost("was asked to stop");
       }
       return CurrentLeadership.call(this, work);
     } finally {

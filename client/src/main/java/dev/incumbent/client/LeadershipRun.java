@@ -161,7 +161,7 @@ final class LeadershipRun {
     try {
       return Objects.requireNonNull(
           CurrentLeadership.call(leadership, () -> task.begin(leadership)),
-          "the stage of the work");
+          "the work's CompletionStage");
     } catch (Throwable t) {
       return CompletableFuture.failedStage(t);
     }
@@ -193,7 +193,10 @@ final class LeadershipRun {
 
   private void threw(Throwable failure) {
     boolean byItself = !leadership.wasStopped();
-    LOG.log(byItself ? Level.ERROR : Level.INFO, "the work of " + leadership + " threw", failure);
+    LOG.log(
+        byItself ? Level.ERROR : Level.INFO,
+        "the work of " + leadership + " threw an exception",
+        failure);
     if (byItself) {
       thrown = Optional.of(failure);
     }
@@ -220,9 +223,9 @@ final class LeadershipRun {
             return now;
           });
     } catch (LeadershipLostException e) {
-      LOG.log(Level.DEBUG, method + " of " + leadership + " comes too late");
+      LOG.log(Level.DEBUG, method + " of " + leadership + " was skipped because it came too late");
     } catch (Throwable t) {
-      LOG.log(Level.ERROR, method + " of " + leadership + " threw", t);
+      LOG.log(Level.ERROR, method + " of " + leadership + " threw an exception", t);
     } finally {
       candidacy.slow.end(running);
     }
@@ -233,7 +236,7 @@ final class LeadershipRun {
     try {
       candidacy.task.ended(leadership, reason);
     } catch (Throwable t) {
-      LOG.log(Level.ERROR, "ended() of " + leadership + " threw", t);
+      LOG.log(Level.ERROR, "ended() of " + leadership + " threw an exception", t);
     } finally {
       candidacy.slow.end(running);
     }

@@ -141,7 +141,7 @@ final class ObserverThread implements Observation {
       try {
         wait();
       } catch (InterruptedException e) {
-        LOG.log(Level.DEBUG, "an observer's thread was interrupted and goes on", e);
+        LOG.log(Level.DEBUG, "an observer's thread was interrupted and continues", e);
       }
     }
     return !stopped;
@@ -152,7 +152,7 @@ final class ObserverThread implements Observation {
     try {
       call.accept(observer);
     } catch (Throwable t) {
-      LOG.log(Level.ERROR, "observer " + observer.getClass().getName() + " threw", t);
+      LOG.log(Level.ERROR, "observer " + observer.getClass().getName() + " threw an exception", t);
     } finally {
       slow.end(running);
     }

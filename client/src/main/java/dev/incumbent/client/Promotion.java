@@ -67,7 +67,7 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
     } catch (IncumbentException e) {
       protocol.refused(e.failure());
     } catch (Throwable t) {
-      LOG.log(Level.WARNING, what + " threw", t);
+      LOG.log(Level.WARNING, what + " threw an exception", t);
       protocol.unanswered(t);
     } finally {
       candidacy.slow().end(running);

@@ -96,6 +96,6 @@ final class ReplyMapping {
     return new IncumbentException(
         Failure.of(
             FailureCode.OUTCOME_UNKNOWN,
-            "the node answered with " + answer.getClass().getSimpleName() + ", out of place"));
+            "the node sent an unexpected reply: " + answer.getClass().getSimpleName()));
   }
 }

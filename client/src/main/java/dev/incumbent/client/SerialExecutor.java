@@ -85,7 +85,7 @@ final class SerialExecutor implements Executor {
       try {
         work.get().run();
       } catch (RuntimeException | Error e) { // Or what waits would never have its turn.
-        Daemon.report(LOG, name + " failed and goes on with what is next", e);
+        Daemon.report(LOG, "a task of " + name + " failed; continuing with the next one", e);
       }
       work = next();
     }

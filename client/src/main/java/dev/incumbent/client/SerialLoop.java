@@ -110,7 +110,7 @@ public final class SerialLoop<E> {
       due = takeOwnTurns();
       handler.rested();
       if (Thread.interrupted()) {
-        LOG.log(Level.DEBUG, "{0} was interrupted and goes on", Thread.currentThread().getName());
+        LOG.log(Level.DEBUG, "{0} was interrupted and continues", Thread.currentThread().getName());
       }
     }
     handler.ended();
@@ -123,7 +123,7 @@ public final class SerialLoop<E> {
       takeTurns();
       OptionalLong due = handler.wakeAtNanos();
       if (due.isPresent() && due.getAsLong() - clocks.nanos() <= 0) {
-        turn(handler::wake, "its time");
+        turn(handler::wake, "a timer");
       }
       lookAtNanos = dueNanos();
       return lookAtNanos;
@@ -144,7 +144,7 @@ public final class SerialLoop<E> {
     try {
       turn.run();
     } catch (RuntimeException | Error e) {
-      Daemon.report(LOG, "a turn failed on " + what, e);
+      Daemon.report(LOG, "the event loop failed while handling " + what, e);
     }
   }
 

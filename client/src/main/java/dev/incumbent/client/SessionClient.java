@@ -201,7 +201,7 @@ public final class SessionClient implements AutoCloseable {
       try {
         action.match(this);
       } catch (RuntimeException | Error e) {
-        Daemon.report(LOG, "the client failed to do a " + action.getClass(), e);
+        Daemon.report(LOG, "the client failed to perform " + action.getClass(), e);
       }
     }
 

@@ -339,7 +339,10 @@ public final class SessionCoordinator implements Coordinator {
         return Optional.of(
             new RejectedException(
                 new Failure(
-                    FailureCode.REJECTED, String.valueOf(e.getMessage()), key, "as for names"),
+                    FailureCode.REJECTED,
+                    String.valueOf(e.getMessage()),
+                    key,
+                    "the same as for election names"),
                 e));
       }
       if (value.length() > MAX_VALUE_BYTES) {
@@ -388,10 +391,12 @@ public final class SessionCoordinator implements Coordinator {
     }
 
     private static IncumbentException refusal() {
-      return Failure.rejected(
-              "fenced storage",
+      return new Failure(
+              FailureCode.REJECTED,
+              "this coordinator has no fenced storage, because it stores only elections:"
+                  + " fence your own database or store instead",
               "of this coordinator",
-              "none: it keeps elections alone; fence your own storage instead")
+              "none")
           .toException();
     }
   }

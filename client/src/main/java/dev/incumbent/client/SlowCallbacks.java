@@ -51,7 +51,7 @@ final class SlowCallbacks {
               if (slow) {
                 LOG.log(
                     Level.WARNING,
-                    "slow: {0} has been running for {1} ms",
+                    "slow callback: {0} has been running for {1} ms",
                     entry.getValue().what,
                     (now - entry.getValue().sinceNanos) / 1_000_000);
               }

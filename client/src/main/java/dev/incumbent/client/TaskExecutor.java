@@ -71,7 +71,7 @@ final class TaskExecutor {
       starter.accept(thread);
     } catch (OutOfMemoryError e) {
       started();
-      LOG.log(Level.ERROR, "no thread can be started: users' work waits", e);
+      LOG.log(Level.ERROR, "cannot start a thread: application work is waiting for one", e);
     }
   }
 
@@ -105,7 +105,7 @@ final class TaskExecutor {
       try {
         wait(left);
       } catch (InterruptedException e) {
-        LOG.log(Level.DEBUG, "an idle thread was interrupted and goes on", e);
+        LOG.log(Level.DEBUG, "an idle thread was interrupted and continues", e);
       } finally {
         idle--;
       }

@@ -232,7 +232,9 @@ final class IncumbentTest {
     assertThat(Duration.ofNanos(three - two)).isGreaterThan(Duration.ofMillis(3_750));
   }
 
-  /** An earlier version's session in the record is enough for that (docs/operations/upgrading.md). */
+  /**
+   * An earlier version's session in the record is enough for that (docs/operations/upgrading.md).
+   */
   @Test
   void repeatsNoRunThatCannotBeRecorded() throws Exception {
     Failure refusal = Failure.rejected("completed run", "of 'report'", "none yet");
@@ -420,7 +422,7 @@ final class IncumbentTest {
 
     assertThatThrownBy(() -> replica.lead("mail", leadership -> {}))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("stands in election 'mail' already");
+        .hasMessageContaining("is already campaigning in election 'mail'");
     assertThatThrownBy(() -> replica.lead("", leadership -> {}))
         .hasMessageContaining("election name is empty");
     assertThatThrownBy(() -> LeadOptions.every(Duration.ofMillis(3)))

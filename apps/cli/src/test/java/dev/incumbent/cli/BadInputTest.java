@@ -64,7 +64,7 @@ class BadInputTest {
     assertRefused(
         CommandLineRun.of("put", "k", "v", "--election", "e", "--token", "1", "--grant", "xyz"),
         "grant 'xyz'",
-        "allowed 32 hexadecimal digits");
+        "expected 32 hexadecimal digits");
   }
 
   @Test
@@ -101,13 +101,15 @@ class BadInputTest {
     assertRefused(
         CommandLineRun.of("list", "--coordinator", uri),
         named,
-        "allowed consul:, etcd:, incumbent:");
+        "allowed: consul:, etcd:, incumbent:");
   }
 
   @Test
   void saysWhereAUriIsNone() {
     assertRefused(
-        CommandLineRun.of("list", "--coordinator", "jdbc:a b"), "at index 6", "is written %20");
+        CommandLineRun.of("list", "--coordinator", "jdbc:a b"),
+        "at index 6",
+        "write a space as %20");
   }
 
   @ParameterizedTest
@@ -136,7 +138,7 @@ class BadInputTest {
     assertRefused(
         CommandLineRun.of("run", "nightly", "--ttl", "100ms", "--", "true"),
         "ttl 100 ms",
-        "allowed 500 ms to 3600000 ms");
+        "expected 500 ms to 3600000 ms");
   }
 
   @ParameterizedTest
@@ -151,7 +153,7 @@ class BadInputTest {
   void refusesAnOperatorsActOnAnElectionThatHasNoName(String command) {
     String[] arguments = (command + " --coordinator " + NOBODY).split(" ", -1);
     assertRefused(
-        CommandLineRun.of(with(" x", arguments)), "election name", "begins or ends with a space");
+        CommandLineRun.of(with(" x", arguments)), "election name", "starts or ends with a space");
   }
 
   @Test
@@ -291,6 +293,6 @@ class BadInputTest {
             NOBODY,
             "--",
             "true"),
-        "metadata bytes 4097 is out of range: allowed 0 to 4096");
+        "metadata bytes 4097 is out of range: expected 0 to 4096");
   }
 }

@@ -105,7 +105,7 @@ class OperatorCommandsTest {
       refused(
           run(node, "predecessor", "forget", "orders", "--token", "77"),
           ExitCode.NO,
-          "allowed " + token);
+          "expected: " + token);
       done(run(node, "predecessor", "forget", "orders", "--token", token), "is forgotten");
       done(run(node, "confirm-dead", "mail", "--token", other), "is confirmed dead");
       done(run(node, "raise-floor", "orders", "--above", "5000"), "above 5000");
@@ -125,7 +125,10 @@ class OperatorCommandsTest {
         done(run(node, "show", "orders"), "last run   began 2023-11-14T22:13:20Z");
         assertThat(json(run(node, "show", "orders", "--json")).getAsJsonObject("lastRun"))
             .hasToString("{\"token\":1,\"beganAtMillis\":1700000000000}");
-        refused(run(node, "delete-election", "orders"), ExitCode.BAD_INPUT, "once nobody leads it");
+        refused(
+            run(node, "delete-election", "orders"),
+            ExitCode.BAD_INPUT,
+            "only when it has no leader");
       }
       done(run(node, "delete-election", "orders"), "'orders' is deleted");
       refused(run(node, "delete-election", "orders"), ExitCode.NO, "no election 'orders'");

@@ -28,7 +28,7 @@ final class LivenessLockCalls implements LivenessLocks.Owner {
         .livenessLocks()
         .ifPresentOrElse(
             locks -> locks.onOwnLock(owner),
-            () -> owner.unavailable("among the stores, only PostgreSQL supports it"));
+            () -> owner.unavailable("PostgreSQL is the only store that supports it"));
   }
 
   /** Blocks. A failed probe is no outage: elections go on by their leases. */
@@ -37,7 +37,7 @@ final class LivenessLockCalls implements LivenessLocks.Owner {
       return new StoreEvent.LocksProbed(
           action.call(), store.livenessLocks().map(it -> it.probe(Set.copyOf(action.keys()))));
     } catch (IncumbentException e) {
-      LOG.log(Level.DEBUG, () -> "liveness locks were not probed: " + e.getMessage());
+      LOG.log(Level.DEBUG, () -> "cannot probe the liveness locks: " + e.getMessage());
       return new StoreEvent.LocksProbed(action.call(), Optional.empty());
     }
   }

@@ -85,7 +85,8 @@ final class StoreCalls {
       threads.execute(() -> run(opened, store));
     } catch (RejectedExecutionException e) {
       opened.answered().set(true);
-      tell.accept(failed(opened, FailureCode.UNAVAILABLE, "too many calls of the store wait"));
+      tell.accept(
+          failed(opened, FailureCode.UNAVAILABLE, "too many calls to the store are waiting"));
     }
   }
 
@@ -161,7 +162,7 @@ final class StoreCalls {
           failed(
               one,
               begun && one.writes() ? FailureCode.OUTCOME_UNKNOWN : FailureCode.UNAVAILABLE,
-              "the store did not answer within " + timeNanos / 1_000_000 + " ms"));
+              "the store did not respond within " + timeNanos / 1_000_000 + " ms"));
     }
   }
 

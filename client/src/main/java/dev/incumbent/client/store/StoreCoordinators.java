@@ -16,12 +16,13 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * Makes a coordinator of a store of records: what an adapter's provider returns.
+ * Creates a coordinator on top of a compare-and-set store. An adapter's provider returns the
+ * result.
  *
- * <p>Guarantees and what is not guaranteed: as {@link dev.incumbent.core.records.RecordCoordinator}
- * has them for the coordinator, and {@link SessionClient} for the client.
+ * <p>For the guarantees and their limits, see {@link dev.incumbent.core.records.RecordCoordinator}
+ * (the coordinator) and {@link SessionClient} (the client).
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class StoreCoordinators {
   private static final Duration MIN_CALL = Duration.ofMillis(100);
@@ -33,8 +34,9 @@ public final class StoreCoordinators {
   private StoreCoordinators() {}
 
   /**
-   * How long a call of the store may take: a quarter of the time to live, 100 ms to 5 s. What is
-   * not answered by then is given up, so an adapter's own timeouts belong below it.
+   * Returns how long a call to the store may take: a quarter of the time to live, limited to
+   * between 100 ms and 5 s. The client stops waiting after that, so an adapter's own timeouts must
+   * be shorter.
    */
   public static Duration callTimeout(ClientConfig config) {
     return callTimeout(config.timings().ttl());
@@ -47,18 +49,20 @@ public final class StoreCoordinators {
   }
 
   /**
-   * Connects in the background; the wall clock counts as expiry, too (S-7).
+   * Connects in the background. A jump of the wall clock also counts as expiry (S-7).
    *
-   * @param store of this client alone: closed when the client is
-   * @param label where the records are, for people; shown as the address of the client's node
-   * @throws IllegalArgumentException if the lease is too short for the store; names the least one
+   * @param store a store for this client's exclusive use; it is closed with the client
+   * @param label a human-readable location of the records, shown as the address of the client's
+   *     node
+   * @throws IllegalArgumentException if the lease is too short for the store; the message gives the
+   *     minimum
    */
   public static Coordinator connect(LeaseStore store, ClientConfig config, String label) {
     return connect(store, config, label, true);
   }
 
   /**
-   * The same.
+   * Connects in the background, and lets the caller choose whether the wall clock is watched.
    *
    * @param watchesWallClock whether a jump of the machine's wall clock counts as expiry (S-7)
    */
@@ -100,9 +104,9 @@ public final class StoreCoordinators {
       throw new IllegalArgumentException(
           "ttl "
               + ttl.toMillis()
-              + " ms is out of range: allowed "
+              + " ms is out of range: expected "
               + least.toMillis()
-              + " ms or more at "
+              + " ms or more for "
               + label);
     }
   }

@@ -107,7 +107,7 @@ final class StoreNode implements Transport {
   @Override
   public void awaitClosed() throws InterruptedException {
     if (!letGo.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-      LOG.log(Level.WARNING, "{0} is closed, but a call of it has not returned", setup.label());
+      LOG.log(Level.WARNING, "{0} is closed, but a call to it has not returned", setup.label());
     }
   }
 
@@ -131,7 +131,7 @@ final class StoreNode implements Transport {
       try {
         action.match(this);
       } catch (RuntimeException | Error e) {
-        Daemon.report(LOG, "the store's node failed to do a " + action.getClass().getName(), e);
+        Daemon.report(LOG, "the store client failed to perform " + action.getClass().getName(), e);
       }
     }
 
@@ -165,7 +165,7 @@ final class StoreNode implements Transport {
         calls.awaitEnd();
         letGo.countDown();
       } catch (InterruptedException e) {
-        LOG.log(Level.DEBUG, "the node's thread was interrupted and ends", e);
+        LOG.log(Level.DEBUG, "the store client's thread was interrupted and is exiting", e);
       }
     }
 

@@ -153,7 +153,7 @@ final class StoreCoordinatorTest {
     FencedStore store = coordinator.store();
     assertThatThrownBy(() -> within(store.get("key", Freshness.LINEARIZABLE)))
         .hasCauseInstanceOf(RejectedException.class)
-        .hasMessageContaining("fence your own storage");
+        .hasMessageContaining("fence your own database or store");
     Leadership held = lead(coordinator, "a").join();
     assertThatThrownBy(
             () ->
@@ -193,7 +193,7 @@ final class StoreCoordinatorTest {
   void backupIsTheStoragesOwn() {
     assertThatThrownBy(() -> within(coordinator.elections().backup()))
         .hasCauseInstanceOf(RejectedException.class)
-        .hasMessageContaining("back up the storage");
+        .hasMessageContaining("back up the store");
   }
 
   @Test

@@ -18,12 +18,12 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentSkipListSet;
 
 /**
- * Connects to our own coordinator: {@code incumbent://HOST[:PORT][,HOST[:PORT]]…}.
+ * Connects to the built-in cluster: {@code incumbent://HOST[:PORT][,HOST[:PORT]]…}.
  *
- * <p>Any one node that answers is enough: it tells the addresses of the others. With {@code
- * ?wall-clock=ignored} a jump of the machine's wall clock does not count as expiry (S-7).
+ * <p>One reachable node is enough, because it reports the addresses of the others. With {@code
+ * ?wall-clock=ignored}, a jump of the machine's wall clock does not count as expiry (S-7).
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class ClusterProvider implements CoordinatorProvider {
   @Override
@@ -46,14 +46,14 @@ public final class ClusterProvider implements CoordinatorProvider {
     return ClusterClients.start(settings, Clocks.ofSystem(), random::nextLong);
   }
 
-  /** Clients of our own coordinator. */
+  /** Creates clients of the built-in cluster. */
   static final class ClusterClients {
     static final CoordinatorCapabilities CAPABILITIES =
         CoordinatorCapabilities.all(LeaseTimings.MIN_TTL);
 
     private ClusterClients() {}
 
-    /** Begins to connect, in the background. */
+    /** Returns a client that connects in the background. */
     static Coordinator start(ClientSettings settings, Clocks clocks, RandomSource random) {
       ConcurrentSkipListSet<String> addresses = new ConcurrentSkipListSet<>(settings.addresses());
       return new SessionCoordinator(

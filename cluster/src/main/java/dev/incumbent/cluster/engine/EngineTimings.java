@@ -3,12 +3,13 @@ package dev.incumbent.cluster.engine;
 import java.time.Duration;
 
 /**
- * How long the engine waits.
+ * The timeouts of the Raft engine.
  *
- * @param electionTimeoutMin a follower that hears no leader for a random time between this and the
- *     maximum stands for election; the leader's heartbeat is half of it
- * @param electionTimeoutMax see above
- * @param requestTimeout after which a vote or an append to a peer is given up and tried again
+ * @param electionTimeoutMin the minimum election timeout. A follower starts an election if it hears
+ *     nothing from a leader for a random time between this and the maximum. The leader's heartbeat
+ *     interval is half of it
+ * @param electionTimeoutMax the maximum election timeout
+ * @param requestTimeout the time after which a vote or append request to a peer is retried
  */
 public record EngineTimings(
     Duration electionTimeoutMin, Duration electionTimeoutMax, Duration requestTimeout) {
@@ -27,7 +28,7 @@ public record EngineTimings(
     }
   }
 
-  /** For one machine or one data centre. */
+  /** Returns timeouts that suit a single machine or a single data centre. */
   public static EngineTimings defaults() {
     return new EngineTimings(Duration.ofMillis(150), Duration.ofMillis(300), Duration.ofSeconds(1));
   }

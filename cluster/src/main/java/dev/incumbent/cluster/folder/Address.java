@@ -5,12 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node listens, as people and peers write it: {@code host:port}, {@code [v6]:port}.
+ * A node's address, written as {@code host:port} or {@code [v6]:port}.
  *
- * <p>Two addresses are the same when their texts are: a name and the number behind it are two.
+ * <p>Addresses are compared as text, so a host name is not equal to the IP address that it resolves
+ * to.
  */
 public record Address(String host, int port) implements Comparable<Address> {
-  /** The highest port. */
+  /** The highest port number. */
   public static final int MAX_PORT = 65_535;
 
   private static final int MAX_HOST_LENGTH = 253;
@@ -20,9 +21,9 @@ public record Address(String host, int port) implements Comparable<Address> {
       "host:port or [IPv6]:port with a port from 1 to " + MAX_PORT;
 
   /**
-   * Reads an address; a host name's case does not matter.
+   * Parses an address. Host names are case-insensitive.
    *
-   * @throws IllegalArgumentException naming the text and what is allowed
+   * @throws IllegalArgumentException if the text is not a valid address
    */
   public static Address parse(String text) {
     Matcher parts = TEXT.matcher(text.toLowerCase(Locale.ROOT));
@@ -38,7 +39,7 @@ public record Address(String host, int port) implements Comparable<Address> {
     return new Address(host, port);
   }
 
-  /** The same host with another port. */
+  /** Returns an address with the same host and the given port. */
   public Address withPort(int otherPort) {
     return parse(new Address(host, otherPort).toString());
   }

@@ -16,7 +16,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * A node of the coordinator, embedded in this process.
+ * A node of the built-in cluster, embedded in this process.
  *
  * <pre>{@code
  * NodeConfig config = NodeConfig.of("127.0.0.1:7480", Path.of("data")).bootstrap(true).build();
@@ -24,19 +24,19 @@ import java.util.concurrent.TimeoutException;
  *     Coordinator coordinator = node.connect(ClientConfig.of("me"))) { … }
  * }</pre>
  *
- * <p>Guarantees: S-8, S-10, S-11. A node that must not start (wrong, damaged, emptied or copied
- * data folder; an address in use, or not allowed) refuses, and nothing takes part in Raft before a
- * majority of the nodes, itself counted, knows of this start.
+ * <p>Guarantees: S-8, S-10, S-11. A node refuses to start if its data directory is the wrong one,
+ * damaged, emptied or copied, or if its address is in use or not allowed. It does not take part in
+ * Raft until a majority of the nodes, including itself, has acknowledged this start.
  *
- * <p>NOT guaranteed: transport security. The node listens at loopback, and elsewhere only if told
- * so. A copied data folder is found out only by a peer that was in touch with the node after the
- * copy was made: at the start, or later, and the node stops then.
+ * <p>Not guaranteed: transport security. The node listens only on loopback unless it is configured
+ * otherwise. A copied data directory is detected only by a peer that was in contact with the node
+ * after the copy was made. That can happen at startup or later, and the node then stops.
  *
- * <p>Threads: safe for use by any thread. All threads of a node are daemons.
+ * <p>Thread-safe. All threads of a node are daemon threads.
  *
- * <p>Errors: a refusal is a {@link dev.incumbent.error.RejectedException} that says what to do:
- * thrown by {@link #start} if this machine can tell, else by {@link #awaitReady} and {@link
- * #stopped}, because it takes a peer's answer.
+ * <p>Errors: a refusal to start is a {@link dev.incumbent.error.RejectedException} whose message
+ * gives the remedy. {@link #start} throws it if the problem can be detected locally. If it requires
+ * a peer's reply, {@link #awaitReady} and {@link #stopped} report it.
  */
 public final class Node implements CoordinatorSource, AutoCloseable {
   private final NodeConfig config;
@@ -48,10 +48,10 @@ public final class Node implements CoordinatorSource, AutoCloseable {
   }
 
   /**
-   * Starts a node. When it returns the node listens, and forms or joins its cluster in the
-   * background.
+   * Starts a node. When this method returns, the node is listening, and it forms or joins its
+   * cluster in the background.
    *
-   * @throws dev.incumbent.error.RejectedException if it must not start
+   * @throws dev.incumbent.error.RejectedException if the node must not start
    */
   public static Node start(NodeConfig config) {
     Node node = new Node(config);
@@ -63,9 +63,9 @@ public final class Node implements CoordinatorSource, AutoCloseable {
    * Validates a configuration against this JVM, the listen policy and the data directory. It binds
    * no port, and locks and changes no file, so the node may be running.
    *
-   * <p>NOT checked: whether the ports are free, the log is intact, or the peers agree.
+   * <p>It does not check whether the ports are free, the log is intact, or the peers agree.
    *
-   * @return warnings about what would not stop the node from starting
+   * @return warnings about problems that would not prevent the node from starting
    * @throws dev.incumbent.error.RejectedException if {@link #start} would throw it
    */
   public static List<String> check(NodeConfig config) {
@@ -75,44 +75,44 @@ public final class Node implements CoordinatorSource, AutoCloseable {
     return ListenPolicy.unreachable(config.listen(), config.peers()).stream().toList();
   }
 
-  /** Its front address, {@code host:port}. */
+  /** Returns the address that clients connect to, as {@code host:port}. */
   public String address() {
     return config.listen().toString();
   }
 
-  /** Its random id, made with its data folder. */
+  /** Returns the node's random id, which is generated when its data directory is created. */
   public String id() {
     return runtime.folder().identity().node().toString();
   }
 
-  /** The id of its cluster, once that was formed. */
+  /** Returns the cluster id, or empty until the cluster has formed. */
   public Optional<String> cluster() {
     return runtime.folder().identity().group().map(group -> group.cluster().toString());
   }
 
-  /** The whole cluster as a coordinator's URI. */
+  /** Returns the coordinator URI of the whole cluster. */
   public String uri() {
     return "incumbent://"
         + String.join(",", runtime.members().stream().map(Address::toString).toList());
   }
 
-  /** Whether it listens beyond loopback, where there is no transport security. */
+  /** Returns whether the node listens on a non-loopback address without transport security. */
   public boolean isInsecure() {
     return runtime.insecure();
   }
 
-  /** Connects to the whole cluster, as any client does; close it before the node. */
+  /** Connects an ordinary client to the whole cluster. Close the client before the node. */
   @Override
   public Coordinator connect(ClientConfig clientConfig) {
     return Coordinators.connect(uri(), clientConfig);
   }
 
   /**
-   * Waits until the node has become the leader, or follows one, for the first time.
+   * Waits until the node first becomes the Raft leader or a follower of one.
    *
-   * @return false if that took longer than {@code timeout}
-   * @throws dev.incumbent.error.RejectedException if the node was refused
-   * @throws IllegalStateException if it was closed, or failed
+   * @return false if the timeout elapsed first
+   * @throws dev.incumbent.error.RejectedException if the node was rejected
+   * @throws IllegalStateException if the node was closed or has failed
    */
   public boolean awaitReady(Duration timeout) throws InterruptedException {
     try {
@@ -129,39 +129,40 @@ public final class Node implements CoordinatorSource, AutoCloseable {
   }
 
   /**
-   * What the node says of itself, as {@code incumbent status} shows it; empty before it has a
-   * cluster. It is told where the node decides: one that decides nothing any more, or has stopped,
-   * does not complete it. So wait with a bound.
+   * Returns the node's status as {@code incumbent status} shows it, or empty before the node
+   * belongs to a cluster. The node's event loop produces it, so the stage does not complete if the
+   * node is stuck or has stopped. Always wait with a timeout.
    */
   public CompletionStage<Optional<NodeView>> status() {
     return runtime.status();
   }
 
   /**
-   * Lets this process practise what a node does that becomes the cluster's leader, among engines of
-   * its own that nobody else knows: the first failover to it takes half as long then. {@code
-   * incumbent server} does so once it is ready.
+   * Warms up the code that a node runs when it becomes the Raft leader, which halves the time of
+   * the first failover to this node. The warm-up uses temporary Raft engines that are invisible to
+   * the cluster. {@code incumbent server} calls this method once it is ready.
    *
-   * <p>Returns at once, and begins when the load average is below the number of processors. It
-   * costs about two seconds of a processor, and some megabytes below the data folder for as long as
-   * it takes. It ends with the node, and is done once: another call does nothing. NOT guaranteed:
-   * that it can be done.
+   * <p>The method returns immediately, and the warm-up starts when the load average is below the
+   * number of processors. It uses about two seconds of CPU time and, temporarily, a few megabytes
+   * in the data directory. It runs at most once and stops when the node stops. It is best effort
+   * and may not run at all.
    */
   public void rehearse() {
     runtime.rehearse();
   }
 
   /**
-   * Completes when the node has stopped: normally after {@link #close}, exceptionally, with the
-   * reason, if it was refused or failed by itself.
+   * Returns a stage that completes when the node has stopped: normally after {@link #close}, or
+   * exceptionally if the node was rejected or failed.
    */
   public CompletionStage<Void> stopped() {
     return runtime.stopped().minimalCompletionStage();
   }
 
   /**
-   * Stops in good order, within five seconds: hands Raft leadership over, tells clients to move
-   * elsewhere (which is no closing by their side), and lets go of the data folder. Idempotent.
+   * Stops the node gracefully, within five seconds. It transfers Raft leadership, redirects its
+   * clients to other nodes (which does not count as a crash of those clients), and releases the
+   * data directory. Idempotent.
    */
   @Override
   public void close() {

@@ -11,17 +11,21 @@ import java.util.OptionalInt;
 import java.util.TreeSet;
 
 /**
- * How a node is started: immutable, validated when built.
+ * The settings of a node. Immutable, and validated on construction.
  *
- * @param listen its front address, where clients and peers reach it; the peers name it by this text
- * @param raft where its peers' Raft engines reach it; by default the front port plus 100
- * @param peers the front addresses of all nodes, this one included; the same list everywhere. Empty
- *     means: those that the data folder names, or this node alone if a new cluster is formed
- * @param data its data folder
- * @param bootstrap take part in forming a new cluster if the folder is empty; ignored otherwise
- * @param insecureNetwork allows a private address beyond loopback, unencrypted and unauthenticated
- * @param settings what all nodes must have alike; fixed when the cluster is formed
- * @param timings of Raft
+ * @param listen the address that clients and peers connect to; the peer list must contain exactly
+ *     this text
+ * @param raft the address for Raft traffic; by default, the listen port plus 100
+ * @param peers the listen addresses of all nodes, including this one; the same list on every node.
+ *     If empty, the list stored in the data directory is used, or a new cluster consists of this
+ *     node alone
+ * @param data the data directory
+ * @param bootstrap whether to take part in forming a new cluster if the data directory is empty;
+ *     ignored otherwise
+ * @param insecureNetwork whether to allow a private, non-loopback address, without encryption or
+ *     authentication
+ * @param settings the settings that must be the same on all nodes; fixed when the cluster is formed
+ * @param timings the Raft timeouts
  */
 public record NodeConfig(
     Address listen,
@@ -32,17 +36,18 @@ public record NodeConfig(
     boolean insecureNetwork,
     Settings settings,
     EngineTimings timings) {
-  /** The front port if nothing else is said. */
+  /** The default listen port. */
   public static final int DEFAULT_PORT = 7480;
 
-  /** How far the Raft port is from the front port if nothing else is said. */
+  /** The default offset of the Raft port from the listen port. */
   public static final int RAFT_PORT_OFFSET = 100;
 
   /**
-   * What the cluster was, or will be, formed with; empty means the default, or what it has.
+   * The settings that are fixed when the cluster is formed. An empty value means the default for a
+   * new cluster, and the stored value for an existing one.
    *
-   * @param maxTtl the longest time to live of a session
-   * @param historyKept how many ended leaderships are kept an election
+   * @param maxTtl the maximum time to live of a session
+   * @param historyKept how many ended leaderships are kept per election
    */
   public record Settings(Optional<Duration> maxTtl, OptionalInt historyKept) {
     public Settings {
@@ -106,7 +111,7 @@ public record NodeConfig(
   }
 
   /**
-   * Starts a configuration of a node that listens at {@code address} and keeps its data in {@code
+   * Returns a builder for a node that listens on {@code address} and keeps its data in {@code
    * data}.
    *
    * @param address {@code host:port}
@@ -115,7 +120,7 @@ public record NodeConfig(
     return new Builder(Address.parse(address), data);
   }
 
-  /** Builds a {@link NodeConfig}. Not for use by several threads. */
+  /** Builds a {@link NodeConfig}. Not thread-safe. */
   public static final class Builder {
     private final Address listen;
     private final Path data;
@@ -132,48 +137,57 @@ public record NodeConfig(
       this.data = data;
     }
 
-    /** The front addresses of all nodes, this one included. */
+    /** Sets the listen addresses of all nodes, including this one. */
     public Builder peers(String... addresses) {
       return peers(List.of(addresses));
     }
 
-    /** The front addresses of all nodes, this one included. */
+    /** Sets the listen addresses of all nodes, including this one. */
     public Builder peers(List<String> addresses) {
       peers = addresses.stream().map(Address::parse).toList();
       return this;
     }
 
-    /** Takes part in forming a new cluster if the data folder is empty. */
+    /** Sets whether to take part in forming a new cluster if the data directory is empty. */
     public Builder bootstrap(boolean value) {
       bootstrap = value;
       return this;
     }
 
-    /** The port of Raft on the same host. */
+    /** Sets the Raft port, on the same host as the listen address. */
     public Builder raftPort(int port) {
       raftPort = OptionalInt.of(port);
       return this;
     }
 
-    /** Allows to listen at a private address beyond loopback: whoever reaches it is served. */
+    /**
+     * Allows listening on a private, non-loopback address. Any host that can reach it has full
+     * access.
+     */
     public Builder insecureNetwork(boolean value) {
       insecureNetwork = value;
       return this;
     }
 
-    /** The longest time to live of a session, default 60 s; the same at all nodes. */
+    /**
+     * Sets the maximum time to live of a session. The default is 60 s. It must be the same on all
+     * nodes.
+     */
     public Builder maxTtl(Duration value) {
       maxTtl = Optional.of(value);
       return this;
     }
 
-    /** How many ended leaderships are kept an election, default 16; the same at all nodes. */
+    /**
+     * Sets how many ended leaderships are kept per election. The default is 16. It must be the same
+     * on all nodes.
+     */
     public Builder historyKept(int value) {
       historyKept = OptionalInt.of(value);
       return this;
     }
 
-    /** The range of Raft's election timeout, default 150 to 300 ms. */
+    /** Sets the range of the Raft election timeout. The default is 150 to 300 ms. */
     public Builder electionTimeout(Duration min, Duration max) {
       timings = new EngineTimings(min, max, timings.requestTimeout());
       return this;

@@ -11,12 +11,12 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What the node says of itself, as far as it is not the session host's to say.
+ * Provides the parts of a node's status that the session host does not know.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class NodeStatus implements HostPorts.Status {
-  /** What does not change. */
+  /** The parts of the status that never change. */
   record Self(FormedCluster group, FormedCluster.Member member, boolean insecure) {}
 
   private static final EngineStatus.Log NO_LOG = new EngineStatus.Log(-1, -1, -1, -1, -1);

@@ -24,40 +24,43 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * A cluster's restore from a backup (S-1): into the empty folders of new nodes, which then form a
- * cluster with the same id and go on from the backup's state, every counter raised, every session
- * ended, nothing granted for one maximum TTL.
+ * Restores a cluster from a backup (S-1). The backup is placed in the empty data directories of new
+ * nodes, which then form a cluster with the same id and continue from the backup's state. Every
+ * counter is raised, every session is ended, and no leader is elected for one maximum TTL.
  *
  * <pre>
  * step                                              where
- * the backup is checked and kept in the folder      each node, before its first start
- * all nodes have the same backup, or none           formation
- * the state before the log's first entry is made    each start; the same on every node
+ * verify the backup and copy it to the directory    each node, before its first start
+ * check that all nodes have the same one, or none   cluster formation
+ * build the state that precedes the first entry     each start; the same on every node
  * </pre>
  *
- * <p>A cluster that has begun is never overwritten, and takes no node of the old one for its own.
- * NOT guaranteed: that none runs any more; two clusters would then share one id, and only fences
- * keep their leaders apart.
+ * <p>An existing cluster is never overwritten, and the restored cluster does not accept nodes of
+ * the old one.
  *
- * <p>Threads: blocks on the disk.
+ * <p>Not guaranteed: that the old cluster has stopped. If it is still running, two clusters share
+ * one id, and only fences separate their leaders.
+ *
+ * <p>Methods block on disk I/O.
  */
 public final class Restore {
   private Restore() {}
 
   /**
-   * What a backup holds.
+   * A summary of a backup's contents.
    *
-   * @param cluster the id of the cluster that it is of, and that the restored one will have
-   * @param madeAtMillis the wall clock of the node that made it
+   * @param cluster the id of the original cluster, which the restored cluster will also have
+   * @param madeAtMillis when the backup was taken, by the wall clock of the node that took it
    */
   public record Summary(
       String cluster, long madeAtMillis, long index, int elections, int sessions, long lastToken) {}
 
   /**
-   * Checks a backup and keeps it in the data folder of a new node, which is made if it is missing.
+   * Verifies a backup and copies it into the data directory of a new node, creating the directory
+   * if necessary.
    *
-   * @throws dev.incumbent.error.RejectedException if the file is not a whole, unchanged backup, or
-   *     the folder is not that of a new node
+   * @throws dev.incumbent.error.RejectedException if the file is not a complete, unmodified backup,
+   *     or the directory is not that of a new node
    */
   public static Summary prepare(Path backup, Path data) {
     try (CopyingStream in = new CopyingStream(Files.newInputStream(backup))) {

@@ -1,4 +1,4 @@
-/** The node: what an application embeds, and what {@code incumbent server} runs. */
+/** The cluster node, which an application can embed and {@code incumbent server} runs. */
 @NullMarked
 package dev.incumbent.cluster.node;
 

@@ -110,7 +110,7 @@ class FencingTest extends ScriptedCoordinator {
 
     Await.until(interrupted);
     Await.until("it gave up", () -> !node.requested(Operation.Release.class).isEmpty());
-    assertThat(awaited(Operation.Release.class).detail()).contains("did not end within 50 ms");
+    assertThat(awaited(Operation.Release.class).detail()).contains("did not finish within 50 ms");
     assertThat(told).isEmpty();
   }
 
@@ -144,7 +144,7 @@ class FencingTest extends ScriptedCoordinator {
 
     assertThat(begun).hasValue(1);
     assertThat(node.requested(Operation.Release.class).get(1).detail())
-        .contains("an earlier action of this candidate has not ended");
+        .contains("an earlier fencing action of this candidate is still running");
     let.countDown();
     Await.until("it leads", () -> told.stream().anyMatch(it -> it.startsWith("lead")));
   }

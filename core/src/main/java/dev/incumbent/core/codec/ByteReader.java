@@ -212,7 +212,8 @@ public final class ByteReader {
   /** Refuses what follows the last field. */
   public void expectEnd() {
     if (remaining() > 0) {
-      throw new CodecException(position(), "the end, not " + remaining() + " more bytes");
+      throw new CodecException(
+          position(), "the end of the input, not " + remaining() + " more bytes");
     }
   }
 
@@ -228,7 +229,7 @@ public final class ByteReader {
 
   private void require(int bytes, String what) {
     if (remaining() < bytes) {
-      throw new CodecException(position(), what + ": the input ends here");
+      throw new CodecException(position(), what + ", but the input ends here");
     }
   }
 }

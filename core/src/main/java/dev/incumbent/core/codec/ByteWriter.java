@@ -163,7 +163,7 @@ public final class ByteWriter {
   private void reserve(int bytes) {
     long needed = (long) size + bytes;
     if (needed > maxBytes) {
-      throw new CodecException(size, "at most " + maxBytes + " bytes in all");
+      throw new CodecException(size, "at most " + maxBytes + " bytes in total");
     }
     if (needed > buffer.length) {
       long capacity = Math.min(maxBytes, Math.max(needed, 2L * buffer.length));

@@ -293,7 +293,7 @@ public final class OperationCodec {
         case CONFIRM_DEAD -> new OperatorAct.ConfirmDead(ValueCodec.readToken(in));
         case RAISE_FLOOR -> new OperatorAct.RaiseFloor(in.varint());
         case FORCE_FLOOR -> new OperatorAct.RaiseFloor(in.varint(), true);
-        default -> throw new CodecException(at, "an operator's act from 1 to 7, not " + kind);
+        default -> throw new CodecException(at, "an operator action from 1 to 7, not " + kind);
       };
     }
   }

@@ -116,7 +116,7 @@ final class ServerMessageCodec {
         in.list(EventCodec::readPredecessor),
         in.bool(),
         in.optional(r -> readEvent(r, SessionEvent.Withdrawn.class, "a withdrawal")),
-        in.optional(r -> readEvent(r, SessionEvent.HandoverRequested.class, "a hand-over")));
+        in.optional(r -> readEvent(r, SessionEvent.HandoverRequested.class, "a handover")));
   }
 
   private static <T extends SessionEvent> T readEvent(ByteReader in, Class<T> type, String what) {

@@ -28,7 +28,7 @@ public final class SnapshotInput {
     this.in = in;
     this.checked = new CheckedInputStream(in, sum);
     if (!Arrays.equals(checked.readNBytes(SnapshotOutput.MAGIC.length), SnapshotOutput.MAGIC)) {
-      throw new CodecException(0, "a snapshot, which begins with INCS");
+      throw new CodecException(0, "a snapshot, which starts with INCS");
     }
     position = SnapshotOutput.MAGIC.length;
     int found = one();
@@ -56,7 +56,7 @@ public final class SnapshotInput {
   private void checkTrailer() throws IOException {
     long length = position;
     if (new ByteReader(some(Long.BYTES)).fixed64() != length) {
-      throw new CodecException(length, "a snapshot's own length, " + length);
+      throw new CodecException(length, "the snapshot's actual length, " + length);
     }
     long crc = sum.getValue();
     long stated = 0;
@@ -65,7 +65,7 @@ public final class SnapshotInput {
     }
     if (stated != crc) {
       throw new CodecException(
-          position, String.format("checksum %08x of what was read, not %08x", crc, stated));
+          position, String.format("the computed checksum %08x, not %08x", crc, stated));
     }
     if (in.read() >= 0) {
       throw new CodecException(position, "the end of the snapshot");

@@ -66,7 +66,8 @@ public final class WireFormat {
 
   private static ByteReader open(byte[] message, int maxBytes) {
     if (message.length > maxBytes) {
-      throw new CodecException(maxBytes, "the end: a message has at most " + maxBytes + " bytes");
+      throw new CodecException(
+          maxBytes, "the end of the message, which is limited to " + maxBytes + " bytes");
     }
     ByteReader in = new ByteReader(message);
     int version = in.u8();

@@ -40,7 +40,7 @@ public record Backup(Origin origin, CoordinatorState state) {
         builder
             .origin()
             .orElseThrow(
-                () -> new CodecException(0, "a backup: this is a snapshot of a node's own log"));
+                () -> new CodecException(0, "a backup, but this is a node's internal snapshot"));
     return new Backup(origin, builder.toState(config));
   }
 
@@ -112,11 +112,11 @@ public record Backup(Origin origin, CoordinatorState state) {
     for (SessionRecord session : state.tables().sessions().values()) {
       if (session.ttlMillis() > maxTtlMillis) {
         throw new IllegalArgumentException(
-            "the backup has a session with a time to live of "
+            "the backup contains a session with a ttl of "
                 + session.ttlMillis()
-                + " ms, longer than the cluster's maximum of "
+                + " ms, which exceeds the cluster's maximum of "
                 + maxTtlMillis
-                + " ms: allowed a maximum that is not shorter than the old cluster's");
+                + " ms: use a maximum ttl at least as long as the old cluster's");
       }
     }
   }

@@ -29,7 +29,9 @@ final class CampaignOperations {
     SessionRecord session = draft.session(id).orElseThrow();
     if (session.candidacies().containsKey(new Campaign.Standing(name, campaign.candidate()))) {
       return RefusedResults.rejected(
-          "candidate", campaign.candidate().value(), "once an election and session: it stands");
+          "candidate",
+          campaign.candidate().value(),
+          "once per election and session, and it is already campaigning");
     }
     ElectionRecord election =
         draft
@@ -40,7 +42,8 @@ final class CampaignOperations {
                         .withDeletedVersion(draft.totals().removedVersion()));
     if (campaign.onlyIfVacant() && !leaderships.isOpenTo(election, session)) {
       return RefusedResults.failed(
-          FailureCode.UNAVAILABLE, "election '" + name + "' cannot be granted now: not entered");
+          FailureCode.UNAVAILABLE,
+          "election '" + name + "' cannot be granted now, so the candidate did not join it");
     }
     enter(session, election, campaign);
     leaderships.grantNext(name);
@@ -66,12 +69,12 @@ final class CampaignOperations {
     Optional<Grant> holder = election.flatMap(ElectionRecord::holder);
     if (holder.isEmpty()) {
       return RefusedResults.notFound(
-          "leadership of election", request.election().value(), "a held one");
+          "leadership of election", request.election().value(), "an election that has a leader");
     }
     if (election.orElseThrow().upkeep().paused()) {
       return RefusedResults.failed(
           FailureCode.NOT_FOUND,
-          "election '" + request.election() + "' is paused: no candidate may be granted it");
+          "election '" + request.election() + "' is paused, so no candidate can be elected");
     }
     List<Campaign> named = waiting(election.orElseThrow(), request.to());
     if (named.size() != 1) {
@@ -116,15 +119,15 @@ final class CampaignOperations {
           Failure.rejected(
               "successor",
               to,
-              "a candidate name that waits once; it waits in sessions "
+              "a name that only one waiting candidate has, but it is used in sessions "
                   + named.get(0).session()
                   + " and "
                   + named.get(1).session()));
     }
     return holder.candidate().name().equals(request.to())
-        ? RefusedResults.rejected("successor", to, "another candidate than the holder")
+        ? RefusedResults.rejected("successor", to, "a candidate other than the current leader")
         : RefusedResults.notFound(
-            "candidate", to, "one that waits in '" + request.election() + "'");
+            "candidate", to, "a candidate that is waiting in '" + request.election() + "'");
   }
 
   /**
@@ -169,7 +172,7 @@ final class CampaignOperations {
         return RefusedResults.notFound(
             "candidate",
             update.candidate().value(),
-            "one of this session that stands in '" + update.election() + "'");
+            "a candidate of this session that is campaigning in '" + update.election() + "'");
       }
       if (!standing.get().metadata().equals(update.metadata())) {
         replace(update.election(), standing.get(), update.metadata());

@@ -52,15 +52,14 @@ public final class CoordinatorStateMachine {
   public ApplyResult apply(long term, long index, LogEntry entry) {
     if (term < state.term() || index <= state.index()) {
       throw new IllegalArgumentException(
-          "entry of term "
+          "the entry with term "
               + term
               + " and index "
               + index
-              + " is out of order: allowed term "
+              + " is out of order: expected at least term "
               + state.term()
               + " and index "
-              + (state.index() + 1)
-              + " or more");
+              + (state.index() + 1));
     }
     StateTransaction draft = new StateTransaction(state, term, index, entry);
     CommandRules commands = new CommandRules(draft);

@@ -43,7 +43,7 @@ final class HolderOperations {
     }
     if (release.reason() == EndReason.ABANDONED && grant.withdrawal().isEmpty()) {
       return RefusedResults.rejected(
-          "release reason", "ABANDONED", "for a withdrawn leadership only");
+          "release reason", "ABANDONED", "only for a leadership that was withdrawn");
     }
     leaderships.end(election.orElseThrow(), grant, LeadershipEnd.released(grant, release));
     if (release.successor().isPresent()) {
@@ -110,7 +110,7 @@ final class HolderOperations {
           election
               .flatMap(ElectionRecord::holder)
               .map(holder -> holder.token().toString())
-              .orElse("none, the election is not held");
+              .orElse("none, because the election has no leader");
       return RefusedResults.notFound(
           "leadership of election '" + revoke.election() + "' with token",
           revoke.token().toString(),
@@ -164,7 +164,7 @@ final class HolderOperations {
     return RefusedResults.rejected(
         "token",
         grant.token().toString(),
-        "for session " + grant.session() + " only, which holds the leadership");
+        "only for session " + grant.session() + ", which holds the leadership");
   }
 
   static OperationResult lost(ElectionName election, FencingToken token) {

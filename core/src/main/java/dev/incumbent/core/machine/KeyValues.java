@@ -103,9 +103,10 @@ final class KeyValues {
         where
             + " was last granted with token "
             + highWater
-            + ", below this leadership's own "
+            + ", which is lower than this leadership's token "
             + offered
-            + ": the coordinator went back to an earlier state. Stop, and be granted it anew",
+            + ": the coordinator was rolled back to an earlier state. Stop leading and"
+            + " rejoin the election",
         Long.toString(offered),
         Long.toString(highWater));
   }
@@ -118,7 +119,7 @@ final class KeyValues {
                 + writer.election()
                 + "' with token "
                 + writer.token()
-                + " has ended and nobody leads",
+                + " has ended, and the election has no leader",
             writer.token().toString(),
             ""));
   }
@@ -128,7 +129,7 @@ final class KeyValues {
     if (stored.isEmpty() || stored.get().election().equals(election)) {
       return Optional.empty();
     }
-    String owner = "for election '" + stored.get().election() + "' only, which owns it";
+    String owner = "only for election '" + stored.get().election() + "', which owns the key";
     return Optional.of(Failure.rejected("key", key, owner));
   }
 

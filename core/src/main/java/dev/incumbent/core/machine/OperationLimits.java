@@ -130,7 +130,7 @@ final class OperationLimits {
 
     @Override
     public Optional<Failure> recordRun(Operation.RecordRun operation) {
-      return range("beginning of the run in ms", operation.beganAtMillis(), 0, Long.MAX_VALUE);
+      return range("start of the run in ms", operation.beganAtMillis(), 0, Long.MAX_VALUE);
     }
 
     @Override
@@ -151,7 +151,7 @@ final class OperationLimits {
         .or(
             () ->
                 unfenced
-                    ? refused("revocation", "ON_SUSPICION", "with at least 1 fence")
+                    ? refused("revocation", "ON_SUSPICION", "only with at least 1 fence")
                     : Optional.empty())
         .or(() -> fenceNames(campaign.fences()))
         .or(() -> text("incarnation", campaign.incarnation(), MAX_INCARNATION_BYTES))
@@ -181,10 +181,10 @@ final class OperationLimits {
     }
     int claimed = election.get().fencesWith(campaign.fences()).size();
     return full(
-            "candidates of election '" + campaign.election() + "'",
+            "candidates in election '" + campaign.election() + "'",
             election.get().candidates(),
             config.bounds().candidates())
-        .or(() -> range("number of fences of the election", claimed, 0, MAX_FENCES_TO_CLAIM));
+        .or(() -> range("number of fences in the election", claimed, 0, MAX_FENCES_TO_CLAIM));
   }
 
   private static Optional<Failure> ofAct(OperatorAct act) {
@@ -255,7 +255,7 @@ final class OperationLimits {
         return bad;
       }
       if (!seen.add(fence)) {
-        return refused("fence name", fence, "once a candidate");
+        return refused("fence name", fence, "once per candidate");
       }
     }
     return Optional.empty();

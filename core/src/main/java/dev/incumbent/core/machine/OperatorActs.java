@@ -35,7 +35,8 @@ final class OperatorActs {
     ElectionName name = operate.election();
     Optional<ElectionRecord> found = draft.election(name);
     if (found.isEmpty()) {
-      return RefusedResults.notFound("election", name.value(), "one that a candidate has stood in");
+      return RefusedResults.notFound(
+          "election", name.value(), "an election that has had a candidate");
     }
     ElectionRecord election = found.get();
     return operate
@@ -63,7 +64,8 @@ final class OperatorActs {
   OperationResult remove(ElectionName name) {
     Optional<ElectionRecord> found = draft.election(name);
     if (found.isEmpty()) {
-      return RefusedResults.notFound("election", name.value(), "one that a candidate has stood in");
+      return RefusedResults.notFound(
+          "election", name.value(), "an election that has had a candidate");
     }
     ElectionRecord election = found.get();
     Optional<String> kept = keptBy(election);
@@ -78,18 +80,18 @@ final class OperatorActs {
     if (election.holder().isPresent()) {
       Grant holder = election.holder().get();
       return Optional.of(
-          "once nobody leads it: '"
+          "only when it has no leader, but '"
               + holder.candidate().name()
-              + "' does, with token "
+              + "' leads it with token "
               + holder.token());
     }
     if (!election.queue().isEmpty()) {
-      return Optional.of("once nobody stands in it: " + election.queue().size() + " do");
+      return Optional.of("only when it has no candidates, but it has " + election.queue().size());
     }
     return election
         .upkeep()
         .lockDelay()
-        .map(delay -> "once its lock delay of " + delay.millis() + " ms has passed");
+        .map(delay -> "only after its lock delay of " + delay.millis() + " ms has passed");
   }
 
   private OperationResult setPaused(SessionId by, ElectionRecord election, boolean paused) {
@@ -109,9 +111,9 @@ final class OperatorActs {
       return RefusedResults.notFound(
           "fence",
           fence,
-          "one that the next leader of '"
+          "a fence that the next leader of '"
               + election.name()
-              + "' claims for its predecessors' sake");
+              + "' must claim because a predecessor used it");
     }
     note(by, election.withPredecessors(without), "retired fence '" + fence + "'");
     return new OperationResult.Done();
@@ -170,6 +172,6 @@ final class OperatorActs {
     return RefusedResults.notFound(
         "predecessor in election '" + election.name() + "' with token",
         token.toString(),
-        known.isEmpty() ? "none, all have ended cleanly" : known);
+        known.isEmpty() ? "none, because all predecessors ended cleanly" : known);
   }
 }

@@ -31,7 +31,7 @@ final class RecordCodec {
     try {
       SnapshotCodec.write(record.state(), state);
     } catch (IOException e) {
-      throw new UncheckedIOException("an array refused to be written to", e);
+      throw new UncheckedIOException("cannot write to an in-memory buffer", e);
     }
     return new ByteWriter()
         .u8(record.lastRun().isPresent() ? VERSION : 1)
@@ -52,7 +52,7 @@ final class RecordCodec {
               + VERSION
               + ", not "
               + version
-              + ": it was written by a later version of this program");
+              + ": it was written by a newer release of Incumbent");
     }
     RecordState.Extras extras =
         new RecordState.Extras(
@@ -67,7 +67,7 @@ final class RecordCodec {
           SnapshotCodec.read(new ByteArrayInputStream(snapshot), RecordMachine.CONFIG);
       return new RecordState(name, state, extras);
     } catch (IOException e) {
-      throw new CodecException(0, "a whole state in the record: " + e.getMessage());
+      throw new CodecException(0, "a complete state in the record: " + e.getMessage());
     }
   }
 }

@@ -107,9 +107,9 @@ final class RecordMachine {
             RefusedResults.rejected(
                 "completed run of election",
                 before.name().value(),
-                "once every candidate's program can read it; that of '"
+                "only when every candidate can read it, but '"
                     + session.client()
-                    + "' is of an earlier version"));
+                    + "' runs an older release"));
       }
     }
     return Optional.empty();

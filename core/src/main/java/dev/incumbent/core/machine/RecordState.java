@@ -271,7 +271,9 @@ public final class RecordState {
             () ->
                 RefusedResults.failed(
                     FailureCode.OUTCOME_UNKNOWN,
-                    "the record of election '" + name + "' was changed too often to tell"));
+                    "the outcome is unknown, because the record of election '"
+                        + name
+                        + "' has changed too many times since the request"));
   }
 
   /** Why that leadership ended, if the history still has it. */

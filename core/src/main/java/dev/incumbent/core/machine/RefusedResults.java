@@ -38,7 +38,7 @@ final class RefusedResults {
     return failed(
         new Failure(
             FailureCode.NOT_FOUND,
-            "there is no " + what + " '" + value + "': allowed " + allowed,
+            "there is no " + what + " '" + value + "'; expected: " + allowed,
             value,
             allowed));
   }

@@ -75,7 +75,7 @@ final class SessionOperations {
       return RefusedResults.rejected(
           "close of session",
           close.session().toString(),
-          "once the abandoned leadership of election '" + abandoned.get() + "' has ended");
+          "only after the abandoned leadership of election '" + abandoned.get() + "' has ended");
     }
     end(session.get(), EndReason.CLOSED);
     return new OperationResult.Done();
@@ -124,16 +124,16 @@ final class SessionOperations {
               FailureCode.OUTCOME_UNKNOWN,
               "operation "
                   + sequence
-                  + " was acknowledged: answers are kept from number "
+                  + " was already acknowledged: replies are kept only from number "
                   + (session.acknowledged() + 1)));
     }
     if (session.replies().size() >= bound) {
       return Optional.of(
           RefusedResults.failed(
               FailureCode.OUTCOME_UNKNOWN,
-              "session has "
+              "the session has "
                   + session.replies().size()
-                  + " unacknowledged answers: allowed up to "
+                  + " unacknowledged replies; the limit is "
                   + bound));
     }
     return Optional.empty();

@@ -204,7 +204,7 @@ public final class SnapshotCodec {
       long at = in.position();
       int kind = in.u8();
       if (head.isPresent() == (kind == SnapshotCodec.HEAD)) {
-        throw new CodecException(at, "one head, before all else");
+        throw new CodecException(at, "exactly one header, before all other records");
       }
       switch (kind) {
         case SnapshotCodec.HEAD -> head = Optional.of(readHead(in));
@@ -238,7 +238,7 @@ public final class SnapshotCodec {
 
     CoordinatorState toState(StateConfig config) {
       closeElection();
-      Head known = head.orElseThrow(() -> new CodecException(0, "a head in the snapshot"));
+      Head known = head.orElseThrow(() -> new CodecException(0, "a header in the snapshot"));
       return new CoordinatorState(
           config,
           known.term(),
@@ -301,7 +301,7 @@ public final class SnapshotCodec {
       Campaign candidate = session.kept(read);
       Campaign.Standing standing = new Campaign.Standing(election, candidate.name());
       if (session.candidacies().containsKey(standing)) {
-        throw new CodecException(at, "a candidate once an election and session");
+        throw new CodecException(at, "each candidate once per election and session");
       }
       tables = tables.with(session.withCandidacies(session.candidacies().put(standing, candidate)));
       return candidate;
@@ -316,7 +316,7 @@ public final class SnapshotCodec {
 
     private ElectionRecord requireOpen(long at) {
       return open.orElseThrow(
-          () -> new CodecException(at, "an election before what belongs to it"));
+          () -> new CodecException(at, "an election before the records that belong to it"));
     }
   }
 

@@ -60,12 +60,12 @@ public record StateConfig(int historyKept, Duration maxTtl, Bounds bounds) {
   public record Bounds(
       int sessions, int elections, int candidates, int keys, long storedBytes, int unacknowledged) {
     public Bounds {
-      requireRange("bound on sessions", sessions, 1, Integer.MAX_VALUE);
-      requireRange("bound on elections", elections, 1, Integer.MAX_VALUE);
-      requireRange("bound on candidates", candidates, 1, Integer.MAX_VALUE);
-      requireRange("bound on keys", keys, 0, Integer.MAX_VALUE);
-      requireRange("bound on stored bytes", storedBytes, 0, Long.MAX_VALUE);
-      requireRange("bound on unacknowledged answers", unacknowledged, 1, Integer.MAX_VALUE);
+      requireRange("session limit", sessions, 1, Integer.MAX_VALUE);
+      requireRange("election limit", elections, 1, Integer.MAX_VALUE);
+      requireRange("candidate limit", candidates, 1, Integer.MAX_VALUE);
+      requireRange("key limit", keys, 0, Integer.MAX_VALUE);
+      requireRange("limit on stored bytes", storedBytes, 0, Long.MAX_VALUE);
+      requireRange("limit on unacknowledged replies", unacknowledged, 1, Integer.MAX_VALUE);
     }
 
     /** The defaults of the specification. */
@@ -77,7 +77,7 @@ public record StateConfig(int historyKept, Duration maxTtl, Bounds bounds) {
   private static void requireRange(String what, long value, long min, long max) {
     if (value < min || value > max) {
       throw new IllegalArgumentException(
-          what + " " + value + " is out of range: allowed " + min + " to " + max);
+          what + " " + value + " is out of range: expected " + min + " to " + max);
     }
   }
 }

@@ -48,16 +48,18 @@ final class TokenFloor {
           Failure.rejected(
               "floor of election '" + raise.election() + "'",
               Long.toString(raise.refused()),
-              raise.token() + " to " + highest + "; more is an operator's command"));
+              raise.token() + " to " + highest + "; only an operator can raise it further"));
     }
     int raises = tables.election(raise.election()).map(e -> e.upkeep().raises().size()).orElse(0);
     return raises < MAX_RAISES
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(
-                "number of raises of the floor of election '" + raise.election() + "' in one hour",
+                "number of times the floor of election '"
+                    + raise.election()
+                    + "' was raised in one hour",
                 Integer.toString(raises + 1),
-                "0 to " + MAX_RAISES + "; more is an operator's command"));
+                "0 to " + MAX_RAISES + "; only an operator can raise it more often"));
   }
 
   /**
@@ -84,8 +86,8 @@ final class TokenFloor {
             Long.toString(floor),
             "1 to "
                 + highest
-                + "; more than half of all tokens that are left would be used up for good, which an"
-                + " operator has to force (RaiseFloor.forced)"));
+                + "; a higher floor would permanently use up more than half of the remaining"
+                + " tokens, so an operator must force it (RaiseFloor.forced)"));
   }
 
   /** The holder's raise: its leadership ends, and a new one begins above the refused token. */
@@ -101,7 +103,7 @@ final class TokenFloor {
     }
     if (grant.promoted()) {
       return RefusedResults.rejected(
-          "token", raise.token().toString(), "before it was promoted only");
+          "token", raise.token().toString(), "only before the leadership is promoted");
     }
     raiseTo(raise.refused());
     long token = raise.token().value();

@@ -40,7 +40,8 @@ final class BackupStreams {
           key.stream(),
           new ServerMessage.ReadFailed(
               key.id(),
-              Failure.of(FailureCode.UNAVAILABLE, MAX_UNDER_WAY + " other backups are under way")));
+              Failure.of(
+                  FailureCode.UNAVAILABLE, MAX_UNDER_WAY + " other backups are in progress")));
       return;
     }
     underWay.put(

@@ -39,7 +39,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
     Optional<Failure> refused =
         stream.greeted() || message instanceof ClientMessage.Hello
             ? message.match(new ClientMessageHandler(roles, stream))
-            : refusal("the first message of a stream is a Hello");
+            : refusal("the first message of a stream must be a Hello");
     if (refused.isPresent()) {
       roles.streams.refuse(stream, refused.get());
       roles.streamGone(stream.id(), false);
@@ -58,7 +58,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
   @Override
   public Optional<Failure> attach(ClientMessage.Attach message) {
     if (!stream.carry(message.session())) {
-      return refusal("this stream carries another session than " + message.session());
+      return refusal("this stream belongs to a session other than " + message.session());
     }
     if (roles.attachments.attach(message.session(), message.attachment(), stream.id())) {
       roles.attachments.find(message.session()).ifPresent(roles.peers::changed);
@@ -134,7 +134,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
       roles.streams.tellLeader(stream);
     }
     return place == Place.FOREIGN
-        ? refusal("session " + session + " is not attached on this stream")
+        ? refusal("session " + session + " is not attached to this stream")
         : Optional.empty();
   }
 

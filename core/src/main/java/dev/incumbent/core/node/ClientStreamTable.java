@@ -103,7 +103,8 @@ final class ClientStreamTable {
   Optional<Failure> greet(Stream stream, ClientMessage.Hello hello) {
     HostConfig config = situation.config();
     if (stream.greeted) {
-      return Optional.of(Failure.of(FailureCode.REJECTED, "a stream has one Hello, its first"));
+      return Optional.of(
+          Failure.of(FailureCode.REJECTED, "only the first message of a stream can be a Hello"));
     }
     if (hello.formatVersion() != config.formatVersion()) {
       return Optional.of(

@@ -53,7 +53,8 @@ public record HostConfig(String node, String cluster, int formatVersion, HostLim
 
     private static void requirePositive(String what, long value) {
       if (value < 1) {
-        throw new IllegalArgumentException(what + " " + value + " is out of range: allowed from 1");
+        throw new IllegalArgumentException(
+            what + " " + value + " is out of range: expected 1 or more");
       }
     }
   }

@@ -52,12 +52,12 @@ final class LogEventHandler {
     roles.withdrawals.begin();
     roles.delays.begin();
     roles.closings.begin();
-    roles.outbox.note("leads term " + term);
+    roles.outbox.note("became the Raft leader in term " + term);
   }
 
   /** The term has ended for this node: nothing of it is acknowledged any more (rule 1). */
   void lost() {
-    roles.outbox.note("leads term " + roles.situation.term() + " no more");
+    roles.outbox.note("stopped being the Raft leader of term " + roles.situation.term());
     roles.situation.deposed();
     refuseQueued(NodeReads.notLeader());
     roles.proposals.clear();
@@ -249,7 +249,7 @@ final class LogEventHandler {
       return NodeReads.noQuorum();
     }
     return current
-        ? Failure.of(FailureCode.UNAVAILABLE, "the log takes nothing at the moment")
+        ? Failure.of(FailureCode.UNAVAILABLE, "the Raft log is not accepting entries at the moment")
         : NodeReads.notLeader();
   }
 

@@ -71,10 +71,10 @@ final class NodeReads {
     }
     if (waiting.containsKey(key)) {
       return Optional.of(
-          Failure.rejected("read number", Long.toString(key.id()), "one not in use"));
+          Failure.rejected("read number", Long.toString(key.id()), "a number that is not in use"));
     }
     if (stream.congested()) {
-      return unavailable("answers pile up on this stream");
+      return unavailable("too many replies are queued on this stream");
     }
     if (read.stale() || isStatus(read.query())) {
       return Optional.empty();
@@ -90,16 +90,16 @@ final class NodeReads {
       return Optional.of(notLeader());
     }
     return waiting.size() >= situation.config().limits().maxWaitingReads()
-        ? unavailable(waiting.size() + " reads are waiting")
+        ? unavailable(waiting.size() + " reads are already waiting")
         : Optional.empty();
   }
 
   static Failure noQuorum() {
-    return Failure.of(FailureCode.NO_QUORUM, "no majority of the nodes answers");
+    return Failure.of(FailureCode.NO_QUORUM, "a majority of the nodes is not responding");
   }
 
   static Failure notLeader() {
-    return Failure.of(FailureCode.NOT_LEADER, "this node does not lead");
+    return Failure.of(FailureCode.NOT_LEADER, "this node is not the Raft leader");
   }
 
   private static Optional<Failure> unavailable(String why) {

@@ -105,7 +105,7 @@ final class RequestTable {
     }
     return proposals.hasRoomFor(command)
         ? Optional.empty()
-        : Optional.of(Failure.of(FailureCode.UNAVAILABLE, "the node's queue of requests is full"));
+        : Optional.of(Failure.of(FailureCode.UNAVAILABLE, "the node's request queue is full"));
   }
 
   /**
@@ -124,7 +124,7 @@ final class RequestTable {
       if (situation.state().election(other).isPresent()) {
         return Optional.of(
             Failure.rejected(
-                "form of the election's name '" + name + "'",
+                "Unicode form of election name '" + name + "'",
                 escaped(name),
                 escaped(other) + ", under which the election is stored"));
       }
@@ -132,7 +132,9 @@ final class RequestTable {
         return Optional.of(
             Failure.of(
                 FailureCode.UNAVAILABLE,
-                "election '" + name + "' is being entered under another form of its name"));
+                "a campaign for election '"
+                    + name
+                    + "' is in progress under another Unicode form of its name"));
       }
     }
     return Optional.empty();

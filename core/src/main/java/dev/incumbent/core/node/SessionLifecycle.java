@@ -74,7 +74,8 @@ final class SessionLifecycle {
       outbox.warn(
           "session "
               + attach.session()
-              + " has seen a later change than this leader: it is behind");
+              + " has seen a later change than this Raft leader has: the leader's state is"
+              + " out of date");
       return;
     }
     attachments.makeMain(attach.session());

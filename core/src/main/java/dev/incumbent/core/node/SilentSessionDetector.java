@@ -197,8 +197,9 @@ final class SilentSessionDetector {
   private static String describe(SessionId session, Counted counted, long silenceNanos) {
     return String.format(
         Locale.ROOT,
-        "session %s is silent: phi %.1f after %.0f ms; its last %d renewals came each %.0f ms,"
-            + " deviation %.0f ms, which allows for %.0f ms; it holds %d that end",
+        "session %s is silent: phi %.1f after %.0f ms; its last %d renewals had a"
+            + " mean interval of %.0f ms and a deviation of %.0f ms, which gives a"
+            + " threshold of %.0f ms; leaderships to revoke: %d",
         session,
         counted.arrivals.phi(silenceNanos),
         silenceNanos / NANOS_PER_MILLI,

@@ -45,7 +45,9 @@ final class SubscriptionTable {
     }
     if (subscriptions.containsKey(key)) {
       refuse(
-          key, Failure.rejected("subscription number", Long.toString(key.id()), "one not in use"));
+          key,
+          Failure.rejected(
+              "subscription number", Long.toString(key.id()), "a number that is not in use"));
       return;
     }
     long after = observe.after().map(ElectionEvent.Position::index).orElse(NOTHING_SEEN);

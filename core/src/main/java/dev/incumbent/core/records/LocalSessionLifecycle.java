@@ -137,7 +137,7 @@ final class LocalSessionLifecycle {
             Failure.rejected(
                 "ttl in ms",
                 Long.toString(message.ttlMillis()),
-                least.toMillis() + " to " + longest + " with this storage"));
+                least.toMillis() + " to " + longest + " with this store"));
   }
 
   private ServerMessage stateOf(LocalSession it) {

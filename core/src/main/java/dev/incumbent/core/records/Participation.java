@@ -332,12 +332,11 @@ final class Participation {
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(
-                "record of election '" + after.name() + "' with all who stand in it",
+                "record of election '" + after.name() + "' with all its candidates",
                 needed + " bytes",
                 "up to "
                     + largest
-                    + " bytes in this storage; let fewer candidates stand, or with less metadata"
-                    + " and fewer fences"));
+                    + " bytes in this store; use fewer candidates, less metadata or fewer fences"));
   }
 
   private PendingWrite attempt(KnownRecord known, RecordWrite whole, Optional<Asked> first) {

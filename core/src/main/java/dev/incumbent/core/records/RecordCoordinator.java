@@ -267,7 +267,7 @@ public final class RecordCoordinator {
       if (!self.saysWhy) {
         self.saysWhy = true;
         boolean denied = calls.denials().isDenied(StoreDenials.LOGIN);
-        String prefix = denied ? "" : "no election can be held now: ";
+        String prefix = denied ? "" : "elections are unavailable: ";
         desk.act(new StoreAction.Log(true, prefix + failure.message()));
       }
       refuse(Failure.of(FailureCode.UNAVAILABLE, failure.message()));
@@ -329,15 +329,21 @@ public final class RecordCoordinator {
     private UnsupportedRequests() {}
 
     static Failure storage() {
-      return Failure.rejected(
-          "fenced storage",
+      return new Failure(
+          FailureCode.REJECTED,
+          "this coordinator has no fenced storage, because it stores only elections:"
+              + " fence your own database or store instead",
           "of this coordinator",
-          "none: it keeps elections alone; fence your own storage instead");
+          "none");
     }
 
     static Failure backup() {
-      return Failure.rejected(
-          "backup", "of this coordinator", "none: back up the storage that its records are in");
+      return new Failure(
+          FailureCode.REJECTED,
+          "this coordinator does not support backup: back up the store that holds its"
+              + " records instead",
+          "of this coordinator",
+          "none");
     }
   }
 }

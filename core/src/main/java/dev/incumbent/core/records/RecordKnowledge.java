@@ -157,7 +157,7 @@ final class RecordKnowledge {
       staleReads.test(known.orElseThrow(), watches);
       watches = new ObservedDeadlines();
     } else if (doubted.isEmpty()) {
-      step.warn("record '" + name + "' seems to have gone back: it is written anew");
+      step.warn("record '" + name + "' appears to have been rolled back; rewriting it");
       guard(best);
     }
     doubted = Optional.of(best);
@@ -188,7 +188,7 @@ final class RecordKnowledge {
   /** A write took effect. */
   void wasWritten(Participation writer, PendingWrite attempt) {
     if (staleReads.isTesting()) {
-      step.warn("record '" + name + "' went back: it was written anew");
+      step.warn("record '" + name + "' was rolled back and has been rewritten");
       doubted.ifPresent(this::guard);
     }
     doubted = Optional.empty();

@@ -75,7 +75,7 @@ final class AvailabilityTracker {
           denial.orElseGet(
               () ->
                   links.main().isPresent()
-                      ? "renewals have not been answered for a while"
+                      ? "recent renewals have not been acknowledged"
                       : links.unreachable().message());
       case UNREACHABLE -> denial.orElseGet(() -> links.unreachable().message());
     };

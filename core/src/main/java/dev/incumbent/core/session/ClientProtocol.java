@@ -224,7 +224,7 @@ public final class ClientProtocol {
     }
 
     private Failure noCandidacy() {
-      return Failure.of(FailureCode.LEADERSHIP_LOST, "the candidacy is over");
+      return Failure.of(FailureCode.LEADERSHIP_LOST, "the candidacy has ended");
     }
   }
 

@@ -261,8 +261,8 @@ final class ClientReads {
             .at(address)
             .filter(link -> !link.isUp())
             .map(NodeLink::lastError)
-            .orElse("no answer in time");
-    return Failure.of(FailureCode.UNAVAILABLE, "node " + address + " does not answer: " + why);
+            .orElse("the request timed out");
+    return Failure.of(FailureCode.UNAVAILABLE, "node " + address + " is not responding: " + why);
   }
 
   private static ServerMessage.ReadAnswer whole(
@@ -326,7 +326,7 @@ final class ClientReads {
   private static Failure tooMany() {
     return new Failure(
         FailureCode.UNAVAILABLE,
-        MAX_PENDING + " reads wait already: allowed up to " + MAX_PENDING,
+        MAX_PENDING + " reads are already waiting; the limit is " + MAX_PENDING,
         Integer.toString(MAX_PENDING),
         "up to " + MAX_PENDING);
   }

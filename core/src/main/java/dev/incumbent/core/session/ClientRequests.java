@@ -166,7 +166,7 @@ final class ClientRequests {
     } else if (request.isOwn() || !request.mayBeApplied()) {
       fail(request, failure);
     } else {
-      fail(request, RequestFailures.unknown("the last attempt was refused: " + failure.message()));
+      fail(request, RequestFailures.unknown("the last attempt was rejected: " + failure.message()));
     }
     return true;
   }
@@ -181,7 +181,7 @@ final class ClientRequests {
       if (request.isOwn()) {
         pending.remove(request.id());
       } else if (request.mayBeApplied()) {
-        fail(request, RequestFailures.unknown("the session has ended before the answer came"));
+        fail(request, RequestFailures.unknown("the session ended before the reply arrived"));
       } else {
         request.unnumber();
       }
@@ -196,7 +196,7 @@ final class ClientRequests {
       fail(
           request,
           request.mayBeApplied()
-              ? RequestFailures.unknown("the client was closed before the answer came")
+              ? RequestFailures.unknown("the client was closed before the reply arrived")
               : RequestFailures.closed());
     }
   }
@@ -299,7 +299,7 @@ final class ClientRequests {
     fail(
         request,
         request.mayBeApplied()
-            ? RequestFailures.unknown("no answer within " + timeoutMillis() + " ms")
+            ? RequestFailures.unknown("no response within " + timeoutMillis() + " ms")
             : notSent());
   }
 
@@ -496,13 +496,14 @@ final class ClientRequests {
     }
 
     static Failure unknown(String why) {
-      return Failure.of(FailureCode.OUTCOME_UNKNOWN, "applied once or not at all: " + why);
+      return Failure.of(
+          FailureCode.OUTCOME_UNKNOWN, "the change was applied either once or not at all: " + why);
     }
 
     static Failure tooMany(int waiting, int allowed) {
       return new Failure(
           FailureCode.UNAVAILABLE,
-          waiting + " changes wait already: allowed up to " + allowed,
+          waiting + " changes are already waiting; the limit is " + allowed,
           Integer.toString(waiting),
           "up to " + allowed);
     }
@@ -511,7 +512,9 @@ final class ClientRequests {
     static Failure queuedFor(long millis) {
       return Failure.of(
           FailureCode.UNAVAILABLE,
-          "not sent within " + millis + " ms: earlier changes of this session were not answered");
+          "not sent within "
+              + millis
+              + " ms: earlier changes of this session are still waiting for a reply");
     }
   }
 

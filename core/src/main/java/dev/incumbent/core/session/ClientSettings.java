@@ -28,7 +28,7 @@ public record ClientSettings(
     addresses = List.copyOf(addresses);
     if (addresses.isEmpty() || addresses.size() > NodeLinks.MAX_ADDRESSES) {
       throw new IllegalArgumentException(
-          addresses.size() + " addresses given: allowed 1 to " + NodeLinks.MAX_ADDRESSES);
+          addresses.size() + " addresses given: expected 1 to " + NodeLinks.MAX_ADDRESSES);
     }
   }
 

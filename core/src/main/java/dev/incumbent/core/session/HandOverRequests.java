@@ -89,7 +89,10 @@ final class HandOverRequests {
   private static Failure notLed(Operation.Campaign campaign) {
     return Failure.of(
         FailureCode.LEADERSHIP_LOST,
-        "candidate " + campaign.candidate() + " does not lead election " + campaign.election());
+        "candidate "
+            + campaign.candidate()
+            + " is not the leader of election "
+            + campaign.election());
   }
 
   private Failure endedBefore() {

@@ -108,7 +108,7 @@ final class HealthWatch {
 
   private void timedOut(HealthSettings how) {
     late = true;
-    failed(how, "no answer within " + how.timeoutNanos() / 1_000_000 + " ms");
+    failed(how, "no response within " + how.timeoutNanos() / 1_000_000 + " ms");
   }
 
   private void passed(HealthSettings how) {

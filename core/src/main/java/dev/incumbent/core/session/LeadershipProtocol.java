@@ -242,7 +242,7 @@ final class LeadershipProtocol {
 
   private void tenureOver() {
     if (state == State.LEADING) {
-      reasons.detail("its maximum tenure is over");
+      reasons.detail("it reached its maximum tenure");
       stop(Cause.HANDOVER);
     }
   }
@@ -284,7 +284,7 @@ final class LeadershipProtocol {
     step().act(new ClientAction.Freeze(candidacy.id(), token()));
     step().act(new ClientAction.Stop(candidacy.id(), token(), Cause.WITHDRAWN));
     String what = "leadership " + token() + " of " + grant.candidate() + " in " + grant.election();
-    step().warn(what + " is abandoned: its work did not return in time");
+    step().warn(what + " was abandoned: its work did not return in time");
     if (!reasons.isEnded()) {
       context.submit(new Operation.Abandon(grant.election(), token()), new IgnoredAnswer());
     }
@@ -516,7 +516,7 @@ final class LeadershipProtocol {
         raising = false;
         context
             .step()
-            .warn("the floor of " + grant.election() + " is not raised: " + why.message());
+            .warn("cannot raise the token floor of " + grant.election() + ": " + why.message());
         release(EndReason.PROMOTION_FAILED);
       }
     }

@@ -125,7 +125,7 @@ final class NodeLinks {
 
   private String storeTrouble() {
     NodeLink store = byAddress.values().iterator().next();
-    return store.refusal.filter(it -> !store.isUp()).orElse(store.address() + " does not answer");
+    return store.refusal.filter(it -> !store.isUp()).orElse(store.address() + " is not responding");
   }
 
   void learn(String address) {
@@ -191,7 +191,8 @@ final class NodeLinks {
         .unconfirmed()
         .flatMap(this::at)
         .filter(link -> link.isUp() && step.nanos() - link.heardAtNanos() >= greetingNanos())
-        .ifPresent(link -> drop(link, "others say that it leads, and it says nothing"));
+        .ifPresent(
+            link -> drop(link, "other nodes report it as the Raft leader, but it is silent"));
     awaitLeadersConfirmation();
   }
 
@@ -237,7 +238,7 @@ final class NodeLinks {
     link.greeting(lastConnection, step.nanos());
     step.act(new ClientAction.Connect(lastConnection, link.address()));
     step.send(link, new ClientMessage.Hello(WireFormat.VERSION, cluster));
-    step.after(link.timer(), greetingNanos(), () -> lose(link, "no answer", false));
+    step.after(link.timer(), greetingNanos(), () -> lose(link, "no response", false));
   }
 
   private void lose(NodeLink link, String why, boolean longest) {
@@ -452,7 +453,7 @@ final class NodeLinks {
       if (looks == 1) {
         step.send(link, new ClientMessage.Read(ids.next(), new Query.NodeStatus(), true));
       } else if (looks >= LOOKS) {
-        links.drop(link, "nobody leads, and it says nothing");
+        links.drop(link, "there is no Raft leader, and this node is silent");
       }
     }
   }
@@ -565,9 +566,10 @@ final class NodeLinks {
       if (links.stream().anyMatch(NodeLink::isUp)) {
         String known = address.map(a -> "; the last known leader is " + a).orElse("");
         String down = troubles.isEmpty() ? "" : "; " + troubles;
-        return Failure.of(FailureCode.NO_QUORUM, "no node of the coordinator leads" + known + down);
+        return Failure.of(
+            FailureCode.NO_QUORUM, "the coordinator has no leader node" + known + down);
       }
-      return Failure.of(FailureCode.UNAVAILABLE, "no node of the coordinator answers: " + troubles);
+      return Failure.of(FailureCode.UNAVAILABLE, "no coordinator node is responding: " + troubles);
     }
   }
 }

@@ -153,7 +153,9 @@ public final class PromotionProtocol {
     if (!claimable.contains(fence)) {
       return failed(
           FailureCode.REJECTED,
-          "fence '" + fence + "' of a predecessor is not one that this candidate can claim");
+          "a predecessor used fence '"
+              + fence
+              + "', which this candidate is not configured to claim");
     }
     if (remaining(promote.boundNanos()).isZero()) {
       return tooLate("fence '" + fence + "' was claimed");
@@ -174,7 +176,7 @@ public final class PromotionProtocol {
             next.action(),
             new FencingTarget(
                 grant.space(), next.predecessor(), grant.token(), () -> remaining(bound)));
-    return remaining(promote.boundNanos()).isZero() ? tooLate(step + " was begun") : step;
+    return remaining(promote.boundNanos()).isZero() ? tooLate(step + " was started") : step;
   }
 
   /** The fence is claimed. */
@@ -199,7 +201,7 @@ public final class PromotionProtocol {
   /** Nobody knows whether the fence is claimed. */
   public void unanswered(Object why) {
     String fence = claims.remove();
-    failed(FailureCode.OUTCOME_UNKNOWN, "fence '" + fence + "' was perhaps not claimed: " + why);
+    failed(FailureCode.OUTCOME_UNKNOWN, "fence '" + fence + "' may not have been claimed: " + why);
   }
 
   /** The predecessor is fenced by that action. */

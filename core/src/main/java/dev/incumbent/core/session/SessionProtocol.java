@@ -283,7 +283,7 @@ final class SessionProtocol {
     links
         .main()
         .filter(main -> step.nanos() - main.heardAtNanos() >= openPatienceNanos())
-        .ifPresent(main -> links.drop(main, "silent while the session opens"));
+        .ifPresent(main -> links.drop(main, "no response while the session was opening"));
     atMain();
   }
 

@@ -179,7 +179,7 @@ final class Subscriptions {
     }
     if (!subscription.refused) {
       subscription.refused = true;
-      step.warn("observation refused: " + message.failure().message());
+      step.warn("the observation was rejected: " + message.failure().message());
     }
     subscription.at = Optional.empty();
     tell(subscription, false);

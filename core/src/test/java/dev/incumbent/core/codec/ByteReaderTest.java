@@ -129,7 +129,7 @@ final class ByteReaderTest {
 
     assertThatThrownBy(in::expectEnd)
         .isInstanceOf(CodecException.class)
-        .hasMessage("at byte 1: expected the end, not 2 more bytes");
+        .hasMessage("at byte 1: expected the end of the input, not 2 more bytes");
   }
 
   @Test
@@ -140,7 +140,7 @@ final class ByteReaderTest {
     assertThatThrownBy(() -> ValueCodec.readElectionName(in))
         .isInstanceOf(CodecException.class)
         .hasMessageContaining("at byte 1: expected an election name")
-        .hasMessageContaining("begins or ends with a space");
+        .hasMessageContaining("starts or ends with a space");
   }
 
   @Test
@@ -151,7 +151,7 @@ final class ByteReaderTest {
     assertThat(out.toArray()).hasSize(10);
     assertThatThrownBy(() -> out.u8(4))
         .isInstanceOf(CodecException.class)
-        .hasMessage("at byte 10: expected at most 10 bytes in all");
+        .hasMessage("at byte 10: expected at most 10 bytes in total");
   }
 
   @Test

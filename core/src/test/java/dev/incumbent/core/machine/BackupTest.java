@@ -151,7 +151,7 @@ final class BackupTest {
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("120000 ms")
         .hasMessageContaining("maximum of 60000 ms")
-        .hasMessageContaining("not shorter than the old cluster's");
+        .hasMessageContaining("at least as long as the old cluster's");
   }
 
   @Test

@@ -281,8 +281,8 @@ final class GrantsTest {
 
     assertThatThrownBy(() -> rig.machine.apply(1, rig.index(), entry))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("entry of term 1 and index 1 is out of order")
-        .hasMessageContaining("index 2 or more");
+        .hasMessageContaining("entry with term 1 and index 1 is out of order")
+        .hasMessageContaining("at least term 1 and index 2");
     assertThatThrownBy(() -> rig.machine.apply(0, rig.index() + 1, entry))
         .isInstanceOf(IllegalArgumentException.class);
   }

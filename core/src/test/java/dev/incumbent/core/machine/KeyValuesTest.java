@@ -77,7 +77,7 @@ final class KeyValuesTest {
     assertThat(failure.code()).isEqualTo(FailureCode.LEADERSHIP_LOST);
     assertThat(failure.value()).isEqualTo("2");
     assertThat(failure.allowed()).isEqualTo("1");
-    assertThat(failure.message()).contains("went back");
+    assertThat(failure.message()).contains("rolled back");
     assertThat(rig.machine.state().value("a")).isEmpty();
   }
 

@@ -112,13 +112,13 @@ final class OperationLimitsTest {
     assertRejected(
         rig.failure(S1, fenced(Revocation.ON_SUSPICION, List.of())),
         "ON_SUSPICION",
-        "with at least 1 fence");
+        "only with at least 1 fence");
     assertRejected(
         rig.failure(S1, fenced(Revocation.AFTER_LEASE, List.of("a", "a"))),
         "a",
-        "once a candidate");
+        "once per candidate");
     assertThat(rig.failure(S1, fenced(Revocation.AFTER_LEASE, List.of(" a"))).message())
-        .contains("fence name ' a' begins or ends with a space");
+        .contains("fence name ' a' starts or ends with a space");
     List<String> many = IntStream.range(0, 65).mapToObj(i -> "f" + i).toList();
     assertRejected(rig.failure(S1, fenced(Revocation.AFTER_LEASE, many)), "65", "0 to 64");
     assertRejected(rig.failure(S1, described("x".repeat(385), 0)), "385", "0 to 384");
@@ -218,13 +218,13 @@ final class OperationLimitsTest {
     StateConfig defaults = StateConfig.defaults();
 
     assertThatThrownBy(() -> defaults.withHistoryKept(1_001))
-        .hasMessage("history kept 1001 is out of range: allowed 0 to 1000");
+        .hasMessage("history kept 1001 is out of range: expected 0 to 1000");
     assertThatThrownBy(() -> defaults.withHistoryKept(-1))
         .isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(() -> defaults.withMaxTtl(Duration.ofHours(2)))
-        .hasMessage("maximum ttl in ms 7200000 is out of range: allowed 500 to 3600000");
+        .hasMessage("maximum ttl in ms 7200000 is out of range: expected 500 to 3600000");
     assertThatThrownBy(() -> new StateConfig.Bounds(2, 0, 2, 2, 10, 8))
-        .hasMessageContaining("bound on elections 0 is out of range: allowed 1 to");
+        .hasMessageContaining("election limit 0 is out of range: expected 1 to");
   }
 
   @Test

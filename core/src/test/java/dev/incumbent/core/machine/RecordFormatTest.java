@@ -55,7 +55,7 @@ final class RecordFormatTest {
     write(NEW, RecordState.FORMAT, Ops.campaign(ORDERS, ANNA));
     write(OLD, 1, Ops.campaign(ORDERS, BERT));
     assertThat(write(NEW, RecordState.FORMAT, run(5_000)).toString())
-        .contains("REJECTED", "'web-2' is of an earlier version");
+        .contains("REJECTED", "'web-2' runs an older release");
     assertThat(format()).isEqualTo(1);
     write(OLD, 1, new Operation.Cancel(ORDERS, BERT));
     assertThat(write(NEW, RecordState.FORMAT, run(5_000)))

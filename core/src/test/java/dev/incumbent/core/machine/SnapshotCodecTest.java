@@ -127,7 +127,7 @@ final class SnapshotCodecTest {
   void refusesWhatIsNotASnapshotAtAll() {
     assertThatThrownBy(() -> read(new byte[100]))
         .isInstanceOf(CodecException.class)
-        .hasMessage("at byte 0: expected a snapshot, which begins with INCS");
+        .hasMessage("at byte 0: expected a snapshot, which starts with INCS");
   }
 
   @Test
@@ -160,13 +160,13 @@ final class SnapshotCodecTest {
         ElectionCodec.writeElection(
             new ByteWriter().u8(SnapshotCodec.ELECTION), ElectionRecord.unknown(ORDERS));
 
-    assertRefused("one head, before all else", candidate);
-    assertRefused("one head, before all else", head, head);
-    assertRefused("an election before what belongs to it", head, candidate);
+    assertRefused("one header, before all other records", candidate);
+    assertRefused("one header, before all other records", head, head);
+    assertRefused("an election before the records that belong to it", head, candidate);
     assertRefused("a candidate of an open session", head, election, candidate);
     assertRefused("each election once", head, election, election);
     assertRefused("a record kind from 1 to 6, not 7", head, new ByteWriter().u8(7));
-    assertRefused("a head in the snapshot");
+    assertRefused("a header in the snapshot");
   }
 
   /** A million elections fit into a heap only if they share what is equal. */

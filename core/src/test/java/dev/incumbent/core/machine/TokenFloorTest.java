@@ -79,7 +79,8 @@ final class TokenFloorTest {
 
     var failure = rig.failure(S1, raiseFloor(ORDERS, token(1), highest + 1));
     assertThat(failure.code()).isEqualTo(FailureCode.REJECTED);
-    assertThat(failure.allowed()).isEqualTo("1 to " + highest + "; more is an operator's command");
+    assertThat(failure.allowed())
+        .isEqualTo("1 to " + highest + "; only an operator can raise it further");
     assertThat(rig.token(ORDERS)).as("nothing happened").isEqualTo(token(1));
 
     assertThat(rig.ask(S1, raiseFloor(ORDERS, token(1), highest))).isEqualTo(DONE);
@@ -100,7 +101,7 @@ final class TokenFloorTest {
 
     var failure = Rig.failure(raise(rig));
     assertThat(failure.code()).isEqualTo(FailureCode.REJECTED);
-    assertThat(failure.message()).contains("raises", "'4'", "0 to 3", "operator's command");
+    assertThat(failure.message()).contains("was raised", "'4'", "0 to 3", "only an operator");
     assertThat(rig.ask(S1, raiseFloor(BILLING, rig.token(BILLING), 9_000)))
         .as("another election has its own")
         .isEqualTo(DONE);

@@ -117,7 +117,7 @@ final class WithdrawalsTest {
     rig.ask(S1, campaign(ORDERS, ANNA));
 
     assertThat(rig.failure(S1, release(ORDERS, token(1), EndReason.ABANDONED)).message())
-        .contains("ABANDONED", "for a withdrawn leadership only");
+        .contains("ABANDONED", "only for a leadership that was withdrawn");
     assertThat(rig.leader(ORDERS)).isEqualTo(ANNA);
   }
 

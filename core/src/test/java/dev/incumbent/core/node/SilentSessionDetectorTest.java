@@ -40,7 +40,8 @@ class SilentSessionDetectorTest extends SilencesScene {
     assertThat(node.warnings())
         .singleElement()
         .asString()
-        .contains(holder.session.toString(), "phi 8.0", "292 ms", "each 100 ms", "holds 1");
+        .contains(
+            holder.session.toString(), "phi 8.0", "292 ms", "interval of 100 ms", "to revoke: 1");
   }
 
   @Test

@@ -36,7 +36,8 @@ final class StoreRemovalTest {
     world.run(50);
     long early = operator.request(REMOVE);
     world.run(50);
-    assertThat(operator.answer(early).orElseThrow().toString()).contains("REJECTED", "'a' does");
+    assertThat(operator.answer(early).orElseThrow().toString())
+        .contains("REJECTED", "'a' leads it");
     one.release(one.token(), EndReason.RESIGNED, Optional.empty());
     world.run(50);
     assertThat(list().views()).hasSize(1);

@@ -120,7 +120,7 @@ final class StoreStaleReadsTest {
     world.run(StoreWorld.TTL_MILLIS);
     assertThat(one.isValid()).isTrue();
     assertThat(world.record().lastToken()).isEqualTo(1);
-    assertThat(one.logged).anyMatch(line -> line.contains("went back"));
+    assertThat(one.logged).anyMatch(line -> line.contains("was rolled back"));
     one.release(one.token(), EndReason.RESIGNED, Optional.empty());
     world.run(StoreWorld.TTL_MILLIS + 500);
     assertThat(two.token()).isEqualTo(new FencingToken(2));
@@ -143,7 +143,7 @@ final class StoreStaleReadsTest {
     world.put(vacant);
     two.request(new Operation.UpdateMetadata(StoreWorld.ELECTION, B, Bytes.utf8("text")));
     world.run(StoreWorld.TTL_MILLIS / 2);
-    assertThat(two.logged).anyMatch(line -> line.contains("went back"));
+    assertThat(two.logged).anyMatch(line -> line.contains("was rolled back"));
     assertThat(two.holds()).as("while the lease that it saw may run").isEmpty();
     world.run(StoreWorld.TTL_MILLIS / 2 + 500);
     assertThat(two.token()).isEqualTo(new FencingToken(3));

@@ -71,7 +71,7 @@ final class StoreWentBackTest {
     operate(operator, new OperatorAct.Pause());
     one.resume();
     world.run(100);
-    assertThat(one.logged).anyMatch(line -> line.contains("gone back"));
+    assertThat(one.logged).anyMatch(line -> line.contains("have been rolled back"));
     assertThat(world.view().conditions().paused()).isTrue();
   }
 
@@ -105,7 +105,7 @@ final class StoreWentBackTest {
     operate(operator, act);
     one.resume();
     world.run(100);
-    assertThat(one.logged).anyMatch(line -> line.contains("gone back"));
+    assertThat(one.logged).anyMatch(line -> line.contains("have been rolled back"));
   }
 
   @Test

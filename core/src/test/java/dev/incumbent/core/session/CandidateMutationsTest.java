@@ -136,8 +136,8 @@ class CandidateMutationsTest {
         mutation(
             "releases at the end of the tenure, whatever the work does",
             "LeadershipProtocol",
-            "is over\");\n      stop(Cause.HANDOVER);",
-            "is over\");\n      workReturned();",
+            "maximum tenure\");\n      stop(Cause.HANDOVER);",
+            "maximum tenure\");\n      workReturned();",
             "s5_stopsItsWorkWhenItsTenureIsOverAndCampaignsAgain"),
         mutation(
             "asks for a scheduled hand-over at once",

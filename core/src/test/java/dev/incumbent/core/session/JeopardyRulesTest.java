@@ -146,7 +146,7 @@ final class JeopardyRulesTest {
         .last()
         .extracting(ClientAction.Availability::why)
         .asString()
-        .contains("no node of the coordinator leads; " + B + ": ")
+        .contains("the coordinator has no leader node; " + B + ": ")
         .doesNotContain(A + ": ");
   }
 

@@ -182,7 +182,7 @@ class PromotionProtocolTest {
     assertThat(failure(fences).message())
         .isEqualTo(
             "leadership 9 of a in orders ended before fencing action 'x' for predecessor 'b'"
-                + " (host/1/2/3) with token 3 was begun");
+                + " (host/1/2/3) with token 3 was started");
   }
 
   @Test

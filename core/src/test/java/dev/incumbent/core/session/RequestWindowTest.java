@@ -120,6 +120,6 @@ class RequestWindowTest {
                 RequestWindow.FIRST + 1,
                 Failure.of(
                     FailureCode.UNAVAILABLE,
-                    "not sent within 3000 ms: earlier changes of this session were not answered")));
+                    "not sent within 3000 ms: earlier changes of this session are still waiting for a reply")));
   }
 }

@@ -38,7 +38,7 @@ final class StandingRulesTest {
     assertThat(rig.requests(Operation.Release.class)).isEmpty();
     rig.tell(new ClientEvent.WorkReturned(1, ONE));
     assertThat(rig.lastRelease().reason()).isEqualTo(EndReason.RESIGNED);
-    assertThat(rig.lastRelease().detail()).isEqualTo("its maximum tenure is over");
+    assertThat(rig.lastRelease().detail()).isEqualTo("it reached its maximum tenure");
     rig.answer(A, rig.lastRequest(Operation.Release.class), DONE);
     assertThat(rig.requests(Operation.Campaign.class)).hasSize(2);
     assertThat(rig.acted(ClientAction.Finished.class)).isEmpty();

@@ -109,7 +109,7 @@ class StatedEndTest {
         .singleElement()
         .extracting(ClientAction.Availability::why)
         .asString()
-        .contains(ClientRig.A + ": no answer", ClientRig.B + ": no answer");
+        .contains(ClientRig.A + ": no response", ClientRig.B + ": no response");
   }
 
   @Test

@@ -247,9 +247,9 @@ final class DatabaseRunTest {
     String grant = "0".repeat(31) + "1";
     assertRefused(
         command("put", "k", "v", "--election", "job", "--token", "1", "--grant", grant),
-        "fence your own storage instead");
-    assertRefused(command("get", "k"), "fence your own storage instead");
-    assertRefused(command("backup", folder.resolve("b").toString()), "back up the storage");
+        "fence your own database or store");
+    assertRefused(command("get", "k"), "fence your own database or store");
+    assertRefused(command("backup", folder.resolve("b").toString()), "back up the store");
     assertRefused(
         CommandLineRun.of("list", "--coordinator", "jdbc:sqlite:/no-such-folder/x"),
         "there is no folder /no-such-folder");

@@ -162,7 +162,7 @@ class ScheduledRunTest {
         .contains("maximum tenure of 1s", "2 of 2")
         .doesNotContain("lost");
     assertThat(command("show", "job"))
-        .contains("resigned: its maximum tenure is over")
+        .contains("resigned: it reached its maximum tenure")
         .doesNotContain("lost");
   }
 
