@@ -1,10 +1,10 @@
 package dev.incumbent.client;
 
 /**
- * Counts the calls under a leadership, so that it is released only after the last has returned
- * (S-5).
+ * Counts the calls in progress under a leadership, so that it is released only after the last one
+ * has returned (S-5).
  *
- * <p>Threads: safe for use by any thread; no user code runs under its lock.
+ * <p>Thread-safe. No user code runs under its lock.
  */
 final class CallCounter {
   private int count;

@@ -11,16 +11,16 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 
 /**
- * The answer to a user's call, as the user holds it.
+ * The future that a user receives for a call.
  *
- * <p>C-2: whoever is told the answer never completes the future, because what users hang on it runs
- * where it completes. A thread that waits for it is woken instead, and does it; if none waits, it
- * is done where users' continuations run.
+ * <p>The thread that receives the reply never completes the future, because the user's
+ * continuations would then run on it (C-2). Instead, it wakes a waiting thread, which completes the
+ * future. If no thread is waiting, a callback thread does.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  *
- * @param <A> what the coordinator answers
- * @param <T> what was asked for
+ * @param <A> the coordinator's reply
+ * @param <T> the result that the user asked for
  */
 final class CallFuture<A, T> extends CompletableFuture<T> {
   private final Function<? super A, ? extends T> view;

@@ -34,10 +34,10 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The client's candidacies by number, and the leases that their leaderships live by.
+ * The client's candidacies by number, and the leases that their leaderships depend on.
  *
- * <p>Threads: {@link #add}, {@link #isEmpty}, {@link #holds} and {@link #runsOwnThread} by any
- * thread, the rest by the protocol thread.
+ * <p>Threading: any thread may call {@link #add}, {@link #isEmpty}, {@link #holds} and {@link
+ * #runsOwnThread}. Only the protocol thread calls the other methods.
  */
 final class ClientCandidacies {
   private final ConcurrentSkipListMap<Long, ClientCandidacy> byId = new ConcurrentSkipListMap<>();

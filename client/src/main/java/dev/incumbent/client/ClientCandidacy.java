@@ -15,12 +15,13 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A candidacy as its user holds it.
+ * The candidacy object that the user holds.
  *
- * <p>Guarantees: C-1, C-2, C-4. Its leaderships run one after the other, each on one thread, which
- * is named {@code incumbent-ELECTION-CANDIDATE} meanwhile.
+ * <p>Guarantees: C-1, C-2, C-4. Its leaderships run one after another, each on a single thread that
+ * is temporarily named {@code incumbent-ELECTION-CANDIDATE}.
  *
- * <p>Threads: the user's methods by any thread, the others by the protocol thread.
+ * <p>Threading: any thread may call the user-facing methods. Only the protocol thread calls the
+ * others.
  */
 final class ClientCandidacy implements Candidacy {
   private static final Duration MAX_DELAY = Duration.ofDays(365);

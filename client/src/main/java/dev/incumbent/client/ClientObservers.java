@@ -13,9 +13,9 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * The client's observers by number; at most {@value #MAX_OBSERVATIONS}.
+ * The client's observers by number, limited to {@value #MAX_OBSERVATIONS}.
  *
- * <p>Threads: {@link #add} by any thread, the rest by the protocol thread.
+ * <p>Threading: any thread may call {@link #add}. Only the protocol thread calls the other methods.
  */
 final class ClientObservers {
   private static final int MAX_OBSERVATIONS = 1_000;

@@ -31,11 +31,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Makes a process ready to take over while its candidates wait: one after the other, it leads once
- * {@linkplain LeadRehearsal within itself}, and each fence rehearses its claim. So a fence that
- * cannot be claimed is found before it is needed.
+ * Prepares a process for takeover while its candidates wait. It first {@linkplain LeadRehearsal
+ * simulates a leadership} in the process, and then warms up each fence. This also detects a fence
+ * that cannot be claimed before it is needed.
  *
- * <p>Threads: {@link #later} by any thread, which it does not block.
+ * <p>Threading: any thread may call {@link #later}, which does not block.
  */
 final class ClientWarmUp {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

@@ -5,10 +5,10 @@ import dev.incumbent.time.MonotonicClock;
 import dev.incumbent.time.WallClock;
 
 /**
- * Reads the two clocks so close to each other that a pause between them is not taken for a jump of
- * the wall clock.
+ * Reads the monotonic clock and the wall clock so close together that a pause between the readings
+ * is not mistaken for a jump of the wall clock.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class Clocks {
   private static final long CLOSE_NANOS = 5_000_000;

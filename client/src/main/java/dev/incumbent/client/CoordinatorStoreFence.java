@@ -19,13 +19,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * The coordinator's storage as a fence. Each write is checked against the election's newest grant
- * in the same replicated step, so that the grant itself is the claim (S-3, S-4): who was sent the
- * grant and still holds it has claimed. For anybody else to claim is to look, in a linearizable
- * read, whether that grant still stands.
+ * Presents the coordinator's key-value store as a fence. Each write is checked against the
+ * election's latest grant in the same replicated step, so the grant itself is the claim (S-3, S-4).
+ * A client that received the grant and still holds it has nothing more to do. For any other client,
+ * a claim is a linearizable read that checks whether the grant is still current.
  *
- * <p>Threads: safe for use by any thread; a claim blocks on the coordinator, at most for the time
- * that its leadership has left.
+ * <p>Thread-safe. A claim blocks on the coordinator for at most the remaining validity of its
+ * leadership.
  */
 final class CoordinatorStoreFence implements Fence {
   private final SessionClient client;

@@ -9,7 +9,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Threads that do not keep the process alive: whoever leads does that, by waiting for it. */
+/**
+ * Creates daemon threads. They do not keep the process alive; the application does that by waiting
+ * for its work.
+ */
 public final class Daemon {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
 

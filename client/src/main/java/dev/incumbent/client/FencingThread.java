@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs a candidacy's fencing actions, one at a time, each on a thread of its own, so that one that
- * does not end in time fails its step and nothing else.
+ * Runs a candidacy's fencing actions one at a time, each on its own thread, so that an action that
+ * times out fails only its own step.
  *
- * <p>When its time is over the action's thread is interrupted. One that goes on all the same is
- * waited for by the candidacy's next action, within that one's time: so there is at most one.
+ * <p>On timeout, the action's thread is interrupted. If the action keeps running, the candidacy's
+ * next action waits for it within its own timeout, so at most one runs at a time.
  *
- * <p>Threads: for the candidacy's thread.
+ * <p>Threading: used only by the candidacy's thread.
  */
 final class FencingThread {
   private static final long LOOK_NANOS = 20_000_000;

@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Runs a candidate's health checks, each on a thread of its own. Nobody is interrupted (C-4): the
- * protocol begins no check before the last one has returned.
+ * Runs a candidate's health checks, each on its own thread. Checks are never interrupted (C-4); the
+ * protocol does not start one until the previous one has returned.
  *
- * <p>Threads: {@link #run} by the protocol thread.
+ * <p>Threading: only the protocol thread calls {@link #run}.
  */
 final class HealthChecks {
   private final long candidacy;

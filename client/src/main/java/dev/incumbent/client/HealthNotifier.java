@@ -20,10 +20,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * What the coordinator can do for this client, and who is told when that changes; at most {@value
- * #MAX_OBSERVERS}.
+ * Holds the coordinator's health as this client sees it, and notifies up to {@value #MAX_OBSERVERS}
+ * observers of changes.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class HealthNotifier {
   private static final int MAX_OBSERVERS = 1_000;

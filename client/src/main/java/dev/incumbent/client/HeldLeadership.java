@@ -21,12 +21,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 
 /**
- * A leadership as its user holds it.
+ * The leadership object that the user holds.
  *
- * <p>Guarantees: S-6 (token and grant id are the grant's), S-7 (validity is computed when asked,
- * and never comes back), S-5 (counts the calls in flight).
+ * <p>Guarantees: S-6 (the token and grant id are those of the grant), S-7 (validity is computed on
+ * each call, and is never regained), S-5 (calls in progress are counted).
  *
- * <p>Threads: safe for use by any thread; nothing blocks on the coordinator.
+ * <p>Thread-safe. No method blocks on the coordinator.
  */
 final class HeldLeadership implements Leadership {
   private final ClientAction.Grant granted;

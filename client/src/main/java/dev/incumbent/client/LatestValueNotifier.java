@@ -4,10 +4,10 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Tells somebody the newest value, on a thread that it has only while there is something to tell:
- * one call at a time, and what is overtaken before it was told is not told.
+ * Delivers the latest value to a listener, one call at a time, and skips values that are superseded
+ * before delivery. It holds a thread only while there is something to deliver.
  *
- * <p>Threads: safe for use by any thread; user code runs on that thread only, under no lock (C-2).
+ * <p>Thread-safe. User code runs only on that thread, with no lock held (C-2).
  */
 final class LatestValueNotifier<T> {
   private final TaskExecutor threads;

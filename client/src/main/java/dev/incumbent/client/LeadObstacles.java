@@ -12,13 +12,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * What keeps candidates from leading although the coordinator answers, such as a fence whose scope
- * is missing: said once in the log, and in the client's health until it is over.
+ * Tracks problems that prevent candidates from leading although the coordinator is available, such
+ * as a fence whose scope is missing. Each problem is logged once and stays in the client's health
+ * until it is cleared.
  *
- * <p>It is over when the candidate leads or has left. It is also over when the candidate has not
- * met it for a while: another one leads then.
+ * <p>A problem is cleared when the candidate leads or leaves. It is also cleared if the candidate
+ * has not run into it for a while, which means that another candidate is leading.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class LeadObstacles {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

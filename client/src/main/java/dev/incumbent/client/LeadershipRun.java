@@ -23,13 +23,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership, in its candidacy's turn: is promoted, leads, and is told the end.
+ * Runs one leadership of a candidacy: the promotion, the work, and the notification of its end.
  *
- * <p>Guarantees: S-4 (the {@link Promotion} comes first, and validity is looked at once more after
- * that), C-1 (each {@code lead} that was called is followed by one {@code ended}), C-4 (nobody is
+ * <p>Guarantees: S-4 (the {@link Promotion} comes first, and validity is checked again after it),
+ * C-1 (each call of {@code lead} is followed by one call of {@code ended}), C-4 (no thread is
  * interrupted).
  *
- * <p>Threads: its methods on the protocol thread; all user code on threads of the candidacy.
+ * <p>Threading: its methods run on the protocol thread, and all user code on the candidacy's
+ * threads.
  */
 final class LeadershipRun {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

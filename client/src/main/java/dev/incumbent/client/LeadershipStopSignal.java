@@ -11,10 +11,10 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 
 /**
- * The word to stop of one leadership: set by the protocol thread at once, or by whoever asks and
- * finds that no time is left.
+ * The stop signal of one leadership. It is set immediately by the protocol thread, or by any reader
+ * that finds that the deadline has passed.
  *
- * <p>Threads: safe for use by any thread; no user code runs under its lock.
+ * <p>Thread-safe. No user code runs under its lock.
  */
 final class LeadershipStopSignal implements StopSignal {
   private final LongSupplier remainingNanos;

@@ -12,12 +12,13 @@ import java.util.function.Consumer;
 import java.util.function.LongConsumer;
 
 /**
- * One observer and the thread that tells it.
+ * One observer and the thread that calls it.
  *
- * <p>At most {@value #MAX_WAITING} calls wait for an observer that does not return; beyond that
- * they are dropped, and the next is a resync (I13). A throwing observer is logged and told on.
+ * <p>At most {@value #MAX_WAITING} calls are queued for a slow observer. Beyond that they are
+ * dropped, and the next call is a resync (I13). If the observer throws, the exception is logged and
+ * delivery continues.
  *
- * <p>Threads: safe for use by any thread; the observer is called under no lock.
+ * <p>Thread-safe. The observer is called with no lock held.
  */
 final class ObserverThread implements Observation {
   static final int MAX_WAITING = 4_096;

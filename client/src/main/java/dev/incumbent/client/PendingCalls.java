@@ -21,10 +21,10 @@ import java.util.function.Function;
 import java.util.function.LongFunction;
 
 /**
- * The calls that users wait for, from the call to its answer.
+ * Tracks users' calls until their replies arrive.
  *
- * <p>C-2: futures complete on callback threads or by who waits for them, never in a turn of the
- * protocol ({@link CallFuture}). Threads: safe for use by any thread.
+ * <p>Futures complete on callback threads or on the threads that wait for them, never in the
+ * protocol's event loop (C-2; see {@link CallFuture}). Thread-safe.
  */
 final class PendingCalls {
   private static final int CALLBACK_THREADS = 8;

@@ -11,9 +11,10 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * Takes the steps of a {@link PromotionProtocol}: asks the fences, and runs the fencing actions.
+ * Executes the steps of a {@link PromotionProtocol}: it claims the fences and runs the fencing
+ * actions.
  *
- * <p>Threads: for the candidacy's thread, but for {@link #isCompleteByGrant}.
+ * <p>Threading: used only by the candidacy's thread, except for {@link #isCompleteByGrant}.
  */
 final class Promotion implements PromotionProtocol.Cases<Boolean> {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

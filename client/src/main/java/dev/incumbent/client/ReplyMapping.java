@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Turns answers of the protocol into what callers asked for.
+ * Converts protocol replies into the results that callers expect.
  *
- * <p>An answer of another kind than the question's is a fault of the node, told as such.
+ * <p>A reply whose type does not match the request is reported as a fault of the node.
  */
 final class ReplyMapping {
   private ReplyMapping() {}

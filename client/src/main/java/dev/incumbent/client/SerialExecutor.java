@@ -6,10 +6,10 @@ import java.util.Optional;
 import java.util.concurrent.Executor;
 
 /**
- * Runs what it is given one after the other, on one thread at a time, which it has only while there
- * is something to run. What has returned may keep its turn, and need no thread until it goes on.
+ * Runs tasks one at a time, in order, and holds a thread only while there is a task to run. A task
+ * that has returned can keep its turn without occupying a thread until it resumes.
  *
- * <p>Threads: safe for use by any thread; nothing runs under its lock.
+ * <p>Thread-safe. No task runs under its lock.
  */
 final class SerialExecutor implements Executor {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

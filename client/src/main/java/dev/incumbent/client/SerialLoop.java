@@ -9,20 +9,21 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 
 /**
- * Takes one event after the other, whichever threads bring them: a protocol's turns.
+ * An event loop that handles one event at a time, whichever thread submits it. Handling one event
+ * is called a turn.
  *
- * <p>One thread at a time takes turns: the loop's own, which keeps the time, or one that has
- * something to tell, which then need not wake another: one on which something has arrived, or a
- * user's that calls. No user code runs in a turn (C-2).
+ * <p>Only one thread takes turns at a time. That is either the loop's own thread, which runs the
+ * timers, or a thread that submits an event, such as a network thread or a user's calling thread.
+ * Handling the event directly saves a thread switch. No user code runs in a turn (C-2).
  *
- * <p>A turn that fails is logged, and the next one is taken: the other leases must be renewed. A
- * node has a loop of its own, because it has to end with its first fault.
+ * <p>If a turn fails, the error is logged and the loop continues, because the other leases must
+ * still be renewed. A node uses a different loop, because it must stop on its first fault.
  *
- * <p>The inbox has no bound of its own: the handler's callers bound what is under way.
+ * <p>The inbox itself is unbounded; the handler's callers limit the work in progress.
  *
- * <p>Threads: {@link #tell} by any thread, which it never blocks.
+ * <p>Threading: any thread may call {@link #tell}, which never blocks.
  *
- * @param <E> what is told
+ * @param <E> the type of event
  */
 public final class SerialLoop<E> {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

@@ -31,13 +31,13 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 
 /**
- * One client and its session, opened by the first campaign or change; reads and observations need
- * none.
+ * One client and its session. The first campaign or change opens the session; reads and
+ * observations do not need one.
  *
- * <p>Guarantees: S-4 … S-7, S-9, C-1 … C-4, L-3 … L-5, as far as they are the client's. NOT
- * guaranteed: that an effect lands while the leadership is valid; only a fence does that (S-3).
+ * <p>Guarantees: the client's part of S-4 to S-7, S-9, C-1 to C-4, and L-3 to L-5. Not guaranteed:
+ * that an effect lands while the leadership is valid. Only a fence ensures that (S-3).
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 public final class SessionClient implements AutoCloseable {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");

@@ -46,13 +46,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A coordinator that is reached by a session, as the application sees it.
+ * The application's view of a session-based coordinator. The first campaign or change opens the
+ * session; reads, observations and {@link #nodes} do not need one.
  *
- * <p>Guarantees: S-4 … S-7, S-9, C-1 … C-4, L-3 … L-5, as far as they are the client's. NOT
- * guaranteed: that an effect lands while the leadership is valid; only a fence does that (S-3).
+ * <p>Guarantees: the client's part of S-4 to S-7, S-9, C-1 to C-4, and L-3 to L-5. Not guaranteed:
+ * that an effect lands while the leadership is valid. Only a fence ensures that (S-3).
  *
- * <p>Threads: safe for use by any thread. A session is opened by the first campaign or change;
- * reads, observations and {@link #nodes} need none.
+ * <p>Thread-safe.
  */
 public final class SessionCoordinator implements Coordinator {
   private final CoordinatorCapabilities capabilities;

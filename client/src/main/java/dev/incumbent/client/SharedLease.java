@@ -7,13 +7,13 @@ import java.util.Objects;
 import java.util.concurrent.atomic.AtomicReference;
 
 /**
- * Publishes the {@link GenerationLease} of one generation: the protocol thread moves it, and every
- * thread may ask.
+ * Publishes the {@link GenerationLease} of one generation. The protocol thread advances it, and any
+ * thread can read it.
  *
- * <p>Guarantees: S-7 and lease rule 4 across threads: once any thread was told that no time is
- * left, no thread is ever told otherwise, whatever acknowledgement arrives.
+ * <p>Guarantees: S-7 and lease rule 4 across threads. Once any thread has seen the lease expire, no
+ * thread sees it valid again, even if a later acknowledgement arrives.
  *
- * <p>Threads: safe for use by any thread, without a lock.
+ * <p>Thread-safe and lock-free.
  */
 final class SharedLease {
   private final AtomicReference<GenerationLease> lease;

@@ -6,9 +6,9 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Reports user code that takes long where others wait for it, once each, by name (C-3).
+ * Logs slow user callbacks that delay other work, by name and once per call (C-3).
  *
- * <p>Threads: safe for use by any thread; {@link #check} is called by the protocol thread.
+ * <p>Thread-safe. The protocol thread calls {@link #check}.
  */
 final class SlowCallbacks {
   private static final long SLOW_NANOS = 1_000_000_000;

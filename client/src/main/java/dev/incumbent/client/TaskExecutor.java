@@ -8,14 +8,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The threads on which users' work runs: as many as there is work at a time, since any of it may
- * take for ever, and each kept for {@value #IDLE_MILLIS} ms for what comes next.
+ * The thread pool for users' work. It has one thread per running task, because any task may run
+ * indefinitely. Idle threads are kept for {@value #IDLE_MILLIS} ms.
  *
- * <p>To start a thread takes up to milliseconds on a busy machine. Whoever brings work starts one
- * at most; that one starts the next that is needed before it begins, and so on. All work finds the
- * context class loader of whoever made this object.
+ * <p>Starting a thread can take milliseconds on a busy machine, so a submitter starts at most one.
+ * That thread starts the next one, if needed, before it runs its own task. All tasks run with the
+ * context class loader of the thread that created this executor.
  *
- * <p>Threads: safe for use by any thread; no user code runs under its lock.
+ * <p>Thread-safe. No user code runs under its lock.
  */
 final class TaskExecutor {
   private static final long IDLE_MILLIS = 5_000;

@@ -5,13 +5,16 @@ import dev.incumbent.core.session.ClientEvent;
 import java.util.function.Consumer;
 
 /**
- * How a client reaches its coordinator: the connections that the protocol asks for, by its numbers.
+ * Connects a client to its coordinator. The protocol requests connections and identifies them by
+ * number.
  *
- * <p>What arrives is told as {@code ClientEvent.Received}, a connection that broke or could not be
- * made as {@code ClientEvent.Disconnected}: once each, and nothing of a connection after that.
+ * <p>An incoming message is reported as {@code ClientEvent.Received}, and a broken or failed
+ * connection as {@code ClientEvent.Disconnected}. Each is reported once, and no event follows a
+ * disconnection.
  *
- * <p>Threads: called by the client's protocol thread, which it must not block; it may tell from any
- * thread, which may then take the protocol's next turns and call this: so under no lock.
+ * <p>Threading: the client's protocol thread calls these methods, which must not block. Events may
+ * be reported from any thread, but with no lock held, because that thread may then run the
+ * protocol's next turns and call back into the transport.
  */
 public interface Transport {
   /** Makes a client's transport, which tells it what happens. */

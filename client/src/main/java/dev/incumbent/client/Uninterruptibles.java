@@ -2,7 +2,7 @@ package dev.incumbent.client;
 
 import java.util.concurrent.CountDownLatch;
 
-/** Waiting in methods that cannot throw {@link InterruptedException}. */
+/** Waits on behalf of methods that cannot throw {@link InterruptedException}. */
 final class Uninterruptibles {
   private Uninterruptibles() {}
 

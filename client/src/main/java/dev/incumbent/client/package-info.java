@@ -1,13 +1,14 @@
 /**
- * The client that runs users' work while they lead: the threads around the pure protocol of {@code
- * dev.incumbent.core.session}. A coordinator adds how it is reached, as a {@link
+ * The client that runs users' work while they lead. It provides the threads around the pure
+ * protocol in {@code dev.incumbent.core.session}. Each coordinator supplies a {@link
  * dev.incumbent.client.Transport}.
  *
- * <p>Threads: one at a time takes the protocol's turns, which renew, receive and time, and never
- * run user code; it is called the protocol thread: the client's own, or one on which something has
- * arrived. Each candidacy's claims and work run on a thread that is its own meanwhile, its fencing
- * actions, health checks and words of jeopardy on others, each observer on a thread of its own, and
- * what users hang on futures on a few callback threads or on theirs that wait.
+ * <p>Threading: one thread at a time runs the protocol, which renews the lease, receives messages
+ * and fires timers, but never runs user code. This <i>protocol thread</i> is either the client's
+ * own thread or one that has just received a message. Each candidacy's claims and work run on a
+ * thread dedicated to it for the duration. Its fencing actions, health checks and jeopardy
+ * callbacks run on other threads. Each observer has its own thread. Continuations of futures run on
+ * a few callback threads, or on the user's waiting thread.
  */
 @NullMarked
 package dev.incumbent.client;

@@ -24,13 +24,14 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * The store's blocking calls, on {@value #THREADS} threads: each answered once, in time or by being
- * given up. A call that had not begun by then surely did nothing; one that had may do it yet.
+ * Runs the store's blocking calls on {@value #THREADS} threads. Each call gets exactly one result:
+ * a reply or a timeout. A call that timed out before it started had no effect; one that had started
+ * may still take effect.
  *
- * <p>Bound: {@value #MAX_WAITING} calls wait; more are {@code UNAVAILABLE}. A store that hangs
- * forever keeps its threads, and no more.
+ * <p>At most {@value #MAX_WAITING} calls are queued, and further calls fail with {@code
+ * UNAVAILABLE}. A store that hangs forever holds only these threads.
  *
- * <p>Threads: for the node's thread, which it never blocks.
+ * <p>Threading: used only by the node's thread, which it never blocks.
  */
 final class StoreCalls {
   private static final int THREADS = 8;

@@ -23,13 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A client's private node: the turns in which its {@link RecordCoordinator} decides, and the
- * client's connection to it, which nothing can cut.
+ * A client's private, in-process node: the event loop of its {@link RecordCoordinator}, and the
+ * client's connection to it, which cannot break.
  *
- * <p>Its inbox holds at most what the client's protocol has under way, and one answer for each call
- * of the store.
+ * <p>Its inbox holds at most the client protocol's outstanding messages, plus one result per store
+ * call.
  *
- * <p>Threads: the methods of {@link Transport} by the client's protocol thread; none blocks.
+ * <p>Threading: the client's protocol thread calls the {@link Transport} methods, none of which
+ * blocks.
  */
 final class StoreNode implements Transport {
   private static final Logger LOG = System.getLogger("dev.incumbent.client.store");

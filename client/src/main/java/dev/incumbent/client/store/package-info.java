@@ -1,8 +1,9 @@
 /**
- * Clients of coordinators that are a store of records: each has a private node in its own process,
- * whose decisions are {@code dev.incumbent.core.records}'s, and whose calls run here.
+ * Clients of compare-and-set stores. Each client has a private in-process node. {@code
+ * dev.incumbent.core.records} makes the node's decisions, and this package executes its store
+ * calls.
  *
- * <p>Threads: one a client decides, and a few make the store's blocking calls.
+ * <p>Threading: each client has one thread for decisions and a few for the store's blocking calls.
  */
 @NullMarked
 package dev.incumbent.client.store;

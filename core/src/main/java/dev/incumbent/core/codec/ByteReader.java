@@ -11,14 +11,14 @@ import java.util.OptionalLong;
 import java.util.function.Function;
 
 /**
- * Reads what {@link ByteWriter} wrote, and refuses everything else: what ends early, a number in
- * more bytes than it needs, a flag that is neither 0 nor 1, text that is not UTF-8.
+ * Reads what {@link ByteWriter} wrote, and rejects everything else: truncated input, a number that
+ * is not in its shortest form, a flag other than 0 or 1, and invalid UTF-8.
  *
- * <p>Never allocates more than a small multiple of what the input holds: a length or count larger
- * than the bytes that are left is refused before anything is made of it.
+ * <p>It never allocates more than a small multiple of the input size, because a length or count
+ * that exceeds the remaining bytes is rejected first.
  *
- * <p>Threads: for one at a time. Errors: {@link CodecException} with the position and what was
- * expected there, and no other exception; the reader is of no use afterwards.
+ * <p>Not thread-safe. It throws only {@link CodecException}, with the position and what was
+ * expected, and is unusable afterwards.
  */
 public final class ByteReader {
   private static final int LAST_SHIFT = 63;

@@ -11,16 +11,16 @@ import java.util.OptionalLong;
 import java.util.function.BiConsumer;
 
 /**
- * Writes the primitive forms of which every format of Incumbent is made; {@link ByteReader} is its
- * other half.
+ * Writes the primitives that all of Incumbent's formats consist of. {@link ByteReader} reads them.
  *
- * <p>One value has one form: a number is the shortest LEB128 of its 64 bits, a signed one that of
- * its zigzag, a text or byte sequence its length and its bytes, a list its count and its elements,
- * an optional value a byte 0, or 1 and the value. So equal values have equal bytes on every node.
+ * <p>The encoding is canonical, so equal values have equal bytes on every node. A number is the
+ * shortest LEB128 of its 64 bits, after zigzag encoding if it is signed. A string or byte sequence
+ * is its length and its bytes. A list is its count and its elements. An optional value is a 0 byte,
+ * or a 1 byte and the value.
  *
- * <p>Each write returns the writer. Threads: for one at a time. Errors: {@link CodecException} when
- * the bytes would exceed the writer's bound, or one field {@link #MAX_FIELD_BYTES}; the writer is
- * of no use afterwards.
+ * <p>Each write returns the writer. Not thread-safe. It throws {@link CodecException} if the output
+ * would exceed the writer's limit or a field would exceed {@link #MAX_FIELD_BYTES}, and is unusable
+ * afterwards.
  */
 public final class ByteWriter {
   /** The most bytes of one text or byte sequence. */

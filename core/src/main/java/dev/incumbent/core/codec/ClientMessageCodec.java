@@ -3,7 +3,7 @@ package dev.incumbent.core.codec;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.session.SessionId;
 
-/** The byte forms of what a client sends: a kind byte, then the fields. */
+/** Encodes client messages as a kind byte followed by the fields. */
 final class ClientMessageCodec {
   private static final int HELLO = 1;
   private static final int ATTACH = 2;

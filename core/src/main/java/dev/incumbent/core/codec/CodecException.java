@@ -1,11 +1,10 @@
 package dev.incumbent.core.codec;
 
 /**
- * Bytes that are not what their format says, or a value too large for it.
+ * Thrown when bytes do not match their format, or a value is too large for it.
  *
- * <p>Nothing was changed: whoever decodes has no value, whoever encodes has no bytes. The message
- * names the position and what would have been allowed there, never the bytes themselves, which may
- * be secret.
+ * <p>The operation produces no partial result. The message gives the position and what was expected
+ * there, but never the bytes, which may be secret.
  */
 public final class CodecException extends RuntimeException {
   private static final long serialVersionUID = 1L;

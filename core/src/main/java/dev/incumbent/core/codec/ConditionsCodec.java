@@ -2,7 +2,7 @@ package dev.incumbent.core.codec;
 
 import dev.incumbent.election.Conditions;
 
-/** The byte forms of what is shown of an election besides holder, queue and history. */
+/** Encodes the parts of an election's view other than the holder, the queue and the history. */
 public final class ConditionsCodec {
   private ConditionsCodec() {}
 

@@ -12,10 +12,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The byte forms of what sessions and observers are told: fields in the order of the record, after
- * a kind byte where there are kinds. A kind's number is never reused.
+ * Encodes the events for sessions and observers: a kind byte where there are several kinds, then
+ * the fields in record order. Kind numbers are never reused.
  *
- * <p>Errors: each read throws {@link CodecException} and nothing else.
+ * <p>Reads throw only {@link CodecException}.
  */
 public final class EventCodec {
   private static final int GRANTED = 1;

@@ -6,14 +6,14 @@ import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.session.SessionId;
 
 /**
- * The byte form of log entries: the format version, then the fields in the order of the record,
- * each command as a kind byte and its fields. A kind's number is never reused.
+ * Encodes log entries: the format version, then the fields in record order, with each command as a
+ * kind byte and its fields. Kind numbers are never reused.
  *
- * <p>A log outlives the program that wrote it. A kind may be added: an older program stops at its
- * first entry and names it. Any other change of this form is a new version. A node refuses a
- * version that it does not know, by name, rather than guess.
+ * <p>A log outlives the release that wrote it. A kind may be added; an older release stops at the
+ * first such entry and reports it. Any other change requires a new version. A node rejects an
+ * unknown version and names it in the error.
  *
- * <p>Errors: {@link #decode} throws {@link CodecException} and nothing else.
+ * <p>{@link #decode} throws only {@link CodecException}.
  */
 public final class LogEntryCodec {
   /** The version that this code writes and reads. */

@@ -8,10 +8,10 @@ import dev.incumbent.election.OperatorAct;
 import dev.incumbent.fencing.FencingToken;
 
 /**
- * The byte forms of operations and their results, shared by the log and the wire: a kind byte, then
- * the fields in the order of the record. A kind's number is never reused.
+ * Encodes operations and their results for both the log and the wire: a kind byte, then the fields
+ * in record order. Kind numbers are never reused.
  *
- * <p>Errors: each read throws {@link CodecException} and nothing else.
+ * <p>Reads throw only {@link CodecException}.
  */
 public final class OperationCodec {
   private static final int CAMPAIGN = 1;

@@ -2,7 +2,7 @@ package dev.incumbent.core.codec;
 
 import dev.incumbent.core.protocol.PeerMessage;
 
-/** The byte forms of what nodes tell each other: a kind byte, then the fields. */
+/** Encodes messages between nodes as a kind byte followed by the fields. */
 final class PeerMessageCodec {
   private static final int HELLO = 1;
   private static final int ATTACHMENTS = 2;

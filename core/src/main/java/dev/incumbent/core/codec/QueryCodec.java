@@ -7,7 +7,7 @@ import dev.incumbent.session.NodeView.Role;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The byte forms of queries and their answers: a kind byte, then the fields. */
+/** Encodes queries and their answers as a kind byte followed by the fields. */
 final class QueryCodec {
   private static final int ELECTION = 1;
   private static final int ELECTIONS = 2;

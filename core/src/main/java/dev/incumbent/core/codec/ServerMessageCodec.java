@@ -4,7 +4,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.session.SessionId;
 
-/** The byte forms of what a node sends to a client: a kind byte, then the fields. */
+/** Encodes messages from a node to a client as a kind byte followed by the fields. */
 final class ServerMessageCodec {
   private static final int WELCOME = 1;
   private static final int REFUSED = 2;

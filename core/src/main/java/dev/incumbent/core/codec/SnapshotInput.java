@@ -8,14 +8,14 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Reads the frame that {@link SnapshotOutput} wrote, and refuses what is not whole and unchanged.
+ * Reads the framing that {@link SnapshotOutput} wrote, and rejects incomplete or modified input.
  *
- * <p>What the records said counts only once {@link #next} has returned empty: before that a change
- * may not have been found out.
+ * <p>Trust the records only after {@link #next} has returned empty, because corruption may not be
+ * detected until then.
  *
- * <p>Threads: for one at a time. Errors: {@link CodecException} for what is not a snapshot, is of
- * an unknown format, truncated, changed, or followed by anything; {@link IOException} as the stream
- * throws it.
+ * <p>Not thread-safe. It throws {@link CodecException} if the input is not a snapshot, has an
+ * unknown format, is truncated or modified, or has trailing bytes. An {@link IOException} from the
+ * stream is passed on.
  */
 public final class SnapshotInput {
   private final CRC32C sum = new CRC32C();

@@ -7,8 +7,8 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedOutputStream;
 
 /**
- * Writes the frame of a snapshot: a head, records of any number, and a trailer by which a reader
- * finds out that it has all of them, unchanged.
+ * Writes the framing of a snapshot: a header, any number of records, and a trailer that lets a
+ * reader verify that the records are complete and unmodified.
  *
  * <pre>
  * head      4 bytes "INCS", 1 byte format version
@@ -16,7 +16,7 @@ import java.util.zip.CheckedOutputStream;
  * trailer   length 0; 8 bytes: the length of all before them; 4 bytes: CRC-32C of all before them
  * </pre>
  *
- * <p>Threads: for one at a time. Errors: {@link IOException} as the stream throws it.
+ * <p>Not thread-safe. An {@link IOException} from the stream is passed on.
  */
 public final class SnapshotOutput {
   static final byte[] MAGIC = "INCS".getBytes(StandardCharsets.US_ASCII);

@@ -14,10 +14,10 @@ import dev.incumbent.session.SessionId;
 import java.util.List;
 
 /**
- * The byte forms of the values that the log, the snapshots and the wire share. None carries a
- * version: the entry, snapshot or message around it does.
+ * Encodes the values that the log, snapshots and the wire protocol share. The values carry no
+ * version; the enclosing entry, snapshot or message does.
  *
- * <p>Errors: each read throws {@link CodecException} and nothing else.
+ * <p>Reads throw only {@link CodecException}.
  */
 public final class ValueCodec {
   private ValueCodec() {}

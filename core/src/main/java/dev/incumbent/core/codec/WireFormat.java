@@ -5,15 +5,14 @@ import dev.incumbent.core.protocol.PeerMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 
 /**
- * The byte form of every message between client and node, and between nodes: one byte of format
- * version, one byte of kind, then the fields in the order of the record.
+ * Encodes every message between a client and a node, or between nodes: a version byte, a kind byte,
+ * then the fields in record order.
  *
- * <p>What a node reads has at most 1 MiB a message. What it tells a client may be larger, since one
- * message tells all that a session holds. A kind's number is never reused; another order or meaning
- * of fields is another version, refused by name.
+ * <p>A node accepts messages of up to 1 MiB. Its messages to a client may be larger, because one
+ * message describes everything that a session holds. Kind numbers are never reused. Changing the
+ * order or meaning of fields requires a new version, and an unknown version is rejected by name.
  *
- * <p>Threads: safe for use by any thread. Errors: {@link CodecException} and nothing else, for any
- * bytes whatever.
+ * <p>Thread-safe. For any input, it throws only {@link CodecException}.
  */
 public final class WireFormat {
   /** The format version that this code reads and writes. */

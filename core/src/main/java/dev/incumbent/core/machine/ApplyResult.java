@@ -9,14 +9,14 @@ import dev.incumbent.session.SessionId;
 import java.util.List;
 
 /**
- * What applying one log entry did: the same on every node.
+ * The outcome of applying one log entry, which is the same on every node.
  *
- * @param results one a command, in order; {@code Done} for commands that answer nobody
- * @param sessionEvents what each session is told, in order, with the session's change number after
- *     it
- * @param electionEvents what observers are told, in order
- * @param endedSessions sessions that this entry ended, by close or expiry
- * @param delays those that began with this entry
+ * @param results one result per command, in order; {@code Done} for commands that have no caller
+ * @param sessionEvents the events for each session, in order, with the session's change number
+ *     after each
+ * @param electionEvents the events for observers, in order
+ * @param endedSessions the sessions that this entry closed or expired
+ * @param delays the delays that this entry started
  */
 public record ApplyResult(
     long term,

@@ -12,9 +12,9 @@ import java.io.InputStream;
 import java.util.Optional;
 
 /**
- * A copy of the whole replicated state, and where it is from.
+ * A copy of the entire replicated state, with its origin.
  *
- * @param state as it was
+ * @param state the state at the time of the backup
  */
 public record Backup(Origin origin, CoordinatorState state) {
   /** How far a restore raises each counter: more than was counted since the copy was made. */

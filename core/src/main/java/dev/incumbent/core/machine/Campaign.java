@@ -9,9 +9,10 @@ import dev.incumbent.session.SessionId;
 import java.util.List;
 
 /**
- * One campaign, from its application until it is cancelled or the leadership it led to ends.
+ * One campaign, from when it is applied until it is cancelled or its leadership ends.
  *
- * @param order the number of the campaign among all of the cluster: its age, and its identity
+ * @param order the campaign's cluster-wide sequence number, which gives both its age and its
+ *     identity
  */
 record Campaign(
     SessionId session,

@@ -14,7 +14,10 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** Who stands in an election: entering and leaving its queue, and who is wished to lead next. */
+/**
+ * The operations on an election's candidates: joining and leaving the queue, and naming a
+ * successor.
+ */
 final class CampaignOperations {
   private final StateTransaction draft;
   private final Leaderships leaderships;

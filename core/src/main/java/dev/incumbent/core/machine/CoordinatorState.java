@@ -20,10 +20,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicated state as of one log index. Successive states share what did not change, so that
- * keeping one for a read or a snapshot costs next to nothing.
+ * The replicated state at one log index. Successive states share unchanged structure, so keeping
+ * one for a read or a snapshot costs almost nothing.
  *
- * <p>Threads: immutable, safe for use by any thread.
+ * <p>Immutable and thread-safe.
  */
 public final class CoordinatorState implements StateView {
   private final StateConfig config;

@@ -10,17 +10,18 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Our coordinator's rules: what each command of the replicated log does to the state.
+ * The replicated state machine of the built-in cluster. It defines how each log command changes the
+ * state.
  *
- * <p>Guarantees: S-1, S-3 (for its own storage), S-5 as to releases, S-9, C-1 as to its history,
- * L-4 and L-5 as to whom it grants, lease rules 3 and 5, and the predecessors of <i>Promotion</i>.
- * The same entries give the same states on every node: nothing but the log is looked at, and no
- * decoded entry makes {@link #apply} throw.
+ * <p>Guarantees: S-1, S-3 (for its own key-value store), S-5 (for releases), S-9, C-1 (for its
+ * history), L-4 and L-5 (for the choice of the next leader), lease rules 3 and 5, and the
+ * predecessors required by <i>Promotion</i>. It is deterministic: the state depends only on the
+ * log, and no decoded entry makes {@link #apply} throw.
  *
- * <p>NOT guaranteed: anything that needs a clock. Who is silent or has overstayed is decided by the
- * session host, and reaches this class as a command.
+ * <p>Not guaranteed: anything that requires a clock. The session host decides which sessions and
+ * leaderships have timed out, and submits that as a command.
  *
- * <p>Threads: for one at a time; the states that it hands out are immutable.
+ * <p>Not thread-safe. The states that it returns are immutable.
  */
 public final class CoordinatorStateMachine {
   private CoordinatorState state;

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What happens when a {@link Delay} has passed.
+ * Applies the expiry of a {@link Delay}.
  *
- * <p>Guarantees: S-1 (a restored cluster grants nothing before its hold-off has passed; raises of
- * the floor are counted), and as lease rule 3: what was decided in another term does nothing.
+ * <p>Guarantees: S-1 (a restored cluster grants nothing until its hold-off has passed, and raises
+ * of the floor are counted). As in lease rule 3, an expiry decided in another term has no effect.
  */
 final class DelayExpiry {
   private final StateTransaction draft;

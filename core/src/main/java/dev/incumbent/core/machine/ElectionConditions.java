@@ -11,11 +11,12 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What else is kept of an election: what delays its next grant, what operators did to it.
+ * The remaining state of an election: what delays its next grant, and its operator actions.
  *
- * @param raises the tokens of the leaderships whose end raised the floor, while they count
- * @param notes newest first
- * @param lastRun the completed run that began last
+ * @param raises the tokens of the leaderships whose end raised the floor, for as long as they count
+ *     towards the limit
+ * @param notes the operator actions, newest first
+ * @param lastRun the completed run with the latest start time
  */
 record ElectionConditions(
     boolean paused,

@@ -13,13 +13,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * An election as the replicated state keeps it. It outlives its candidates, because its history and
- * its last token do.
+ * An election in the replicated state. It outlives its candidates, because its history and last
+ * token must be kept.
  *
- * @param history the newest end first
- * @param lastEnded the newest grant, if it has ended: see {@link #lastGrant}
- * @param deletedVersion the largest version that a deleted key of its had; a key made anew goes on
- *     from there, so that no compare-and-set meant for the deleted one succeeds on it
+ * @param history the ended leaderships, newest first
+ * @param lastEnded the latest grant, if it has ended; see {@link #lastGrant}
+ * @param deletedVersion the highest version of any of its deleted keys. A recreated key continues
+ *     from there, so that a compare-and-set intended for the deleted key cannot succeed on it
  */
 record ElectionRecord(
     ElectionName name,

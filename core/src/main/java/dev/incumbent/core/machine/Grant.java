@@ -15,9 +15,10 @@ import java.util.Optional;
 /**
  * A leadership that has not ended.
  *
- * @param fencesToClaim as told at the grant: the predecessors may be forgotten meanwhile
- * @param promoted the holder reported that it claimed every fence
- * @param handover the newest wish that it be handed over, and to whom
+ * @param fencesToClaim the fences as sent with the grant; kept because the predecessors may be
+ *     discarded later
+ * @param promoted whether the holder reported that it has claimed every fence
+ * @param handover the latest handover request, with its successor
  */
 record Grant(
     Campaign candidate,

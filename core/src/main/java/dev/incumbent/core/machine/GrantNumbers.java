@@ -5,9 +5,9 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 
 /**
- * What numbers a grant gets: the next token of the cluster's one counter (S-1), and a grant id that
- * is mixed from the log entry's random number, so that a history continued from an old copy makes
- * other ones.
+ * Assigns the numbers of a grant. The token is the next value of the cluster's single counter
+ * (S-1). The grant id is derived from the log entry's random number, so a history that continues
+ * from an old copy produces different ids.
  */
 record GrantNumbers(FencingToken token, GrantId grant) {
   /** The numbers of the grant after the one with {@code lastToken}, made by that log entry. */

@@ -9,14 +9,14 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Advisory data that the holder stores with each of its writes: named texts, such as the time of
- * the write. No guarantee depends on a hint.
+ * Advisory data that the holder stores with each write, as named strings such as the time of the
+ * write. No guarantee depends on a hint.
  *
- * <p>All hints are kept in one reply of the holder's session, under a number that no operation has.
- * Earlier versions preserve such a reply without understanding it. It must be a single reply, and
- * have the largest number: to shorten a record they acknowledge the older half of a session's
- * replies, which never ends for a number that is acknowledged already, and would silence the
- * session for a large one.
+ * <p>All hints are stored in one reply of the holder's session, under a number that no operation
+ * uses. Older releases preserve such a reply without interpreting it. It must be a single reply
+ * with the largest number, because they shorten a record by acknowledging the older half of a
+ * session's replies. That would loop forever on a number that is already acknowledged, and would
+ * silence the session if it acknowledged a large one.
  */
 final class HolderHints {
   static final long REPLY = Long.MAX_VALUE;

@@ -15,12 +15,13 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * What is asked of a leadership by its token: when it may happen, and which transition of {@link
- * Leaderships} it is.
+ * The operations that address a leadership by its token. This class checks their preconditions and
+ * selects the transition in {@link Leaderships}.
  *
- * <p>Guarantees: S-5 (each names its token and does nothing if another is current), lease rule 3
- * (the coordinator's own ends do nothing in an entry of another term). A release, a promotion
- * report and an abandonment are accepted from the session that holds the leadership only.
+ * <p>Guarantees: S-5 (each operation names its token and has no effect if another token is
+ * current), and lease rule 3 (an end decided by the coordinator has no effect in an entry of
+ * another term). Only the session that holds the leadership can release it, report its promotion or
+ * abandon it.
  */
 final class HolderOperations {
   private final StateTransaction draft;

@@ -14,14 +14,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The fenced key-value storage. All keys of an election are one scope, and the grant is the claim.
+ * The fenced key-value store. All keys of an election form one scope, and the grant acts as the
+ * claim.
  *
- * <p>Guarantees: S-3: a write takes effect only with the token and the grant id of the election's
- * newest grant, and only while that leadership lasts; check and effect are one command. A writer
- * above the newest grant is told to stop: the coordinator was put back from a copy. A withdrawn
- * leadership may write until its end: its work is draining.
+ * <p>Guarantees: S-3. A write takes effect only with the token and grant id of the election's
+ * latest grant, and only while that leadership lasts. The check and the effect are one command. A
+ * writer whose token is above the latest grant is told to stop, because the coordinator must have
+ * been rolled back. A withdrawn leadership may write until it ends, because its work is draining.
  *
- * <p>NOT guaranteed: that a key stays with its election once deleted: another may then make it.
+ * <p>Not guaranteed: that a deleted key stays with its election. Another election can then create
+ * it.
  */
 final class KeyValues {
   private final StateTransaction draft;

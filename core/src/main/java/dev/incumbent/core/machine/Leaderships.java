@@ -11,7 +11,7 @@ import dev.incumbent.fencing.FencingToken;
 import java.util.Optional;
 
 /**
- * All transitions of a leadership.
+ * All state transitions of a leadership.
  *
  * <pre>
  * from      on                                                    to         the session is told
@@ -34,15 +34,15 @@ import java.util.Optional;
  * granted   RaiseFloor                                            granted    Ended, Granted
  * </pre>
  *
- * <p>A withdrawn leadership may still be reported promoted: its claims are a fact. One that its
- * holder releases ends for the reason for which it was withdrawn.
+ * <p>A withdrawn leadership can still be reported as promoted, because its claims did happen. If
+ * its holder releases it, it ends with the reason for the withdrawal.
  *
- * <p>What keeps an election from being granted: an operator's pause; the hold-off of a restored
- * cluster; the lock delay of the last holder, if its end was not clean ({@link LeadershipEnd}).
+ * <p>A grant is blocked by an operator's pause, by the hold-off of a restored cluster, or by the
+ * last holder's lock delay after an unclean end ({@link LeadershipEnd}).
  *
- * <p>Guarantees: S-1 (the token is one more than the largest ever granted, for the whole cluster),
- * C-1 (one end in the history for each grant), lease rule 5 (each grant and end raises the change
- * number). When the tokens are used up nothing is granted any more.
+ * <p>Guarantees: S-1 (the token is one more than the largest ever granted in the cluster), C-1 (the
+ * history has one end for each grant), and lease rule 5 (each grant and each end increments the
+ * change number). Once the tokens are exhausted, nothing is granted.
  */
 final class Leaderships {
   private final StateTransaction draft;

@@ -23,9 +23,10 @@ import java.util.TreeSet;
 import java.util.stream.Collectors;
 
 /**
- * Bad input and bounds: the one place that refuses them, asked before the log and by {@code apply}.
+ * Validates operations against input rules and limits, both before they are logged and in {@code
+ * apply}.
  *
- * <p>An operation that was applied is not refused by what it has itself added when it is retried.
+ * <p>A retry of an applied operation is not rejected because of what the operation itself added.
  */
 final class OperationLimits {
   /** The most bytes of a stored value. */

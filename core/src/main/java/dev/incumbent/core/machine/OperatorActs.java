@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * What an operator does to an election. Each act that changes something leaves a note in the
- * election of who did it; one that was done before changes nothing and is answered alike.
+ * Applies operator actions to an election. Each action that changes something adds a note of who
+ * performed it. Repeating an action changes nothing and gets the same reply.
  *
- * <p>NOT guaranteed: that what an operator states (that a process is dead, that nothing can write
- * through a fence) is true. It is believed.
+ * <p>Not guaranteed: that an operator's assertion is true, such as that a process is dead or that
+ * nothing can write through a fence. Assertions are trusted.
  */
 final class OperatorActs {
   private static final int SHOWN_TOKENS = 16;

@@ -10,14 +10,14 @@ import java.util.TreeSet;
 
 /**
  * The leaderships of an election whose work may still be writing: the last one whose promotion was
- * reported and every later one, less those that ended cleanly. The next leader claims their fences,
- * too, and fences them by action.
+ * reported and every later one, except those that ended cleanly. The next leader claims their
+ * fences as well, and runs its fencing actions against them.
  *
- * <p>Bounded by {@link #MAX}: beyond it the oldest lose their names, but their fences are never
- * dropped.
+ * <p>At most {@link #MAX} are tracked individually. Beyond that, the oldest are merged, but their
+ * fences are never dropped.
  *
- * @param known oldest first
- * @param mergedFences the fences of those that are no longer known one by one, sorted
+ * @param known the individually tracked predecessors, oldest first
+ * @param mergedFences the fences of the merged predecessors, sorted
  */
 record Predecessors(List<Known> known, List<String> mergedFences) {
   /** The most that are known one by one. */

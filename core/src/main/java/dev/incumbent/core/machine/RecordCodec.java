@@ -13,8 +13,8 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 
 /**
- * The byte form of a record: its format's version, what its writers need to know of each other, and
- * the state in the format of {@link SnapshotCodec}.
+ * Encodes a record: the format version, the data that its writers share, and the state in the
+ * format of {@link SnapshotCodec}.
  */
 final class RecordCodec {
   /**

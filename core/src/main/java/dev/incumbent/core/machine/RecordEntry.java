@@ -10,15 +10,16 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * What one writer wants to make of a record, in one step.
+ * The change that one writer wants to apply to a record in a single step.
  *
- * @param randomHigh with {@code randomLow} it names the write, and makes the grant ids of it
- * @param floor every token that it grants is larger: the largest that the writer has seen (S-1)
- * @param mayGrant whether the writer's candidate may be granted the election if it is its turn
- * @param decided what the writer decided by its own clock, in the record's next term ({@link
- *     RecordState#nextTerm})
- * @param rejoins candidates of the writer's session that stand, and that the record lost
- * @param asked what the writer's session asks for: numbered operations, or its close
+ * @param randomHigh together with {@code randomLow}, identifies the write and seeds its grant ids
+ * @param floor the largest token that the writer has seen; every token granted is larger (S-1)
+ * @param mayGrant whether the writer's candidate may be elected if it is its turn
+ * @param decided the decisions that the writer made by its own clock, in the record's next term
+ *     ({@link RecordState#nextTerm})
+ * @param rejoins the campaigning candidates of the writer's session that are missing from the
+ *     record
+ * @param asked the requests of the writer's session: numbered operations, or its close
  */
 public record RecordEntry(
     Writer writer,

@@ -10,22 +10,21 @@ import java.util.Optional;
 import java.util.function.Function;
 
 /**
- * How long a record is, and what it forgets to fit the storage that it is in.
+ * Measures a record, and trims it to fit its store.
  *
- * <p>It forgets the oldest half of one kind after another, what is missed least first:
+ * <p>It drops the older half of one category after another, least important first:
  *
  * <ol>
- *   <li>events: an observer that has not heard of them is told to resync;
- *   <li>notes of operators, then ends of leaderships but the newest: they are for people;
- *   <li>sessions that stand nowhere, then answers but each session's newest, then names of writes
- *       but the last {@value #MARKS_KEPT}: a client whose answer was lost is told {@code
- *       OUTCOME_UNKNOWN};
- *   <li>names of predecessors but the newest: their fences are claimed all the same, but no fencing
- *       action is taken against them.
+ *   <li>Events. An observer that missed them gets a resync.
+ *   <li>Operator notes, then all ended leaderships except the latest. They are only for display.
+ *   <li>Sessions without a candidacy, then all replies except each session's latest, then all write
+ *       markers except the last {@value #MARKS_KEPT}. A client whose reply was lost gets {@code
+ *       OUTCOME_UNKNOWN}.
+ *   <li>The identities of all predecessors except the latest. Their fences are still claimed, but
+ *       no fencing action runs against them.
  * </ol>
  *
- * <p>Who stands and who leads, the last token and every fence that has to be claimed are never
- * forgotten.
+ * <p>The candidates, the leader, the last token and the fences to claim are never dropped.
  */
 final class RecordLength {
   /** As many as one process may have in doubt. */

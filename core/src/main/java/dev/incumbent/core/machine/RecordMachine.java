@@ -15,12 +15,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Applies entries to records: the state machine's rules, and those of a coordinator in which each
- * writer grants for itself.
+ * Applies entries to records. It adds to the state machine's rules those of a coordinator in which
+ * each writer grants leaderships to itself.
  *
- * <p>Guarantees: S-1 (a token is above the record's last one and the writer's floor; nothing here
- * lowers it), L-4 (a named successor is next, if it still stands). A writer's candidate is granted
- * the election by an entry only if it is the first whose turn it is.
+ * <p>Guarantees: S-1 (a token is above both the record's last token and the writer's floor, and is
+ * never lowered), and L-4 (a named successor is next if it is still a candidate). An entry elects
+ * the writer's candidate only if that candidate is first in turn.
  */
 final class RecordMachine {
   static final StateConfig CONFIG =

@@ -23,15 +23,14 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One election as a record of a storage keeps it: the state machine's own state, of this election
- * alone, and what its writers need to know of each other.
+ * One election as stored in a record: the state machine's state for that election alone, plus the
+ * data that its writers share.
  *
- * <p>Each write of a record is an entry in a term of its own, so that only the writer's session is
- * present in it (L-5): a writer grants the election to its own candidates, or to nobody. The index
- * of the writer's last entry is its session's <i>beat</i>: who holds the election renews by
- * writing.
+ * <p>Each write is an entry in a new term, so only the writer's session is present in it (L-5). A
+ * writer can therefore elect only its own candidates. The index of a writer's last entry is its
+ * session's heartbeat, called the <i>beat</i>: the leader renews by writing.
  *
- * <p>Threads: immutable, safe for use by any thread.
+ * <p>Immutable and thread-safe.
  */
 public final class RecordState {
   /** The longest time to live of a session that writes. */

@@ -5,7 +5,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import java.util.Optional;
 
-/** How the state machine says no. */
+/** Builds the failure results of the state machine. */
 final class RefusedResults {
   private static final int SHOWN_CHARACTERS = 64;
 

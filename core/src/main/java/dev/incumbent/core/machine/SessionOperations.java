@@ -14,14 +14,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The life of a session, and that each of its operations takes effect once.
+ * Applies the lifecycle of a session, and ensures that each of its operations takes effect once.
  *
- * <p>Guarantees: S-9 (a sequence number that was applied answers as it did; one whose answer is
- * gone is {@code OUTCOME_UNKNOWN}), lease rule 3 (an expiry does nothing in an entry of another
- * term), L-5 (presence is logged, and only what is logged counts).
+ * <p>Guarantees: S-9 (an applied sequence number gets its original reply, or {@code
+ * OUTCOME_UNKNOWN} if that reply was discarded), lease rule 3 (an expiry has no effect in an entry
+ * of another term), and L-5 (only logged presence counts).
  *
- * <p>NOT guaranteed: anything about a session id used again after its session ended. It is a new
- * session, which knows nothing of the old one; clients draw a new id.
+ * <p>Not guaranteed: anything about a session id that is reused after its session ended. That
+ * creates an unrelated session, so clients generate a new id.
  */
 final class SessionOperations {
   private final StateTransaction draft;

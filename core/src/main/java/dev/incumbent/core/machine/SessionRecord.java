@@ -5,15 +5,15 @@ import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.session.SessionId;
 
 /**
- * A session as the replicated state keeps it.
+ * A session in the replicated state.
  *
- * @param change how many events it was told
- * @param presentTerm the newest term in which it opened or was logged as present
- * @param acknowledged the client has seen every answer up to this number
- * @param replies the answers that it may not have seen, by sequence
- * @param candidacies where it waits or holds; a standing at most once
- * @param reads the newest format of a record that its program can read ({@link
- *     RecordState#FORMAT}); the first unless it says another
+ * @param change the number of events sent to it
+ * @param presentTerm the latest term in which it opened or was logged as present
+ * @param acknowledged the number up to which the client has seen every reply
+ * @param replies the replies that the client may not have seen, by sequence number
+ * @param candidacies the elections in which it waits or leads; each candidacy appears at most once
+ * @param reads the newest record format that its client can read ({@link RecordState#FORMAT}); the
+ *     first format unless it declares another
  */
 record SessionRecord(
     SessionId id,

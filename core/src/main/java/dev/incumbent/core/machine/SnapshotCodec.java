@@ -22,16 +22,16 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The byte form of the whole replicated state, which belongs to no cluster, and of backups, which
- * say in their head where they are from.
+ * Encodes the entire replicated state. A snapshot does not name its cluster; a backup records its
+ * origin in the header.
  *
- * <p>In the frame of {@link SnapshotOutput}, each record begins with its kind: the head first, then
- * the sessions, then each election followed by the candidates that wait in it in queue order and by
- * its predecessors oldest first, then the keys; each in order. Equal states have equal bytes.
+ * <p>Within the framing of {@link SnapshotOutput}, each record starts with its kind. The header
+ * comes first, then the sessions, then the elections, then the keys, each sorted. An election is
+ * followed by its waiting candidates in queue order and by its predecessors, oldest first. Equal
+ * states have equal bytes.
  *
- * <p>Threads: any; the state is immutable. Errors: {@link CodecException} for bytes that are not a
- * whole, unchanged snapshot of format {@link #VERSION} ("snapshot format 9 is unknown: this node
- * reads 1"); {@link IOException} as the stream throws it.
+ * <p>Thread-safe. It throws {@link CodecException} for input that is not a complete, unmodified
+ * snapshot of format {@link #VERSION}. An {@link IOException} from the stream is passed on.
  */
 public final class SnapshotCodec {
   /** The version that this code writes and reads. */

@@ -4,12 +4,12 @@ import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 
 /**
- * What every node of a cluster must have set alike, because the state depends on it: immutable,
- * validated when made.
+ * The settings that must be the same on every node, because the state depends on them. Immutable,
+ * and validated on construction.
  *
- * @param historyKept how many ended leaderships are kept an election; 0 to 1,000, default 16
- * @param maxTtl the longest time to live that a session is granted; 500 ms to 1 h, default 60 s
- * @param bounds how much of everything there may be
+ * @param historyKept how many ended leaderships are kept per election; 0 to 1,000, default 16
+ * @param maxTtl the maximum time to live of a session; 500 ms to 1 h, default 60 s
+ * @param bounds the limits on the size of the state
  */
 public record StateConfig(int historyKept, Duration maxTtl, Bounds bounds) {
   /** The most ended leaderships that can be kept an election. */

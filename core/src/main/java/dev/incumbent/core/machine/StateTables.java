@@ -7,11 +7,10 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * All that the replicated state holds, by key.
+ * The tables of the replicated state.
  *
- * @param withdrawn the elections whose current leadership is withdrawn: an index of {@code
- *     elections}
- * @param notable those with something in their upkeep that is counted or to be known: another index
+ * @param withdrawn an index of the {@code elections} whose current leadership is withdrawn
+ * @param notable an index of the elections that have a running delay or a condition to report
  */
 record StateTables(
     PersistentMap<SessionId, SessionRecord> sessions,

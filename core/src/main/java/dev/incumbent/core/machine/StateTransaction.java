@@ -15,9 +15,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The state while one log entry is applied to it, and what that told whom.
+ * The working state while one log entry is applied, together with the events that it produces.
  *
- * <p>The only mutable part of the state machine; it lives as long as one {@code apply}.
+ * <p>This is the only mutable part of the state machine. It lives for one call of {@code apply}.
  */
 final class StateTransaction {
   private final StateConfig config;

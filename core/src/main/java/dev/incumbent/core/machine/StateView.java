@@ -17,8 +17,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The replicated state as of one log index: immutable, so that reads, snapshots and the session
- * host use it while commands go on.
+ * The replicated state at one log index. It is immutable, so reads, snapshots and the session host
+ * can use it while further commands are applied.
  */
 public interface StateView {
   /** The log index as of which it is. */

@@ -12,14 +12,16 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * The floor of the tokens: raising the coordinator's counter above what a storage has seen (S-1).
+ * Raises the token floor, which moves the coordinator's counter above a token that a fence has
+ * already seen (S-1).
  *
- * <p>A holder raises it by at most {@link #MAX_RAISE} and {@link #MAX_RAISES} times an hour an
- * election: a raise counts until its {@link Delay} of one hour has passed, which no change of Raft
- * leaders shortens. What is over the bounds is {@code REJECTED}, before the log: an operator looks
- * whether two clusters share one id, and raises the floor by a command, which has no such bounds.
+ * <p>A holder can raise it by at most {@link #MAX_RAISE}, and {@link #MAX_RAISES} times per hour
+ * and election. A raise counts until its one-hour {@link Delay} has passed, which a change of Raft
+ * leader never shortens. A raise beyond these limits is {@code REJECTED} before it is logged. An
+ * operator should then check whether two clusters share one id, and raise the floor with a command,
+ * which has no such limits.
  *
- * <p>Neither uses up more than half of the tokens that are left, unless an operator forces it.
+ * <p>No raise uses up more than half of the remaining tokens, unless an operator forces it.
  */
 final class TokenFloor {
   /** How far one raise goes at most. */

@@ -1,4 +1,7 @@
-/** Our own coordinator's replicated state machine, and the one of a single election's record. */
+/**
+ * The replicated state machine of the built-in cluster, and its variant for the record of a single
+ * election.
+ */
 @NullMarked
 package dev.incumbent.core.machine;
 

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Each session's newest attachment at this node.
+ * Tracks each session's latest attachment at this node.
  *
  * <pre>
  * attachment   event                                     next
@@ -19,9 +19,10 @@ import java.util.OptionalLong;
  * not open     its session is not in the state           -
  * </pre>
  *
- * <p>It is the session's <em>main</em> attachment from the moment at which this node, leading, told
- * it the session's whole state, until that term ends: events and acknowledgements go out on no
- * other, so that each follows every event before it (lease rule 5).
+ * <p>An attachment becomes the session's <em>main</em> attachment when this node, as the leader,
+ * has sent it the session's full state. It stays so until the term ends. Events and
+ * acknowledgements are sent only on the main attachment, so each one arrives after all earlier
+ * events (lease rule 5).
  */
 final class Attachments {
   private static final class Row {

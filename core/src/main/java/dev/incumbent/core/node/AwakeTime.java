@@ -3,8 +3,8 @@ package dev.incumbent.core.node;
 import java.util.OptionalLong;
 
 /**
- * The time in which this node ran and had read what had arrived: nobody's silence counts by any
- * other.
+ * Measures the time during which this node was running and had read its input. A client's silence
+ * is measured only in this time.
  *
  * <pre>
  * it stands still                             because
@@ -13,10 +13,11 @@ import java.util.OptionalLong;
  * message of any client until the next        perhaps nothing that arrives is read
  * </pre>
  *
- * <p>So a node that hears no client at all suspects none: the silence of an only session is left to
- * its time to live.
+ * <p>A node that hears from no client at all therefore suspects none, and the silence of a sole
+ * session is left to its time to live.
  *
- * <p>Time: nanoseconds; the clock's go in, own time comes out, counted from {@link #begin}.
+ * <p>Inputs are clock readings in nanoseconds. Outputs are nanoseconds of awake time since {@link
+ * #begin}.
  */
 final class AwakeTime {
   static final long TICK_NANOS = 50_000_000;

@@ -11,8 +11,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Backups under way: of the state as it was when each began, a piece at a time, and none while what
- * was sent on the stream piles up. At most {@value #MAX_UNDER_WAY} at once.
+ * Streams the backups in progress, at most {@value #MAX_UNDER_WAY} at a time. Each contains the
+ * state as of its start, and is sent in chunks, pausing while its stream is congested.
  */
 final class BackupStreams {
   static final int MAX_UNDER_WAY = 2;

@@ -8,12 +8,13 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * One client's message on one stream. Each case returns why the stream is refused, if it is.
+ * Handles one message from a client's stream. Each case returns the reason to reject the stream, if
+ * there is one.
  *
- * <p>Where a message about a session goes: refused if the stream carries another session; dropped
- * if a newer attachment has superseded this one; at a leader on the session's main attachment to
- * the role that it concerns; anywhere else the client is told who leads (and, of a change that it
- * asked for, that this attempt was not submitted).
+ * <p>A message about a session is rejected if the stream belongs to another session, and dropped if
+ * a newer attachment has superseded this one. On the session's main attachment at the leader, it
+ * goes to the responsible role. Anywhere else, the client is told which node leads and, for a
+ * change, that this attempt was not submitted.
  */
 final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure>> {
   /** Where a message about a session arrived. */

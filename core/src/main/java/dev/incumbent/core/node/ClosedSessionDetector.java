@@ -14,15 +14,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Ends {@code ON_SUSPICION} leaderships at once when the client's side has closed their session's
- * attachments: never the session, and never another leadership.
+ * Ends a session's {@code ON_SUSPICION} leaderships immediately when the client's side has closed
+ * the session's attachments. It never ends the session or its other leaderships.
  *
- * <p>A session counts as closed when
+ * <p>A session counts as closed when all of the following hold:
  *
  * <ul>
- *   <li>at no node that is heard is its newest attachment there open,
- *   <li>at a majority of the members, all heard, it is closed, and
- *   <li>the newest of all its attachments that are known is among those closed.
+ *   <li>No live node has an open latest attachment of it.
+ *   <li>Its attachment is closed at a majority of the members, all of them live.
+ *   <li>Its newest known attachment is among the closed ones.
  * </ul>
  *
  * <pre>

@@ -5,9 +5,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeSet;
 
-/**
- * Points in time on the host's clock, at most one a key, the earliest first; ties in order of key.
- */
+/** Deadlines on the host's clock, at most one per key. They are ordered by time, then by key. */
 final class Deadlines<K extends Comparable<K>> {
   /** When a key is due, and where it stands in the order until somebody looks there. */
   private static final class At<K> {

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The delays that the state waits for, as the leader of one term counts them: each in full from the
- * moment at which its beginning was applied here, or from ready in a later term. So none is ever
- * shorter than it says (S-1: the hold-off after a restore; the raises of a floor that count; lock
- * delays).
+ * The current leader's timers for the delays that the state is waiting for. Each runs in full from
+ * when its start was applied on this node, or from when this node became ready in a later term. A
+ * delay is therefore never shortened (S-1: the hold-off after a restore, the counted raises of a
+ * floor, and lock delays).
  *
  * <pre>
  * delay      event                            next       what follows
@@ -21,8 +21,8 @@ import java.util.OptionalLong;
  * any        the term ended                   -          -
  * </pre>
  *
- * <p>One that the state no longer waits for is counted to its end, and its {@code Elapsed} does
- * nothing. Bounds: one lock delay and {@code 3} raises an election, and one hold-off.
+ * <p>A timer that the state no longer waits for still runs out, and its {@code Elapsed} has no
+ * effect. There are at most one lock delay and three raises per election, and one hold-off.
  */
 final class DelayTimers {
   private static final long NANOS_PER_MILLI = 1_000_000;

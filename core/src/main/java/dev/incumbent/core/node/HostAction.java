@@ -5,7 +5,8 @@ import dev.incumbent.core.protocol.PeerMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 
 /**
- * What the session host wants done, in this order. The host around it obeys and decides nothing.
+ * An action that the session host requests. The surrounding host performs the actions in order and
+ * makes no decisions.
  */
 public sealed interface HostAction {
   /** One method for each kind of action, so that none is forgotten. */

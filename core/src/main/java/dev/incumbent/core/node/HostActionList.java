@@ -5,7 +5,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** Collects what one event makes the host want, in order. */
+/** Collects, in order, the actions that result from one event. */
 final class HostActionList {
   private List<HostAction> actions = new ArrayList<>();
 

@@ -9,11 +9,11 @@ import dev.incumbent.time.WallClock;
 import java.util.Iterator;
 
 /**
- * What a session host is told once.
+ * The fixed configuration of a session host.
  *
  * @param node this node's id
- * @param cluster the cluster's id, which a client that has met it before must name
- * @param formatVersion the one version of the wire format that this node speaks
+ * @param cluster the cluster id, which a returning client must present
+ * @param formatVersion the only version of the wire format that this node supports
  */
 public record HostConfig(String node, String cluster, int formatVersion, HostLimits limits) {
   /**

@@ -7,7 +7,10 @@ import dev.incumbent.core.protocol.PeerMessage;
 import java.util.List;
 import java.util.Optional;
 
-/** What happens to a node, as its session host is told: one event at a time, with the time. */
+/**
+ * An input to a node's session host. Events are delivered one at a time, each with the current
+ * time.
+ */
 public sealed interface HostEvent {
   /** One method for each kind of event, so that none is forgotten. */
   interface Cases {

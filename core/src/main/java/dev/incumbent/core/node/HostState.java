@@ -6,8 +6,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a node knows of the world, which every role looks at: the time, the applied state, who
- * leads, and whether a majority answers.
+ * The node state that all roles share: the time, the applied state, the current leader, and whether
+ * a majority is responding.
  *
  * <pre>
  * this node   event                                            next

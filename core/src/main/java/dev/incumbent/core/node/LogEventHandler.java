@@ -21,10 +21,10 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * What the log tells: terms begin and end, entries are applied or fail.
+ * Handles events from the log: the start and end of terms, and applied or failed entries.
  *
- * <p>What follows an applied entry goes out in this order, which lease rule 5 needs: answers,
- * events, ends of sessions, acknowledgements.
+ * <p>The output for an applied entry is sent in the order that lease rule 5 requires: replies,
+ * events, session ends, acknowledgements.
  */
 final class LogEventHandler {
   private final HostRoles roles;

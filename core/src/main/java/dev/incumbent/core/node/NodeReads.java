@@ -12,8 +12,9 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Reads (S-10): stale ones at once and with their age, linearizable ones from the leader's state
- * once it is confirmed that it led after the read arrived.
+ * Serves reads (S-10). A stale read is answered immediately, with its age. A linearizable read is
+ * answered from the leader's state, once the node has confirmed that it was still the leader after
+ * the read arrived.
  *
  * <pre>
  * read            at                            answer

@@ -7,8 +7,8 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Which nodes the leader hears: itself always, and those that are connected, have told all their
- * attachments, and gave a sign of life within the last three seconds.
+ * Tracks which nodes the leader considers live ("heard"): itself, and every node that is connected,
+ * has reported all its attachments, and has sent a heartbeat in the last three seconds.
  *
  * <pre>
  * node         event                                       next

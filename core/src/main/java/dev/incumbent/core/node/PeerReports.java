@@ -7,9 +7,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What this node, following, tells the leader: its attachments in full to each new leader and after
- * each new connection, every change of them from then on, and a probe every second (the first one
- * right after the full telling, which it thereby ends).
+ * Sends a follower's reports to the leader. It sends all attachments to each new leader and after
+ * each reconnection, then every change to them, and a probe every second. The first probe follows
+ * the full report and marks its end.
  *
  * <pre>
  * told         event                                     next         sent

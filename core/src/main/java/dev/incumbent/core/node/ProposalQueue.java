@@ -22,13 +22,14 @@ import java.util.TreeMap;
 import java.util.stream.Stream;
 
 /**
- * The way into the log: commands in batches, and confirmations of leadership (lease rule 1).
+ * Batches commands into log entries, and confirms leadership (lease rule 1).
  *
- * <p>An entry is submitted at once while fewer than the bound are in flight; above it commands are
- * collected. A command that nobody waits for goes with the next one, and alone after {@value
- * #PATIENCE_MILLIS} ms. Whatever waits for a confirmation is bound to the next entry submitted; if
- * there is no command, one is submitted for it: at once for reads and probes, for renewals when the
- * oldest has waited its time, or many wait.
+ * <p>An entry is submitted immediately while the number in flight is below the limit; otherwise
+ * commands accumulate. A command that has no waiter goes with the next entry, or alone after
+ * {@value #PATIENCE_MILLIS} ms. Anything that waits for a confirmation is bound to the next entry
+ * submitted. If there is no command, an entry is submitted just for the confirmation: immediately
+ * for reads and probes, and for renewals when the oldest has waited long enough or many are
+ * waiting.
  *
  * <pre>
  * entry       event                                    its commands        its waiters
@@ -40,8 +41,8 @@ import java.util.stream.Stream;
  * in flight   leadership lost                          remembered          dropped
  * </pre>
  *
- * <p>After a failure nothing is submitted for {@value #PAUSE_MILLIS} ms, so that a log that takes
- * nothing is not asked in a loop.
+ * <p>After a failure, nothing is submitted for {@value #PAUSE_MILLIS} ms, to avoid a busy loop on a
+ * log that rejects entries.
  */
 final class ProposalQueue {
   static final long PAUSE_MILLIS = 20;

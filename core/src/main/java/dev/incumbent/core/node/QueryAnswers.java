@@ -11,9 +11,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Answers queries from the applied state, whatever it is worth: {@link NodeReads} knows.
+ * Answers queries from the applied state. {@link NodeReads} determines how current that state is.
  *
- * <p>Answers: empty for a backup, which is not answered in one message.
+ * <p>The result is empty for a backup, which does not fit in one message.
  */
 final class QueryAnswers implements Query.Cases<Optional<Answer>> {
   private final HostState situation;

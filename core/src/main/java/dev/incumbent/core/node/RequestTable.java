@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The sessions' requests between their arrival and their answer (S-9).
+ * Tracks the sessions' requests from their arrival until their reply (S-9).
  *
  * <pre>
  * request      event                                     next         sent
@@ -33,8 +33,8 @@ import java.util.TreeMap;
  * any          its session ended, or left this node      -            -
  * </pre>
  *
- * <p>A refusal is about one attempt. A number that the state has an answer for is never refused as
- * bad input: the answer is sent.
+ * <p>A rejection applies to one attempt only. A request number that has a stored reply is never
+ * rejected as invalid; the stored reply is sent instead.
  */
 final class RequestTable {
   /** Under way in the term with this number, or of unknown outcome. */

@@ -6,25 +6,25 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Decides what a node does between its clients' streams, its peers, the replicated log and the
- * clock, without doing it.
+ * The pure decision logic of a node. It takes events from client streams, peers, the replicated log
+ * and the clock, and returns actions without performing them.
  *
- * <p>Guarantees: on the leader, lease rules 1 to 5 ({@link SessionLeases}, {@link ProposalQueue},
- * {@link WithdrawalTimers}, {@link LogEventHandler}); that answers follow only what was applied
- * (S-8) and that a request is attributed to its answer (S-9, {@link RequestTable}); on every node,
- * that reads say how current they are (S-10, {@link NodeReads}, {@link StateAge}) and that
- * observers miss nothing unnoticed (I13, {@link Subscription}). Suspicion ends {@code ON_SUSPICION}
- * leaderships before their lease: by closing at once ({@link ClosedSessionDetector}), by silence
- * soon ({@link SilentSessionDetector}).
+ * <p>Guarantees on the leader: lease rules 1 to 5 ({@link SessionLeases}, {@link ProposalQueue},
+ * {@link WithdrawalTimers}, {@link LogEventHandler}); replies reflect only applied entries (S-8);
+ * and each reply is matched to its request (S-9, {@link RequestTable}). On every node, reads report
+ * how current they are (S-10, {@link NodeReads}, {@link StateAge}), and observers miss no event
+ * without being notified (I13, {@link Subscription}). {@code ON_SUSPICION} leaderships end before
+ * their lease expires: immediately when connections close ({@link ClosedSessionDetector}), and soon
+ * after a client falls silent ({@link SilentSessionDetector}).
  *
- * <p>NOT guaranteed: that a decision is carried out. What is sent may be lost with its stream, and
- * what is submitted may never be applied; the transition tables of the roles say what follows.
+ * <p>Not guaranteed: that an action succeeds. A message can be lost with its stream, and a
+ * submitted entry may never be applied. The roles' transition tables cover these cases.
  *
- * <p>Threads: one at a time; nothing blocks. Soft state only: after a restart it is built anew from
- * the applied state and from what clients and peers tell.
+ * <p>Not thread-safe, and never blocks. All its state is soft: after a restart, it is rebuilt from
+ * the applied state and from the reports of clients and peers.
  *
- * <p>Time: nanoseconds of one monotonic clock, given with each event, never going back. Given the
- * same events, times and random numbers it decides the same.
+ * <p>Each event carries the time in nanoseconds of one monotonic clock. The same events, times and
+ * random numbers produce the same decisions.
  */
 public final class SessionHost {
   private final HostRoles roles;

@@ -12,7 +12,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * The leases of all sessions, as the leader of one term counts them: lease rules 1 to 4.
+ * The current leader's timers for the leases of all sessions (lease rules 1 to 4).
  *
  * <pre>
  * lease      event                                   next       what follows
@@ -28,9 +28,9 @@ import java.util.OptionalLong;
  * any        the term ended                          -          -
  * </pre>
  *
- * <p>A lease runs for a full TTL from the last renewal that <em>arrived</em>, acknowledged or not:
- * that is never sooner than the contract's "last renewal that it acknowledged", and a log that is
- * slow to confirm does not make a live session look silent.
+ * <p>A lease runs for a full TTL from the last renewal that <em>arrived</em>, whether or not it was
+ * acknowledged. It therefore never expires earlier than the specification requires, and a slow log
+ * does not make a live session look silent.
  */
 final class SessionLeases {
   private static final long NANOS_PER_MILLI = 1_000_000;

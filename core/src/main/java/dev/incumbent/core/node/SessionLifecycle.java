@@ -12,7 +12,7 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * How sessions attach, open and close at the leader.
+ * Attaches, opens and closes sessions at the leader.
  *
  * <pre>
  * session     event                                 next        sent
@@ -30,13 +30,13 @@ import java.util.TreeSet;
  * any         its end is applied                    -           SessionGone, after every event
  * </pre>
  *
- * <p>{@code SessionState} waits for no confirmation of leadership. A leader that was deposed
- * without knowing may show an old state, and that does no harm: only acknowledgements move a
- * client's deadline, and those are confirmed; a candidacy not shown campaigns once more, is refused
- * because it stands, and asks again; a leadership shown that has ended meanwhile is valid at most
- * until that deadline, for which the new leader waits (rules 2 and 5); and a client that has
- * processed a later change than the state knows is not told that state, because it shows that this
- * leader is behind.
+ * <p>{@code SessionState} is sent without confirming leadership, so a deposed leader may send an
+ * outdated state. This is harmless. Only acknowledgements move a client's deadline, and those are
+ * confirmed. A candidacy that is missing from the state campaigns again, is rejected as a
+ * duplicate, and asks again. A leadership that is shown but has since ended is valid at most until
+ * that deadline, which the new leader waits for (lease rules 2 and 5). A client that has processed
+ * a later change than the state contains is not sent that state, because this proves that the
+ * leader is out of date.
  */
 final class SessionLifecycle {
   private record Opening(long renewal, long term) {}

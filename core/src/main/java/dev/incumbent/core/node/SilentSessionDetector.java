@@ -17,9 +17,10 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Ends the {@code ON_SUSPICION} leaderships of a session whose silence is suspicious, one by one:
- * never the session, and never another leadership. Each session's renewals are counted from the
- * moment at which this node leads; {@link RenewalArrivals} judges them, by {@link AwakeTime}.
+ * Ends, one by one, the {@code ON_SUSPICION} leaderships of a session that has been suspiciously
+ * silent. It never ends the session or its other leaderships. Each session's renewals are recorded
+ * from when this node becomes the leader, and {@link RenewalArrivals} evaluates them in {@link
+ * AwakeTime}.
  *
  * <pre>
  * session   event                                                    next      what follows
@@ -32,8 +33,8 @@ import java.util.TreeSet;
  * any       the session ended, or the term did                       -
  * </pre>
  *
- * <p>Judged at a tick only, never between: at a tick everything was read that had reached the node
- * by the tick's time.
+ * <p>Silence is evaluated only at a tick, because by then everything that reached the node before
+ * the tick has been read.
  */
 final class SilentSessionDetector {
   /** A tick that is later than this is counted as late. */

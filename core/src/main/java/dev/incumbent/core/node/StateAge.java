@@ -4,12 +4,13 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * How old this node's state can be (S-10), on its own clock: counted from the <em>sending</em> of
- * the newest request by which the leader confirmed itself, once everything confirmed by then is
- * applied here. A leader's own request is an entry of its own, a follower's is a probe.
+ * Computes an upper bound on the age of this node's state (S-10), on its own clock. The age counts
+ * from the <em>sending</em> of the latest request that confirmed the leader, once everything
+ * confirmed up to then has been applied here. For a leader, that request is its own log entry; for
+ * a follower, it is a probe.
  *
- * <p>Bounds: {@value #MAX_OUTSTANDING} probes without an answer (the oldest are forgotten), and as
- * many answers that this node has yet to catch up with (the newest are).
+ * <p>It tracks at most {@value #MAX_OUTSTANDING} unanswered probes (dropping the oldest), and as
+ * many replies that this node has not caught up with (dropping the newest).
  */
 final class StateAge {
   static final int MAX_OUTSTANDING = 64;

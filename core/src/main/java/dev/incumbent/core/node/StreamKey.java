@@ -2,7 +2,7 @@ package dev.incumbent.core.node;
 
 import java.util.Comparator;
 
-/** A client's number on one of its streams: of a read, or of a subscription. */
+/** Identifies a read or a subscription by its stream and the client's number for it. */
 record StreamKey(long stream, long id) implements Comparable<StreamKey> {
   private static final Comparator<StreamKey> ORDER =
       Comparator.comparingLong(StreamKey::stream).thenComparingLong(StreamKey::id);

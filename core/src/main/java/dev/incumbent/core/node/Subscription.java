@@ -13,7 +13,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * One observer's subscription (I13: events in order without a gap, or told to resync).
+ * One observer's subscription. It delivers events in order and without gaps, or a resync (I13).
  *
  * <pre>
  * phase     event                                        next       sent

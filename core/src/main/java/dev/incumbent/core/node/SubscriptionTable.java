@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** All subscriptions at this node, and which events concern which. */
+/** Holds all subscriptions at this node, and routes events to them. */
 final class SubscriptionTable {
   private static final long NOTHING_SEEN = 0;
 

@@ -9,7 +9,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.NoSuchElementException;
 
-/** Goes through the elections of one state in order of name, a few at a time. */
+/** Iterates over the elections of one state in order of name, one page at a time. */
 final class ViewPages implements Iterator<ElectionView> {
   /** A message is filled up to here; one view more may exceed it. */
   static final int PIECE_BYTES = 256 * 1024;

@@ -9,9 +9,9 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * Withdrawn leaderships, as the leader of one term counts them: lease rule 5. Unless its holder
- * releases it, each is ended a full TTL after its withdrawal was applied here, counted anew from
- * ready by each new leader.
+ * The current leader's timers for withdrawn leaderships (lease rule 5). Unless its holder releases
+ * it first, each one is ended a full TTL after its withdrawal was applied on this node. A new
+ * leader restarts the timer when it becomes ready.
  *
  * <pre>
  * leadership   event                               next       what follows

@@ -1,6 +1,5 @@
 /**
- * The session host: what a node decides between its streams, its log and its clock, without doing
- * it.
+ * The session host: the pure logic that turns a node's stream, log and clock events into actions.
  */
 @NullMarked
 package dev.incumbent.core.node;

@@ -6,10 +6,10 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 
 /**
- * One command of the replicated log. A log entry carries a batch of them ({@link LogEntry}).
+ * One command of the replicated log. A {@link LogEntry} carries a batch of commands.
  *
- * <p>Commands that the coordinator itself decides name the Raft term in which that was decided, and
- * do nothing in an entry of another term (lease rule 3).
+ * <p>A command that the coordinator itself issues names the Raft term in which it was decided, and
+ * has no effect in an entry of another term (lease rule 3).
  */
 public sealed interface Command {
   /** One method for each kind of command, so that none is forgotten. */

@@ -5,14 +5,15 @@ import java.util.Comparator;
 import java.util.Optional;
 
 /**
- * A time that has to pass before something is allowed again. The state says only that it has not
- * passed: the Raft leader counts it on its own monotonic clock, from the moment at which it applied
- * its beginning, anew and in full from ready in each later term, and says by {@link
- * Command.Elapsed} that it has passed. So it is never shorter than it says, whatever happens to the
- * coordinator meanwhile, and {@code apply} reads no clock.
+ * A period that must pass before something is allowed again. The state records only that it is
+ * still running. The Raft leader times it on its own monotonic clock from when it applied the
+ * start, restarts it in full on becoming ready in each later term, and logs {@link Command.Elapsed}
+ * when it has passed. A delay is therefore never shortened, whatever happens to the coordinator,
+ * and {@code apply} reads no clock.
  *
- * @param election whose it is; empty for a hold-off, which is the cluster's
- * @param token of the leadership whose end began it; 0 for a hold-off
+ * @param election the election that it belongs to; empty for a hold-off, which applies to the whole
+ *     cluster
+ * @param token the token of the leadership whose end started it; 0 for a hold-off
  */
 public record Delay(Kind kind, Optional<ElectionName> election, long token)
     implements Comparable<Delay> {

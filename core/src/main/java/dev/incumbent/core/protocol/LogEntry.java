@@ -3,13 +3,14 @@ package dev.incumbent.core.protocol;
 import java.util.List;
 
 /**
- * One entry of the replicated log: a batch of commands applied one after the other, all or none.
+ * One entry of the replicated log: a batch of commands that are applied in order and atomically.
  *
- * <p>The two random numbers are drawn by the leader that submits it. They name the entry (a node
- * recognises its own by them) and are the only source of randomness of the state machine: grant ids
- * are made from them, so that a history continued from an old copy makes other grant ids (S-1).
+ * <p>The submitting leader generates the two random numbers. They identify the entry, so that a
+ * node can recognize its own, and are the state machine's only source of randomness. Grant ids are
+ * derived from them, so a history that continues from an old copy produces different grant ids
+ * (S-1).
  *
- * @param submittedAtMillis the leader's wall clock, for people only: nothing is decided by it
+ * @param submittedAtMillis the leader's wall-clock time; for display only, never for decisions
  */
 public record LogEntry(
     long randomHigh, long randomLow, long submittedAtMillis, List<Command> commands) {

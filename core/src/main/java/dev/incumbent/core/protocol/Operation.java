@@ -14,11 +14,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What a session asks the coordinator to change. Each is applied once however often its session
- * retries it (S-9), because it travels in a {@link Command.Sequenced}.
+ * A change that a session requests from the coordinator. It is sent in a {@link Command.Sequenced},
+ * so it is applied once however often the session retries it (S-9).
  *
- * <p>Each answers with an {@link OperationResult}. Values: immutable, except that byte arrays are
- * shared and must not be written to after construction.
+ * <p>Each operation produces an {@link OperationResult}. Operations are immutable, except that
+ * their byte arrays are shared and must not be modified after construction.
  */
 public sealed interface Operation {
   /** One method for each kind of operation, so that none is forgotten. */

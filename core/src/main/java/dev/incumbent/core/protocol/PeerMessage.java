@@ -4,8 +4,9 @@ import dev.incumbent.session.SessionId;
 import java.util.List;
 
 /**
- * What a node tells the Raft leader on a stream of its own: which sessions' attachments here were
- * closed by the client's side, and, in the answer, how fresh its own state is.
+ * A message on the dedicated stream between a node and the Raft leader. The node reports which of
+ * its session attachments were closed by the client's side, and learns from the reply how fresh its
+ * own state is.
  */
 public sealed interface PeerMessage {
   /** One method for each kind of message, so that none is forgotten. */

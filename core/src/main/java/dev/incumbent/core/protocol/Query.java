@@ -2,7 +2,7 @@ package dev.incumbent.core.protocol;
 
 import dev.incumbent.election.ElectionName;
 
-/** What can be read. Each answers with an {@link Answer}. */
+/** A read request. Each query produces an {@link Answer}. */
 public sealed interface Query {
   /** One method for each kind of query, so that none is forgotten. */
   interface Cases<R> {

@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.function.Function;
 
 /**
- * What happened to a session's candidacies. Each raises the session's change number by one; a
- * client that has not processed a change does not move its deadline (lease rule 5).
+ * A change to a session's candidacies. Each event increments the session's change number, and a
+ * client does not extend its deadline until it has processed every change (lease rule 5).
  */
 public sealed interface SessionEvent {
   ElectionName election();

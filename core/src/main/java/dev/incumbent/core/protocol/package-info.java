@@ -1,4 +1,4 @@
-/** What clients, nodes and the log say to each other: messages, operations and their results. */
+/** The messages, operations and results that clients, nodes and the log exchange. */
 @NullMarked
 package dev.incumbent.core.protocol;
 

@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Keeps a client watching an election in which it is not a candidate, where dead processes would
+ * Keeps a client watching an election in which it is not a candidate, when dead processes would
  * otherwise block its request permanently (L-1).
  *
  * <pre>
@@ -21,8 +21,8 @@ import java.util.OptionalLong;
  * removal with a queue        a roll call, for the longest TTL of the waiters
  * </pre>
  *
- * <p>Waiters send no heartbeat. A <i>roll call</i> drops them all from the record; the live ones
- * notice that and rejoin. A request causes at most one.
+ * <p>Waiters send no heartbeat. A <i>roll call</i> drops them all from the record, and the live
+ * ones notice this and rejoin. A request causes at most one roll call.
  */
 final class DeadProcessWatch {
   /** A live holder renews more often than this many times in a TTL. */

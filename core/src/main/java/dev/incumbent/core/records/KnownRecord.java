@@ -3,10 +3,10 @@ package dev.incumbent.core.records;
 import dev.incumbent.core.machine.RecordState;
 
 /**
- * A record as it is known.
+ * The last known state of a record.
  *
- * @param version 0 if there is none
- * @param stamp the number of the event at which the call began that told it
+ * @param version 0 if the record does not exist
+ * @param stamp the number of the event at which the call that returned it was started
  */
 record KnownRecord(long version, RecordState state, long stamp) {
   KnownRecord at(long newStamp) {

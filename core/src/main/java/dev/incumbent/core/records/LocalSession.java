@@ -8,10 +8,11 @@ import dev.incumbent.session.SessionId;
 import java.util.TreeMap;
 
 /**
- * The client's session, which lives here: what was told to it, and by which number.
+ * The client's session, which exists only in this process, with its numbered events and replies.
  *
- * <p>Guarantees: lease rule 5 (each event raises the change number), S-9 (an answer is kept until
- * the session acknowledges it). It has no life in the storage but what it stands in and holds.
+ * <p>Guarantees: lease rule 5 (each event increments the change number) and S-9 (a reply is kept
+ * until the session acknowledges it). In the store, the session appears only through its
+ * candidacies and leaderships.
  */
 final class LocalSession {
   private final RecordStep desk;

@@ -16,8 +16,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The client's session: opened here, renewed by the records in which it holds, and closed in all
- * that know it.
+ * The lifecycle of the client's session. It is opened locally, renewed by writing the records in
+ * which it leads, and closed in every record that lists it.
  */
 final class LocalSessionLifecycle {
   private final RecordStep desk;

@@ -14,13 +14,13 @@ import java.util.TreeMap;
 import java.util.stream.LongStream;
 
 /**
- * What a record says that has to last for some time, counted by one's own clock alone.
+ * Times the leases and delays of a record, using only this process's own clock.
  *
- * <p>Guarantees (S-2): a lease is over when the holder's beat has not changed for its whole time to
- * live, counted from when the answer arrived by which this process first read that beat. The write
- * that it belongs to had taken effect by then, and the renewal that it acknowledges had been sent
- * before. So a process that begins to look waits for a full one, whatever the record says. A
- * withdrawal, and each delay, is counted alike.
+ * <p>Guarantees (S-2): a lease has expired when the holder's heartbeat has not changed for a full
+ * time to live, counted from the arrival of the read in which this process first saw that
+ * heartbeat. By then the corresponding write had taken effect, and the renewal that it acknowledges
+ * had been sent earlier still. A process that has just started watching therefore waits a full TTL,
+ * whatever the record contains. Withdrawals and delays are timed in the same way.
  */
 final class ObservedDeadlines {
   /** What does not change while its holder is silent. */

@@ -19,11 +19,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The client's part in one election: what it asked for, and which write comes next.
+ * The client's participation in one election: its pending requests, and the next write to make.
  *
  * <p>Guarantees: S-1 (a new token is above the largest that this process has seen), S-9 ({@link
- * UnconfirmedWrites}), lease rule 1 (a renewal counts once a write that began after it had arrived
- * has taken effect), L-4 ({@link TakeoverOrder}), L-1 without candidates ({@link
+ * UnconfirmedWrites}), lease rule 1 (a renewal counts once a write that started after its arrival
+ * has taken effect), L-4 ({@link TakeoverOrder}), and L-1 without candidates ({@link
  * DeadProcessWatch}).
  */
 final class Participation {

@@ -4,13 +4,13 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Whether a record was read without a break, always from one server. What was counted up to a break
- * counts no more: nobody here knows what happened meanwhile, and after a failover to a replica that
- * lagged the record does not tell it either.
+ * Tracks whether a record has been read without a gap, and always from the same server. A gap
+ * invalidates all timing done so far, because this process cannot know what happened in between.
+ * After a failover to a lagging replica, the record does not reveal it either.
  *
- * <p>Guarantees (S-2): a break is noted when a read failed, when the reader stood still for longer
- * than a call may take, and when another server answers. A storage that does not name its servers
- * may have another one after any call that failed.
+ * <p>Guarantees (S-2): a gap is recorded when a read fails, when the reader is paused for longer
+ * than the call timeout, and when a different server replies. If a store does not identify its
+ * servers, any failed call may mean a different server.
  */
 final class ReadContinuity {
   private Optional<String> server = Optional.empty();

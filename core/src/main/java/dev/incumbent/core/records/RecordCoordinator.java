@@ -15,23 +15,24 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The coordinator of one client over a store of records: it answers the client as a node of a
- * cluster would, and does what that takes by reading records and setting them if they have not
- * changed. Every process has its own; they meet in the records only.
+ * One client's coordinator on top of a compare-and-set store. It replies to the client as a cluster
+ * node would, and implements that by reading records and updating them conditionally. Every process
+ * has its own instance, and the instances communicate only through the records.
  *
- * <p>Guarantees: S-1 and S-5 by the rules of the state machine that the records keep, and {@link
- * RecordSync} for records that go back; S-2 and S-7 by {@link ObservedDeadlines} (others) and
- * {@link RenewalRounds} (oneself); lease rule 5 by {@link LocalSession} and {@link ReportedState};
- * S-9 by {@link UnconfirmedWrites}; L-4 by {@link TakeoverOrder}; I13 by {@link StoreObservers}.
+ * <p>Guarantees: S-1 and S-5 through the state machine's rules, and through {@link RecordSync} for
+ * records that roll back; S-2 and S-7 through {@link ObservedDeadlines} (for other clients) and
+ * {@link RenewalRounds} (for this one); lease rule 5 through {@link LocalSession} and {@link
+ * ReportedState}; S-9 through {@link UnconfirmedWrites}; L-4 through {@link TakeoverOrder}; I13
+ * through {@link StoreObservers}.
  *
- * <p>NOT guaranteed: anything about a record that was deleted or put back when no process was there
- * that had seen it: a new one grants from token 1 then, and only a fence finds that out. {@code
- * ON_SUSPICION} is as {@code AFTER_LEASE} here, but for a revocation and for fast failover ({@link
- * CrashDetector}). There is no key-value storage.
+ * <p>Not guaranteed: anything about a record that was deleted or rolled back while no process that
+ * had seen it was running. A new record then starts again at token 1, and only a fence detects
+ * that. {@code ON_SUSPICION} behaves like {@code AFTER_LEASE} here, except for revocation and fast
+ * failover ({@link CrashDetector}). There is no key-value store.
  *
- * <p>Threads: one at a time; nothing blocks. Time: the clocks' readings given with each event, the
- * monotonic one never going back; of the wall clock only what people are shown. Given the same
- * events, times and random numbers it decides the same.
+ * <p>Not thread-safe, and never blocks. Each event carries the readings of both clocks. The
+ * monotonic one never runs backwards, and the wall clock is used only for display. The same events,
+ * times and random numbers produce the same decisions.
  */
 public final class RecordCoordinator {
   private final RecordStep desk;

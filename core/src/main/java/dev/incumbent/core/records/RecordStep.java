@@ -10,8 +10,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What all parts share during one event: the time, and the actions so far. Events are numbered:
- * what began at a larger number began later, whatever the clock shows.
+ * The context that all parts share during one event: the time, and the actions so far. Events are
+ * numbered, so a larger number means a later start, whatever the clock shows.
  */
 final class RecordStep {
   private final RandomSource random;

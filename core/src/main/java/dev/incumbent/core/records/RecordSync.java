@@ -12,8 +12,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * One election's record: read while anybody here cares for it, written when the client's part in it
- * needs that. One call at a time.
+ * Synchronizes one election's record. It reads the record while anything in this client needs it,
+ * and writes it when the client's participation requires that. It makes one call at a time.
  *
  * <pre>
  * state     event                                   next      done

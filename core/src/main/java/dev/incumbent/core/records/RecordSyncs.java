@@ -10,9 +10,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * The elections that somebody here cares for, or lately did: what was seen of a record is kept as
- * long as there is room, so that its lease need not be watched anew, and a record that goes back is
- * found out.
+ * The elections that this client uses or recently used. What is known about a record is cached
+ * while there is room, so that its lease need not be timed again and a rollback is detected.
  */
 final class RecordSyncs implements RecordSync.Listener {
   /** How many are kept for which nobody cares any more. */

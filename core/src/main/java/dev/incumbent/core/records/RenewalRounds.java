@@ -10,15 +10,16 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * The renewals of the client's session that are not acknowledged yet.
+ * The unacknowledged renewals of the client's session.
  *
- * <p>Guarantees: lease rule 1, as it reads for records. A renewal is acknowledged only after, in
- * each election that the session held when it arrived, or may have come to hold by a write that was
- * under way, a write that began after it had arrived has taken effect (or it is known that the
- * session does not hold it). Where the session holds nothing, the storage must have answered a call
- * that began after the renewal had arrived: so the client learns that it is cut off.
+ * <p>Guarantees: lease rule 1, as it applies to records. A renewal concerns every election that the
+ * session led when the renewal arrived, or might have won through a write then in flight. It is
+ * acknowledged only after, in each of them, a write that started after its arrival has taken
+ * effect, or the session is known not to lead. If the session leads nothing, the store must have
+ * answered a call that started after the renewal arrived, so that the client notices when it is cut
+ * off.
  *
- * <p>What arrives while a round of writes is under way waits for the next round.
+ * <p>A renewal that arrives during a round of writes waits for the next round.
  */
 final class RenewalRounds {
   private record Renewal(long number, long stamp, boolean opens) {}

@@ -14,12 +14,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * What the client knows of its part in one election: where it stands, and what it holds. It is told
- * the difference to each record that is accepted.
+ * What the client has been told about its candidacies and leaderships in one election. For each
+ * accepted record, the client is sent the difference.
  *
- * <p>Guarantees: a leadership is told only once a write that granted it is known to have taken
- * effect, and its end before any renewal is acknowledged after the record that shows it was read
- * (lease rule 5).
+ * <p>Guarantees: a leadership is reported only once the write that granted it is known to have
+ * taken effect. After a record that shows its end has been read, the end is reported before any
+ * further renewal is acknowledged (lease rule 5).
  */
 final class ReportedState {
   private final LocalSession session;

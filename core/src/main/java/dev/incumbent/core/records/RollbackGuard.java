@@ -4,13 +4,15 @@ import dev.incumbent.core.machine.RecordState;
 import java.util.OptionalLong;
 
 /**
- * Detects that a record rolled back, and remembers what must hold whatever the record says now.
+ * Detects that a record was rolled back, and remembers what must hold regardless of its current
+ * contents.
  *
- * <p>A record <i>rolled back</i> if it is gone, has a smaller token or fewer writes than one that
- * was seen before, or lacks that record's last write.
+ * <p>A record was <i>rolled back</i> if it is missing, has a smaller token or fewer writes than an
+ * earlier version, or lacks that version's last write.
  *
- * <p>Guarantees: S-1 (no token up to the largest seen is granted again), S-2 (after a rollback or a
- * change of server a lease may run that the record does not show, so nothing is granted for a TTL).
+ * <p>Guarantees: S-1 (no token up to the largest seen is granted again) and S-2 (after a rollback
+ * or a change of server, a lease that the record does not show may still be running, so nothing is
+ * granted for one TTL).
  */
 final class RollbackGuard {
   private long floor;

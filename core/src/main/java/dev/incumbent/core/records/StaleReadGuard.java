@@ -5,16 +5,16 @@ import dev.incumbent.store.StoreCapabilities;
 import java.util.Optional;
 
 /**
- * What writes have shown of a record whose reads may be as old as they like ({@link
- * StoreCapabilities#staleReads}). Without such reads it does nothing.
+ * Tracks what writes have proved about a record whose reads can be arbitrarily stale ({@link
+ * StoreCapabilities#staleReads}). It does nothing for other stores.
  *
- * <p>An older record than the one that is known shows nothing, and is passed over. Only once a
- * write of what is known was refused, or nothing but older ones was read for longer than any lease
- * lasts, is the older one put to the test: by a write that replaces it, grants nothing, and takes
- * effect only if that record is what is there.
+ * <p>A read that is older than the known record proves nothing and is ignored. The older record is
+ * tested only after a write based on the known one was rejected, or after only older ones have been
+ * read for longer than any lease lasts. The test is a write that replaces it and grants nothing,
+ * which succeeds only if that record is really the current one.
  *
- * <p>Whoever was refused reads again and again until something new is shown, and meanwhile tries a
- * write ever more seldom.
+ * <p>After a rejected write, the client keeps reading until it sees something new, and retries the
+ * write at increasing intervals.
  */
 final class StaleReadGuard {
   private static final long PATIENCE_NANOS = RecordState.LONGEST_TTL.toNanos();

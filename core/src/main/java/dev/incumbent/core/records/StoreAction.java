@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the {@link RecordCoordinator} wants done, in this order. Each call is answered by its
- * number.
+ * An action that the {@link RecordCoordinator} requests. Actions are performed in order, and the
+ * result of each call is matched by its number.
  */
 public sealed interface StoreAction {
   /** One method for each kind of action, so that none is forgotten. */

@@ -12,11 +12,11 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The calls of the storage that have not been answered. What is answered late, after it was given
- * up, is not heard any more.
+ * Tracks the store calls that have no result yet. A result that arrives after the call timed out is
+ * ignored.
  *
- * <p>While the store has asked for a pause, and for two seconds after it denied a login, no call is
- * made: each fails here, as the last one did.
+ * <p>No call is made while the store has asked for a pause, or for two seconds after it denied a
+ * login. Each call then fails locally with the last error.
  */
 final class StoreCallTable {
   /** Where an answer goes. */

@@ -11,7 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** What the {@link RecordCoordinator} is told. */
+/** An input to the {@link RecordCoordinator}. */
 public sealed interface StoreEvent {
   /** One method for each kind of event, so that none is forgotten. */
   interface Cases {

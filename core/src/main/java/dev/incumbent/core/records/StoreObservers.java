@@ -15,12 +15,12 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Observations, which follow the records of their elections by polling.
+ * Serves observations by polling the records of their elections.
  *
- * <p>Guarantees (I13): the events of an election are told in their order and without a gap, as long
- * as a record keeps all that happened since it was read last, and has not gone back meanwhile;
- * otherwise the observer is told to resync. Positions are this process's own: an observation that
- * moves to another begins with a resync.
+ * <p>Guarantees (I13): an election's events are delivered in order and without gaps, as long as the
+ * record still contains everything since the last read and has not been rolled back. Otherwise the
+ * observer gets a resync. Positions are local to this process, so an observation that moves to
+ * another process starts with a resync.
  */
 final class StoreObservers {
   private static final int MAX_SUBSCRIPTIONS = 1_000;

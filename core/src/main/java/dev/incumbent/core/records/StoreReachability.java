@@ -12,13 +12,13 @@ import java.util.TreeSet;
 import java.util.function.BooleanSupplier;
 
 /**
- * Whether the storage answers, and who is told (S-10). The client takes its own node for one that
- * leads while it does: each time that it answers again begins a new term, in which the client
- * attaches and renews at once.
+ * Tracks whether the store is responding, and informs the client (S-10). While it is, the client
+ * treats its private node as the leader. Each recovery starts a new term, in which the client
+ * immediately attaches and renews.
  *
- * <p>It is taken to be out of reach when calls have failed for a while and none was answered. If no
- * session renews and no record is followed, it is probed once a second. After a failure it is
- * probed in any case, less and less often.
+ * <p>The store counts as unreachable when all calls have failed for a while. If no session is
+ * renewing and no record is followed, it is probed once a second. After a failure it is always
+ * probed, at increasing intervals.
  */
 final class StoreReachability {
   private static final long PATIENCE_NANOS = 250_000_000;

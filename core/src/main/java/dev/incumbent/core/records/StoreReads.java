@@ -25,12 +25,13 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * Reads, each answered from records that were read for it. One that may be stale is answered at
- * once from the record as it is known, with its age, if somebody here follows that election (S-10).
- * A list is as many reads as it has elections, each of its own moment.
+ * Serves reads, each from records that were fetched for it. If this client already follows the
+ * election, a stale read is answered immediately from the known record, with its age (S-10). A
+ * listing reads each election separately, so it is not a consistent snapshot.
  *
- * <p>Where the storage's reads may be stale no answer is called linearizable. One election is shown
- * no older than it is known here, and its age is counted from this client's last write of it.
+ * <p>If the store's reads can be stale, no answer is reported as linearizable. A single election is
+ * never shown older than this client knows it, and its age counts from this client's last write of
+ * it.
  */
 final class StoreReads {
   private static final int MAX_LIMIT = 1_000;

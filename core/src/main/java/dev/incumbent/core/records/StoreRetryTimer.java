@@ -3,8 +3,8 @@ package dev.incumbent.core.records;
 import dev.incumbent.core.session.Backoff;
 
 /**
- * When to try again after calls that failed: waits that double, with jitter, up to a second (L-5);
- * one to two seconds after a denial.
+ * Schedules retries of failed calls, with exponential backoff and jitter up to one second (L-5).
+ * After a denial it waits one to two seconds.
  */
 final class StoreRetryTimer {
   private static final long BASE_NANOS = 20_000_000;

@@ -7,10 +7,11 @@ import java.util.OptionalLong;
 
 /**
  * Keeps a session that has just released an election out of its successor's way. Its next write, to
- * campaign again or to close, would land between the successor's read and its grant, and cost the
- * successor another read and another write. So it waits until the election is taken, or briefly.
+ * rejoin or to close, would land between the successor's read and its grant, and cost the successor
+ * another read and write. It therefore waits briefly, or until the election is taken.
  *
- * <p>Only where changes are pushed: a successor that polls comes too late to collide.
+ * <p>This applies only if the store pushes changes. A successor that polls acts too late to
+ * collide.
  */
 final class SuccessorWindow {
   static final long NANOS = 100_000_000;

@@ -9,16 +9,16 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Whose turn it is to take an election that is open, or whose holder is silent for too long: the
- * successor that was named, then the queue in its order.
+ * Decides whose turn it is to take an election that is vacant or whose holder has been silent too
+ * long: first the named successor, then the queue in order.
  *
- * <p>The first has a turn of a few polls to itself. All others share a second turn, in their order,
- * so that any number of dead waiters costs less than two turns (L-4). The candidate that takes the
- * election drops those ahead of it; the live ones among them rejoin at the end.
+ * <p>The first candidate has an exclusive turn of a few polls. All others share a second turn, in
+ * order, so any number of dead waiters costs less than two turns (L-4). The candidate that takes
+ * the election drops those ahead of it, and the live ones rejoin at the end.
  *
- * @param ahead the sessions whose turn comes before one's own
- * @param atNanos when it is one's own; empty while the election is held
- * @param patienceNanos how long those ahead are waited for
+ * @param ahead the sessions whose turn comes before this client's
+ * @param atNanos when this client's turn starts; empty while the election is held
+ * @param patienceNanos how long to wait for those ahead
  */
 record TakeoverOrder(List<SessionId> ahead, OptionalLong atNanos, long patienceNanos) {
   private static final int POLLS = 3;

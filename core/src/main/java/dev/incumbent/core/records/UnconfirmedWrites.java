@@ -9,12 +9,12 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The writes of which it is not known whether they took effect, or will yet: all that replace one
- * version, of which the storage lets one through at most.
+ * The writes whose outcome is not known yet. They all replace the same version, so the store
+ * accepts at most one of them.
  *
- * <p>A write is recognised by the number that it drew, in the record that it made or in the marks
- * of the next {@value #MAX} and more; it did not and never will take effect once the record has
- * gone on without it.
+ * <p>A write is recognized by its random number, which appears in the record that it produced and
+ * in the markers of at least the next {@value #MAX} records. Once the record has advanced without
+ * it, the write has not taken effect and never will.
  */
 final class UnconfirmedWrites {
   static final int MAX = 16;

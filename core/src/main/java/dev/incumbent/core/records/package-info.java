@@ -1,6 +1,6 @@
 /**
- * Elections over any storage that has a record with compare-and-set: the one protocol that all
- * {@link dev.incumbent.store.LeaseStore}s share, pure.
+ * Elections on any store that supports compare-and-set on a record. This is the pure protocol that
+ * all {@link dev.incumbent.store.LeaseStore} adapters share.
  */
 @NullMarked
 package dev.incumbent.core.records;

@@ -4,9 +4,9 @@ import dev.incumbent.election.CoordinatorHealth.State;
 import java.util.Optional;
 
 /**
- * What the coordinator can do for this client, as its streams and renewals show it: looked at after
- * every event, told when it changes, and at the start once every node has turned it down, or none
- * has answered for long. Not for use by several threads.
+ * Derives the coordinator's availability from the client's streams and renewals. It is evaluated
+ * after every event and reported when it changes. The first report waits until every node has
+ * rejected the client, or none has responded for a long time. Not thread-safe.
  */
 final class AvailabilityTracker {
   /** A shorter silence may be this machine's, which is busy. */

@@ -2,10 +2,7 @@ package dev.incumbent.core.session;
 
 import dev.incumbent.time.RandomSource;
 
-/**
- * Waits that double with each failure up to a cap, with jitter (L-5). Not for use by several
- * threads.
- */
+/** Exponential backoff with a cap and jitter (L-5). Not thread-safe. */
 public final class Backoff {
   private static final int MAX_DOUBLINGS = 30;
 

@@ -17,12 +17,12 @@ import dev.incumbent.fencing.FencingToken;
 import java.util.Optional;
 
 /**
- * One candidate's standing in one election: campaigns while it is fit to, and hands each grant to a
- * {@link LeadershipProtocol}.
+ * One candidate's participation in one election. It campaigns while it is healthy, and passes each
+ * grant to a {@link LeadershipProtocol}.
  *
- * <p>Guarantees: C-1 (one end for each grant; no two leaderships of one candidate overlap), S-5 (no
- * new campaign before the work of the last leadership has returned, nor ahead of its release), L-5.
- * Not for use by several threads.
+ * <p>Guarantees: C-1 (each grant has one end, and the leaderships of one candidate never overlap),
+ * S-5 (no new campaign starts before the previous work has returned, or ahead of its release), and
+ * L-5. Not thread-safe.
  */
 final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol.Owner {
   private static final long BACKOFF_BASE_NANOS = 50_000_000;

@@ -17,9 +17,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * All candidacies of a client, by number, by name and by what they hold: hands each event of the
- * session to the one that it is about, and gives back what none of them knows. Not for use by
- * several threads.
+ * All candidacies of a client, indexed by number, by name and by leadership. It routes each session
+ * event to its candidacy, and releases anything that no candidacy recognizes. Not thread-safe.
  */
 final class CandidacySet {
   /**

@@ -4,14 +4,15 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * How one candidacy behaves: immutable.
+ * The immutable settings of one candidacy.
  *
- * @param drainNanos how long the work may go on after the stop signal; empty for the default
- * @param againAfterLoss whether it campaigns again after a lost leadership
- * @param fencingNanos how long all its fencing actions together may take for one predecessor
- * @param maxTenureNanos how long its work may lead before it hands over; empty for no bound
- * @param health when it is checked; empty for never, it counts as healthy
- * @param preference when it asks a holder of lower priority for the leadership; empty for never
+ * @param drainNanos how long the work may continue after the stop signal; empty for the default
+ * @param againAfterLoss whether it rejoins the election after losing a leadership
+ * @param fencingNanos the total time allowed for its fencing actions, per predecessor
+ * @param maxTenureNanos how long its work may lead before it hands over; empty for no limit
+ * @param health its health check schedule; if empty, it always counts as healthy
+ * @param preference when it requests the leadership from a holder of lower priority; empty for
+ *     never
  */
 public record CandidacySettings(
     OptionalLong drainNanos,

@@ -19,8 +19,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the protocol wants done, in this order. The host obeys and decides nothing; each action
- * about a candidacy or a lease has taken effect before the next event is told.
+ * An action that the protocol requests. The host performs the actions in order and makes no
+ * decisions. Each action on a candidacy or a lease takes effect before the next event is delivered.
  */
 public sealed interface ClientAction {
   /** One method for each kind, so that none is forgotten. */

@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What happens to a client, as its protocol is told: one at a time, with the time. Calls,
- * candidacies and observations are numbered by the host, each number used once.
+ * An input to the client's protocol. Events are delivered one at a time, each with the current
+ * time. The host assigns unique numbers to calls, candidacies and observations.
  */
 public sealed interface ClientEvent {
   /** One method for each kind, so that none is forgotten. */

@@ -5,11 +5,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The session's deadline: what renewals were sent when, and what their acknowledgements earned.
+ * Computes the session's deadline from the send times of its acknowledged renewals.
  *
- * <p>Guarantees: S-2 and S-7's arithmetic; lease rule 4: a lease that was not valid when looked at
- * is gone, and a later acknowledgement begins a new generation of leaderships instead of reviving
- * it. Not for use by several threads.
+ * <p>Guarantees: the arithmetic of S-2 and S-7, and lease rule 4. A lease that was once seen to be
+ * invalid is lost, and a later acknowledgement starts a new generation of leaderships instead of
+ * reviving it. Not thread-safe.
  *
  * <pre>
  * lease    event                                   lease       done

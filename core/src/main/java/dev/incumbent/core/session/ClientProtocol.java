@@ -18,13 +18,13 @@ import java.util.OptionalLong;
 import java.util.function.Consumer;
 
 /**
- * The whole client as one function of an event and the time: puts its parts together and decides
- * nothing itself.
+ * The whole client as one function of an event and the time. It connects the parts and makes no
+ * decisions itself.
  *
- * <p>Every turn first asks whether the lease is still valid: nothing that an event brings can
- * revive a leadership whose deadline has passed (lease rule 4).
+ * <p>Every turn first checks whether the lease is still valid, so no event can revive a leadership
+ * whose deadline has passed (lease rule 4).
  *
- * <p>Threads: for one thread. Time: monotonic nanoseconds, compared by subtraction.
+ * <p>Not thread-safe. Times are monotonic nanoseconds, compared by subtraction.
  */
 public final class ClientProtocol {
   private static final long CLOSE_BOUND_NANOS = 1_000_000_000;

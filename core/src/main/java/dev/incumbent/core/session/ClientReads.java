@@ -17,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads: asked of the main node, of any, or of a given one, and asked again elsewhere when a stream
- * is lost, because they change nothing. An election that is not there under its name is looked for
- * under the name's other {@linkplain ElectionName#forms forms}.
+ * Sends reads to the main node, to any node, or to a specific one. Reads change nothing, so they
+ * are retried on another node when a stream is lost. An election that is not found under its name
+ * is looked up under the name's other {@linkplain ElectionName#forms forms}.
  *
- * <p>Errors: {@code NO_QUORUM} when a node says so, or no node led in time; {@code UNAVAILABLE}
- * when none answered in time. Bound: 16,384 at once. Not for use by several threads.
+ * <p>Errors: {@code NO_QUORUM} if a node reports it or no leader appeared in time, and {@code
+ * UNAVAILABLE} if no node replied in time. At most 16,384 reads can be pending. Not thread-safe.
  */
 final class ClientReads {
   static final int MAX_PENDING = 16_384;

@@ -17,14 +17,14 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The session's changes, each asked for under one number until it is answered (S-9).
+ * Sends the session's changes, retrying each under the same number until it gets a reply (S-9).
  *
- * <p>Errors: a change is surely not applied when every attempt was refused before the log; if one
- * attempt may have got further, it is {@code OUTCOME_UNKNOWN}.
+ * <p>Errors: a change was definitely not applied if every attempt was rejected before it reached
+ * the log. If any attempt may have got further, the result is {@code OUTCOME_UNKNOWN}.
  *
- * <p>Bounds: 1,024 numbers between the oldest unanswered and the newest, and less under way while
- * answers come late ({@link RequestWindow}); what is asked for beyond waits, up to 16,384, and is
- * refused then ({@code UNAVAILABLE}). Not for use by several threads.
+ * <p>Limits: at most 1,024 numbers lie between the oldest unanswered request and the newest, and
+ * fewer are in flight while replies are slow ({@link RequestWindow}). Up to 16,384 further requests
+ * wait, and any more fail with {@code UNAVAILABLE}. Not thread-safe.
  *
  * <pre>
  * pending      event                                pending    done
@@ -44,9 +44,9 @@ import org.jspecify.annotations.Nullable;
  * waiting      the session is gone                  waiting    numbered anew in the next session
  * </pre>
  *
- * <p>Asked anew is what names the leadership or the place that it is about, and does nothing the
- * second time: while nobody knows whether it was applied, the session may hold what its client gave
- * up, and would renew it for ever.
+ * <p>A request is reissued under a new number only if it names the leadership or queue position
+ * that it concerns, and is idempotent. Otherwise, while its outcome is unknown, the session could
+ * hold something that its client has given up, and renew it forever.
  */
 final class ClientRequests {
   /** Where an answer goes. */

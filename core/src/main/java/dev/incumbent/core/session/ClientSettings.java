@@ -5,13 +5,14 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How a client behaves: immutable, validated when made.
+ * The settings of a client. Immutable, and validated on construction.
  *
- * @param timings of its session's lease
- * @param label who it is, for people
- * @param addresses the front addresses of the nodes to start from, at least one, without repeats
- * @param timeoutNanos how long a read or a change may take; empty for no bound
- * @param maxWallGainMillis S-7's second opinion; empty to leave the wall clock out of it
+ * @param timings the timings of the session's lease
+ * @param label a human-readable name of the client
+ * @param addresses the addresses of the initial nodes; at least one, without duplicates
+ * @param timeoutNanos how long a read or a change may take; empty for no limit
+ * @param maxWallGainMillis the tolerance of the wall-clock check of S-7; empty to ignore the wall
+ *     clock
  * @param suspects whether the coordinator detects a silent client before its TTL. Only then does an
  *     {@code ON_SUSPICION} candidate renew more often
  */

@@ -5,7 +5,9 @@ import dev.incumbent.time.RandomSource;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What all roles share during one event: the time, the timers, and the actions so far. */
+/**
+ * The context that all roles share during one event: the time, the timers, and the actions so far.
+ */
 final class ClientStep {
   private final ClientSettings settings;
   private final RandomSource random;

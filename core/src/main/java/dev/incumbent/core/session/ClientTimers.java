@@ -7,7 +7,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What is to happen at which time: at most one thing a key. Not for use by several threads. */
+/** The client's timers, at most one per key. Not thread-safe. */
 final class ClientTimers {
   /** What a timer is for. */
   enum Kind {

@@ -1,13 +1,13 @@
 package dev.incumbent.core.session;
 
 /**
- * What the machine's two clocks show at one moment.
+ * A simultaneous reading of the machine's two clocks.
  *
- * <p>The host reads both within a few milliseconds of each other: the difference between their
- * gains is what S-7 measures.
+ * <p>The host reads both within a few milliseconds of each other. S-7 measures the difference in
+ * how far they advance.
  *
  * @param nanos the monotonic clock; compared by subtraction
- * @param wallMillis the wall clock, milliseconds since 1970-01-01T00:00Z
+ * @param wallMillis the wall clock, in milliseconds since 1970-01-01T00:00Z
  */
 public record ClockReading(long nanos, long wallMillis) {
   /** Nanoseconds since an earlier reading of the same monotonic clock. */

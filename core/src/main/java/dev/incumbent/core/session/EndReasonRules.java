@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * What happened to a leadership, and so what is said about its end. Not for use by several threads.
+ * Records what happened to a leadership, and derives the end reasons to report. Not thread-safe.
  *
  * <pre>
  * the first that holds                        the task is told      the coordinator is told

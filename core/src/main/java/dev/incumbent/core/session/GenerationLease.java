@@ -3,11 +3,11 @@ package dev.incumbent.core.session;
 import java.util.Optional;
 
 /**
- * The lease that the leaderships of one generation live by, as each of them is told it. A value: a
- * change makes the next one, and the host publishes that to all who ask.
+ * The lease that all leaderships of one generation share. It is immutable: each change produces a
+ * new value, which the host publishes to all readers.
  *
- * <p>Guarantees: S-7 and lease rule 4. After a lost lease comes no other: whoever was told that no
- * time is left is right for ever, whatever acknowledgement arrives.
+ * <p>Guarantees: S-7 and lease rule 4. A lost lease is final, so a reader that saw it expire is
+ * never contradicted by a later acknowledgement.
  *
  * <pre>
  * lease   event                              next
@@ -17,7 +17,7 @@ import java.util.Optional;
  * lost    any                                lost
  * </pre>
  *
- * @param renewed what the last acknowledged renewal earned; empty once it is lost
+ * @param renewed the validity gained by the last acknowledged renewal; empty once the lease is lost
  */
 public record GenerationLease(Optional<RenewedLease> renewed) {
   /** No time is left, for ever. */

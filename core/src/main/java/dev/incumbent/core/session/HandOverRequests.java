@@ -11,9 +11,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The holder's own wishes to hand its leadership over. The coordinator resolves the successor's
- * name and asks the holder, as it does for an operator: one way, one order. Not for use by several
- * threads.
+ * The holder's own handover requests. The coordinator resolves the successor's name and then asks
+ * the holder to hand over, just as for an operator, so all handovers follow one path and one order.
+ * Not thread-safe.
  */
 final class HandOverRequests {
   private final CandidacyContext context;

@@ -5,12 +5,11 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Whether a candidate is fit to stand: has it checked, and counts what came of it. Not for use by
- * several threads.
+ * Schedules a candidate's health checks, and decides from their results whether it may campaign.
+ * Not thread-safe.
  *
- * <p>A check that does not return within its timeout counts as failed, and as failed once more in
- * each period in which it still runs: no second one is begun beside it, and its late answer is not
- * news.
+ * <p>A check that exceeds its timeout counts as failed, and counts again in each period in which it
+ * is still running. No second check starts alongside it, and its late result is ignored.
  *
  * <pre>
  * state     event                                           next      told

@@ -18,15 +18,16 @@ import java.util.OptionalLong;
 /**
  * One leadership, from its grant to its end.
  *
- * <p>Guarantees: S-4 (leads only after every fence was claimed, and only if valid then), S-5 (stop,
- * wait for the work to return, then release, with the token), C-1, lease rules 4 and 5. Not for use
- * by several threads.
+ * <p>Guarantees: S-4 (the work starts only after every fence is claimed, and only if the leadership
+ * is still valid), S-5 (signal, wait for the work to return, then release by token), C-1, and lease
+ * rules 4 and 5. Not thread-safe.
  *
- * <p>The bound of a promotion is one TTL, and the timeouts of its fencing actions.
+ * <p>A promotion may take one TTL plus the timeouts of its fencing actions.
  *
- * <p>The report that the promotion is complete is sent before the work begins and need not be
- * answered by then: a grant that never reported stays among the predecessors of the next one, and
- * so do all grants before it, so that a lost report makes the successor claim more, never less.
+ * <p>The report that the promotion is complete is sent before the work starts, but the work does
+ * not wait for the reply. A grant that was never reported remains a predecessor of the next one, as
+ * do all grants before it. A lost report therefore makes the successor claim more fences, never
+ * fewer.
  *
  * <pre>
  * state      event                                next       done

@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The streams to all nodes, and who of them leads. Not for use by several threads.
+ * Manages the streams to all nodes, and tracks which node is the leader. Not thread-safe.
  *
- * <p>Each lost stream is opened again: at once if it had been up for a second, then after 20 ms
- * doubling to 1 s with full jitter, at most a quarter of the TTL and of the time left to the
- * lease's deadline (L-5). A node that others name as the leader has as long as a greeting to say so
- * itself; then a stream on which it says nothing is replaced: it may have been cut without a word
- * (L-2).
+ * <p>A lost stream is reopened immediately if it had been up for a second. Otherwise the backoff
+ * doubles from 20 ms to 1 s with full jitter, capped at a quarter of the TTL and of the time left
+ * until the lease's deadline (L-5). A node that others report as the leader has one handshake
+ * timeout to confirm it. If it stays silent, its stream is replaced, because it may have been cut
+ * without notice (L-2).
  */
 final class NodeLinks {
   /** What the roles above are told. */

@@ -8,14 +8,13 @@ import dev.incumbent.fencing.FencingToken;
 import java.util.Optional;
 
 /**
- * A waiting candidate's wish to lead instead of a holder of lower priority. Not for use by several
- * threads.
+ * Lets a waiting candidate take over from a holder of lower priority. Not thread-safe.
  *
- * <p>It asks only when it has stood for {@code after} without a break, and has seen the same
- * leadership hold for {@code interval}: so a preferred candidate that comes and goes causes at most
- * one change in each interval, whoever restarts meanwhile. All of that is counted on its own clock;
- * the coordinator compares priorities, and passes the wish on to the holder as it does an
- * operator's (S-5).
+ * <p>The candidate asks only after it has campaigned continuously for {@code after}, and has seen
+ * the same leadership last for {@code interval}. A preferred candidate that comes and goes
+ * therefore causes at most one change per interval, whichever processes restart. All times are
+ * measured on its own clock. The coordinator compares the priorities, and forwards the request to
+ * the holder like an operator's (S-5).
  *
  * <pre>
  * event                                     done

@@ -16,12 +16,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * From a grant to the word that the work may start: which fence is claimed and which predecessor is
- * fenced next, and what each outcome leads to.
+ * Drives a promotion from the grant until the work may start. It decides which fence to claim or
+ * which predecessor to fence next, and handles each outcome.
  *
- * <p>Guarantees: S-4. The host takes one {@link #next} step after the other, and tells the outcome
- * of each before it asks for another. Before each step the protocol looks at the time left: to the
- * leadership, to the promotion's bound, and none once the leadership was told to stop.
+ * <p>Guarantees: S-4. The host takes one {@link #next} step at a time, and reports its outcome
+ * before asking for another. Before each step, the protocol checks the time left to both the
+ * leadership and the promotion. No time is left once the leadership has been asked to stop.
  *
  * <pre>
  * step                                   outcome                        next
@@ -37,7 +37,7 @@ import java.util.function.Predicate;
  * any                                    no time is left to begin it    failed
  * </pre>
  *
- * <p>Threads: one at a time; the times left that its steps carry may be asked by any thread.
+ * <p>Not thread-safe, but any thread may query the remaining time that a step carries.
  */
 public final class PromotionProtocol {
   /** One method for each kind of step, so that none is forgotten. */

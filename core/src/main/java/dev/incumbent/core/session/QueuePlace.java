@@ -8,8 +8,8 @@ import dev.incumbent.error.Failure;
 import java.util.Optional;
 
 /**
- * A candidacy's place in the queue of its election, as its requests know it: entered, left, or
- * being asked for. Not for use by several threads.
+ * A candidacy's place in its election's queue, as known from its requests: joined, left, or
+ * pending. Not thread-safe.
  */
 final class QueuePlace {
   /** What the candidacy is told. */

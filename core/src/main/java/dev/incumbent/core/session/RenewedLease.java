@@ -3,17 +3,17 @@ package dev.incumbent.core.session;
 import java.util.OptionalLong;
 
 /**
- * What one acknowledged renewal earned its session: the time up to which its leaderships are valid.
+ * The validity that one acknowledged renewal gives to the session's leaderships.
  *
- * <p>Guarantees: S-7. Validity is a function of the clocks' readings alone, so it ends whatever any
- * thread does.
+ * <p>Guarantees: S-7. Validity depends only on the clock readings, so it ends regardless of what
+ * any thread does.
  *
- * <p>A value: immutable and safe for use by any thread.
+ * <p>Immutable and thread-safe.
  *
- * @param sentAt the clocks before the acknowledged renewal left
- * @param deadlineNanos the reading of the monotonic clock from which on it is no longer valid
- * @param maxWallGainMillis how much the wall clock may gain on the monotonic one since {@code
- *     sentAt}; empty to leave the wall clock out of it
+ * @param sentAt the clock readings just before the acknowledged renewal was sent
+ * @param deadlineNanos the monotonic time at which validity ends
+ * @param maxWallGainMillis how far the wall clock may get ahead of the monotonic clock since {@code
+ *     sentAt}; empty to ignore the wall clock
  */
 public record RenewedLease(
     ClockReading sentAt, long deadlineNanos, OptionalLong maxWallGainMillis) {

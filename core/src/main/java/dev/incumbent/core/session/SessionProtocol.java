@@ -7,11 +7,11 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.session.SessionId;
 
 /**
- * The session: attached to every node, opened and renewed at the main one, replaced when it is
- * gone.
+ * Manages the session: it is attached to every node, opened and renewed at the main node, and
+ * replaced when it ends.
  *
- * <p>Guarantees: lease rules 4 and 5 with {@link ClientLease}; L-5 (renews at once on every attach
- * to the main node). Not for use by several threads.
+ * <p>Guarantees: lease rules 4 and 5, together with {@link ClientLease}, and L-5 (it renews
+ * immediately whenever it attaches to the main node). Not thread-safe.
  *
  * <pre>
  * state    event                              next      done

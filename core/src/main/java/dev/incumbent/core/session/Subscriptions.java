@@ -12,13 +12,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Observations: each is subscribed at the node that leads, or at any while none is known, and moves
- * with the leadership.
+ * Manages observations. Each is subscribed at the leader node, or at any node while no leader is
+ * known, and moves when the leader changes.
  *
- * <p>Guarantees (I13): an observer is told events in order without a gap, or is told to resync, and
- * never goes back: what is not after the last position told is not told again. An election is
- * observed under each {@linkplain ElectionName#forms form} of its name, and told under the first
- * that there is. Not for use by several threads.
+ * <p>Guarantees (I13): an observer receives events in order and without gaps, or a resync. It never
+ * goes back: nothing at or before the last delivered position is delivered again. An election is
+ * observed under each {@linkplain ElectionName#forms form} of its name, and reported under the
+ * first that exists. Not thread-safe.
  *
  * <pre>
  * subscription  event                                   subscription  done

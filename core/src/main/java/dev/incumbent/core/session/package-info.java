@@ -1,12 +1,13 @@
 /**
- * The client's side of the session protocol, pure: {@code (event, time) → actions}. No thread,
- * clock, lock or I/O; a host ({@code cluster.client}) and the simulation run the same code.
+ * The client side of the session protocol, as a pure function {@code (event, time) → actions}. It
+ * has no threads, clocks, locks or I/O, so the production host and the simulation run the same
+ * code.
  *
- * <p>One type a role: {@code NodeLinks} (a stream to every node, who leads), {@code
- * SessionProtocol} (attach, open, renew, end), {@code ClientLease} (the deadline), {@code
- * ClientRequests} (changes, once each), {@code ClientReads}, {@code Subscriptions}, {@code
- * CandidacyProtocol} (one candidate's standing in one election). Each type's doc has its transition
- * table.
+ * <p>There is one type per role: {@code NodeLinks} (the streams to the nodes, and which node
+ * leads), {@code SessionProtocol} (attach, open, renew, end), {@code ClientLease} (the deadline),
+ * {@code ClientRequests} (changes, each applied once), {@code ClientReads}, {@code Subscriptions},
+ * and {@code CandidacyProtocol} (one candidate in one election). Each type's Javadoc has its
+ * transition table.
  */
 @NullMarked
 package dev.incumbent.core.session;

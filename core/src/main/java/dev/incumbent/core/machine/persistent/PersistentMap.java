@@ -11,13 +11,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * An immutable map in the order of its keys: a change gives a new map that shares all but O(log n)
- * nodes with the old one, which stays as it was.
+ * An immutable sorted map. An update returns a new map that shares all but O(log n) nodes with the
+ * original.
  *
- * <p>Find, put and remove take O(log n) comparisons; iteration starts anywhere in O(log n). An
- * entry costs one node of five fields besides its key and value.
+ * <p>Find, put and remove take O(log n) comparisons, and iteration can start at any key in O(log
+ * n). Each entry costs one node of five fields, in addition to its key and value.
  *
- * <p>Threads: safe for use by any thread; an iterator is for one at a time.
+ * <p>Thread-safe, except for its iterators.
  */
 public final class PersistentMap<K, V> implements Iterable<PersistentMap.Entry<K, V>> {
   private static final PersistentMap<?, ?> EMPTY =
