@@ -21,12 +21,12 @@ final class TourRules {
   /** Each way by its heading, and how many files a reader may have to open on it. */
   static final Map<String, Integer> WAYS =
       new TreeMap<>(
-          Map.of("From a campaign to the task", 45, "A renewal", 30, "A fenced write", 15));
+          Map.of("Leading over PostgreSQL", 25, "A fenced transaction", 15, "The built-in cluster", 25));
 
   private static final Pattern STOP =
-      Pattern.compile("(?m)^\\d+\\. \\[[^]]+]\\(\\.\\./([^)]+)\\)\\\\$");
+      Pattern.compile("(?m)^\\d+\\. \\[[^]]+]\\(\\.\\./\\.\\./([^)]+)\\)\\\\$");
 
-  private static final Pattern SOURCE = Pattern.compile("]\\(\\.\\./([^)]+\\.java)\\)");
+  private static final Pattern SOURCE = Pattern.compile("]\\(\\.\\./\\.\\./([^)]+\\.java)\\)");
 
   /** What nobody can cut: the target of a link, and code. */
   private static final Pattern UNCUTTABLE = Pattern.compile("(?<=])\\([^)]*\\)|`[^`]+`");

@@ -36,16 +36,16 @@ class TourRulesTest {
   @Test
   void convictsAWayThatIsAFileTooLong() {
     assertThat(TourRules.faults(tour(16), file -> true))
-        .containsExactly("'A fenced write' has 16 files: allowed 15");
+        .containsExactly("'A fenced transaction' has 16 files: allowed 15");
   }
 
   @Test
   void convictsAWayThatIsMissingOrMeetsAFileTwice() {
-    String renamed = tour(1).replace("## A renewal", "## Renewals");
+    String renamed = tour(1).replace("## The built-in cluster", "## Renewals");
     assertThat(TourRules.faults(renamed, file -> true))
-        .containsExactly("'A renewal' names no file");
+        .containsExactly("'The built-in cluster' names no file");
     assertThat(TourRules.faults(tour(2).replace("T1", "T0"), file -> true))
-        .contains("'A renewal' names core/T0.java twice");
+        .contains("'The built-in cluster' names core/T0.java twice");
   }
 
   @Test
@@ -70,7 +70,7 @@ class TourRulesTest {
     String stops =
         IntStream.range(0, files)
             .mapToObj(
-                i -> (i + 1) + ". [T" + i + "](../core/T" + i + ".java)\\\n   What it does.\n")
+                i -> (i + 1) + ". [T" + i + "](../../core/T" + i + ".java)\\\n   What it does.\n")
             .collect(Collectors.joining());
     return TourRules.WAYS.keySet().stream()
         .map(way -> "\n## " + way + "\n\n" + stops)

@@ -1,0 +1,92 @@
+package dev.incumbent.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The manual agrees with the code: snippets compile, links resolve, quoted messages exist. */
+final class ManualTest {
+  private static final Set<String> FILES = Set.copyOf(ProjectFiles.list());
+  private static final Map<String, String> PAGES =
+      new TreeMap<>(
+          FILES.stream()
+              .filter(file -> file.endsWith(".md"))
+              .collect(Collectors.toMap(file -> file, ProjectFiles::read)));
+
+  /** Headings of the troubleshooting page quote a message; … stands for a variable part. */
+  private static final Pattern QUOTED_MESSAGE = Pattern.compile("(?m)^### `(.+)`$");
+
+  @TempDir private Path classes;
+
+  @Test
+  void everyJavaSnippetCompiles() throws IOException {
+    assertThat(JavaSnippets.faults(PAGES, classes)).isEmpty();
+  }
+
+  @Test
+  void detectsASnippetThatCallsAMissingMethod() throws IOException {
+    String page = "```java\nincumbent.close();\n```\n\n```java\nincumbent.isLeader();\n```\n";
+    assertThat(JavaSnippets.faults(Map.of("a.md", page), classes))
+        .singleElement()
+        .asString()
+        .startsWith("a.md:5: ")
+        .contains("isLeader");
+  }
+
+  @Test
+  void everyLinkResolves() {
+    assertThat(PAGES.keySet()).flatMap(new PageLinks(FILES, PAGES)::brokenLinks).isEmpty();
+  }
+
+  @Test
+  void everyPageThatTheProductNamesExists() {
+    PageLinks links = new PageLinks(FILES, PAGES);
+    assertThat(FILES.stream().filter(file -> !file.contains("/src/test/")))
+        .flatMap(file -> links.brokenMentions(file, ProjectFiles.read(file)))
+        .isEmpty();
+  }
+
+  @Test
+  void detectsAMissingFileAndAMissingHeading() {
+    Map<String, String> pages =
+        Map.of("x/a.md", "[1](../b.md#a-heading) [2](b.md) [3](../b.md#gone)", "b.md", "# A `heading`");
+    PageLinks links = new PageLinks(pages.keySet(), pages);
+    assertThat(links.brokenLinks("x/a.md"))
+        .containsExactly("x/a.md has a broken link ](b.md)", "x/a.md has a broken link ](../b.md#gone)");
+    assertThat(links.brokenMentions("A.java", "See docs/gone.md.")).hasSize(1);
+  }
+
+  @Test
+  void everyMessageOfTheTroubleshootingPageIsInTheSources() {
+    String sources =
+        FILES.stream()
+            .filter(file -> file.contains("/src/main/java/"))
+            .map(file -> ProjectFiles.read(file).replaceAll("\"\\s*\\+\\s*\"", ""))
+            .collect(Collectors.joining());
+    List<String> fragments =
+        QUOTED_MESSAGE
+            .matcher(PAGES.get("docs/operations/troubleshooting.md"))
+            .results()
+            .flatMap(message -> Pattern.compile("…").splitAsStream(message.group(1)))
+            .map(String::strip)
+            .toList();
+    assertThat(fragments).hasSizeGreaterThan(10);
+    assertThat(fragments.stream().filter(fragment -> !sources.contains(fragment))).isEmpty();
+  }
+
+  @Test
+  void theQuickStartShowsItsProgram() {
+    String source = ProjectFiles.read("examples/src/main/java/dev/incumbent/examples/QuickStart.java");
+    String shown = source.replaceAll("(?s).*// docs begin\n|\n *// docs end.*", "").stripIndent();
+    assertThat(PAGES.get("docs/getting-started/quick-start.md")).contains(shown);
+  }
+}
