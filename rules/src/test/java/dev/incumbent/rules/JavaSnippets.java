@@ -22,10 +22,10 @@ import javax.tools.ToolProvider;
 /**
  * Compiles the {@code java} blocks of pages against the project's classes.
  *
- * <p>A block is a whole file, or holds members or statements after optional imports. Those are placed in the
- * template {@code manual/snippet.txt}, which has the usual imports and variables. A page declares
- * further members in comments of the form {@code <!-- given: MEMBERS -->}; each applies to the
- * blocks below it.
+ * <p>A block is a whole file, or holds members or statements after optional imports. Those are
+ * placed in the template {@code manual/snippet.txt}, which has the usual imports and variables. A
+ * page declares further members in comments of the form {@code <!-- given: MEMBERS -->}; each
+ * applies to the blocks below it.
  */
 final class JavaSnippets {
   private static final String TEMPLATE =
@@ -68,7 +68,8 @@ final class JavaSnippets {
       return new Source(origin, number, code);
     }
     String body = IMPORT.matcher(code).replaceAll("").stripIndent();
-    String members = MEMBER.matcher(body).find() ? body : "void run() throws Exception {" + body + "}";
+    String members =
+        MEMBER.matcher(body).find() ? body : "void run() throws Exception {" + body + "}";
     String filled =
         TEMPLATE
             .replace("$PACKAGE", "snippet" + number)
@@ -79,7 +80,11 @@ final class JavaSnippets {
   }
 
   private static String joined(Pattern pattern, String text, int group) {
-    return pattern.matcher(text).results().map(it -> it.group(group)).collect(Collectors.joining("\n"));
+    return pattern
+        .matcher(text)
+        .results()
+        .map(it -> it.group(group))
+        .collect(Collectors.joining("\n"));
   }
 
   private static final class Source extends SimpleJavaFileObject {

@@ -58,10 +58,15 @@ final class ManualTest {
   @Test
   void detectsAMissingFileAndAMissingHeading() {
     Map<String, String> pages =
-        Map.of("x/a.md", "[1](../b.md#a-heading) [2](b.md) [3](../b.md#gone)", "b.md", "# A `heading`");
+        Map.of(
+            "x/a.md",
+            "[1](../b.md#a-heading) [2](b.md) [3](../b.md#gone)",
+            "b.md",
+            "# A `heading`");
     PageLinks links = new PageLinks(pages.keySet(), pages);
     assertThat(links.brokenLinks("x/a.md"))
-        .containsExactly("x/a.md has a broken link ](b.md)", "x/a.md has a broken link ](../b.md#gone)");
+        .containsExactly(
+            "x/a.md has a broken link ](b.md)", "x/a.md has a broken link ](../b.md#gone)");
     assertThat(links.brokenMentions("A.java", "See docs/gone.md.")).hasSize(1);
   }
 
@@ -85,7 +90,8 @@ final class ManualTest {
 
   @Test
   void theQuickStartShowsItsProgram() {
-    String source = ProjectFiles.read("examples/src/main/java/dev/incumbent/examples/QuickStart.java");
+    String source =
+        ProjectFiles.read("examples/src/main/java/dev/incumbent/examples/QuickStart.java");
     String shown = source.replaceAll("(?s).*// docs begin\n|\n *// docs end.*", "").stripIndent();
     assertThat(PAGES.get("docs/getting-started/quick-start.md")).contains(shown);
   }

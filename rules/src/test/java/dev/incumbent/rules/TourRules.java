@@ -21,7 +21,13 @@ final class TourRules {
   /** Each way by its heading, and how many files a reader may have to open on it. */
   static final Map<String, Integer> WAYS =
       new TreeMap<>(
-          Map.of("Leading over PostgreSQL", 25, "A fenced transaction", 15, "The built-in cluster", 25));
+          Map.of(
+              "Leading over PostgreSQL",
+              25,
+              "A fenced transaction",
+              15,
+              "The built-in cluster",
+              25));
 
   private static final Pattern STOP =
       Pattern.compile("(?m)^\\d+\\. \\[[^]]+]\\(\\.\\./\\.\\./([^)]+)\\)\\\\$");
