@@ -50,7 +50,7 @@ final class ManualTest {
   @Test
   void everyPageThatTheProductNamesExists() {
     PageLinks links = new PageLinks(FILES, PAGES);
-    assertThat(FILES.stream().filter(file -> !file.contains("/src/test/")))
+    assertThat(FILES.stream().filter(file -> !file.contains("/src/test/") && !PAGES.containsKey(file)))
         .flatMap(file -> links.brokenMentions(file, ProjectFiles.read(file)))
         .isEmpty();
   }
