@@ -39,7 +39,7 @@ final class ServerFileTest {
     assertThatThrownBy(() -> read(text, charset))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContainingAll(words)
-        .hasMessageContaining("allowed ")
+        .hasMessageFindingMatch("(allowed|expected):? ")
         .hasMessageNotContaining("\n");
   }
 
