@@ -42,7 +42,7 @@
     <module>spring/boot4</module>
     <module>spring/starter</module>
     <module>recipes/bom</module>
-    <module>testing/liars</module>
+    <module>testing/faulty</module>
     <module>testing/history</module>
     <module>testing/model</module>
     <module>lab/simulation</module>

@@ -16,7 +16,7 @@
   <description>The checks that every coordinator must pass</description>
 
   <properties>
-    <!-- What checks the kits is in testing/liars: nothing waits for it there. -->
+    <!-- What checks the kits is in testing/faulty: nothing waits for it there. -->
     <maven.test.skip>true</maven.test.skip>
     <module.name>dev.incumbent.kit.coordinator</module.name>
   </properties>

@@ -10,15 +10,15 @@
     <relativePath>../../pom.xml</relativePath>
   </parent>
 
-  <artifactId>incumbent-liars</artifactId>
+  <artifactId>incumbent-faulty</artifactId>
 
-  <name>Incumbent liars</name>
+  <name>Incumbent faulty implementations</name>
   <description>Coordinators and stores that lie, and the checks of the coordinator kit that convict them</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
-    <module.name>dev.incumbent.liars</module.name>
+    <module.name>dev.incumbent.faulty</module.name>
     <!-- Its tests wait for leases, for a minute: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
