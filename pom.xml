@@ -9,7 +9,7 @@
   <packaging>pom</packaging>
 
   <name>Incumbent</name>
-  <description>Leader election for the JVM with fencing</description>
+  <description>Leader election for the JVM with fencing tokens</description>
   <inceptionYear>2026</inceptionYear>
   <licenses>
     <license>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-api</artifactId>
 
   <name>Incumbent API</name>
-  <description>What applications, fences and adapters see: elections, leases, fencing tokens, ports; java.base only</description>
+  <description>Public API and SPI of Incumbent: elections, leases, fencing tokens and adapter interfaces; depends only on java.base</description>
 
   <properties>
     <module.name>dev.incumbent.api</module.name>

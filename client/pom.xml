@@ -13,7 +13,7 @@
   <artifactId>incumbent-client</artifactId>
 
   <name>Incumbent client</name>
-  <description>The threads around the client's pure protocol, shared by all coordinators</description>
+  <description>Client runtime that runs the protocol state machines; shared by all coordinators</description>
 
   <properties>
     <module.name>dev.incumbent.client</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-cluster</artifactId>
 
   <name>Incumbent cluster</name>
-  <description>The coordinator of our own: Raft node, wire protocol and client</description>
+  <description>The built-in cluster: Raft node, wire protocol and client</description>
 
   <properties>
     <module.name>dev.incumbent.cluster</module.name>

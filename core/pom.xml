@@ -13,7 +13,7 @@
   <artifactId>incumbent-core</artifactId>
 
   <name>Incumbent core</name>
-  <description>The protocol as pure state machines; java.base only</description>
+  <description>The election protocol as pure state machines; uses only java.base from the JDK</description>
 
   <properties>
     <module.name>dev.incumbent.core</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-examples</artifactId>
 
   <name>Incumbent examples</name>
-  <description>Short runnable programs; a test runs each and checks what it prints</description>
+  <description>Short example programs, each verified by a test</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-rules</artifactId>
 
   <name>Incumbent rules</name>
-  <description>Architecture, style and the gates themselves, as tests</description>
+  <description>Tests that enforce the architecture, the code style and the build gates</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

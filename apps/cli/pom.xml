@@ -13,7 +13,7 @@
   <artifactId>incumbent-cli</artifactId>
 
   <name>Incumbent command line</name>
-  <description>The command line, packed as one runnable jar</description>
+  <description>The incumbent command-line tool, packaged as a runnable jar</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

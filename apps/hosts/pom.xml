@@ -13,7 +13,7 @@
   <artifactId>incumbent-hosts</artifactId>
 
   <name>Incumbent hosts</name>
-  <description>Child processes, and hosts of their own on one machine, as network namespaces</description>
+  <description>Runs child processes and simulates separate hosts on one machine with network namespaces</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinator-consul</artifactId>
 
   <name>Incumbent Consul coordinator</name>
-  <description>Elections in the key-value storage of Consul</description>
+  <description>Leader election backed by Consul's key-value store</description>
 
   <properties>
     <module.name>dev.incumbent.coordinators.consul</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinator-etcd</artifactId>
 
   <name>Incumbent etcd coordinator</name>
-  <description>Elections in an etcd cluster</description>
+  <description>Leader election backed by etcd</description>
 
   <properties>
     <module.name>dev.incumbent.coordinators.etcd</module.name>

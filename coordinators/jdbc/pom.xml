@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinator-jdbc</artifactId>
 
   <name>Incumbent JDBC coordinator</name>
-  <description>Elections in a PostgreSQL, MySQL, MariaDB, H2 or SQLite database</description>
+  <description>Leader election backed by PostgreSQL, MySQL, MariaDB, H2 or SQLite</description>
 
   <properties>
     <module.name>dev.incumbent.coordinators.jdbc</module.name>

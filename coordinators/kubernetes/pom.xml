@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinator-kubernetes</artifactId>
 
   <name>Incumbent Kubernetes coordinator</name>
-  <description>Elections in the Leases of a Kubernetes cluster</description>
+  <description>Leader election backed by Kubernetes Leases</description>
 
   <properties>
     <module.name>dev.incumbent.coordinators.kubernetes</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinator-zookeeper</artifactId>
 
   <name>Incumbent ZooKeeper coordinator</name>
-  <description>Elections in a ZooKeeper ensemble</description>
+  <description>Leader election backed by ZooKeeper</description>
 
   <properties>
     <module.name>dev.incumbent.coordinators.zookeeper</module.name>

@@ -14,7 +14,7 @@
   <artifactId>incumbent-example-spring-job</artifactId>
 
   <name>Incumbent example: a job in Spring Boot</name>
-  <description>A scheduled job that runs in one replica at a time, and whose transactions are fenced</description>
+  <description>Example of a scheduled Spring Boot job that runs in one replica at a time, with fenced transactions</description>
 
   <properties>
     <module.name>dev.incumbent.examples.job</module.name>

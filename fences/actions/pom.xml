@@ -13,7 +13,7 @@
   <artifactId>incumbent-fencing-actions</artifactId>
 
   <name>Incumbent fencing actions</name>
-  <description>Makes a former leader harmless from outside: a command, an HTTP call, the end of its process</description>
+  <description>Fencing actions that stop a former leader: run a command, call an HTTP service or kill its process</description>
 
   <properties>
     <module.name>dev.incumbent.fence.actions</module.name>

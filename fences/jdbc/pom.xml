@@ -13,7 +13,7 @@
   <artifactId>incumbent-fence-jdbc</artifactId>
 
   <name>Incumbent JDBC fence</name>
-  <description>A fence checked inside the user's own database transaction</description>
+  <description>Fencing for SQL databases: rejects stale leaders inside the application's own transaction</description>
 
   <properties>
     <module.name>dev.incumbent.fence.jdbc</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-lab</artifactId>
 
   <name>Incumbent laboratory</name>
-  <description>The commands that prove what Incumbent promises: demo, bench, faults and simulate</description>
+  <description>Commands that verify Incumbent's guarantees: demo, bench, faults and simulate</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

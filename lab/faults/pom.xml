@@ -13,7 +13,7 @@
   <artifactId>incumbent-faults</artifactId>
 
   <name>Incumbent faults</name>
-  <description>Real faults on real processes: a lab of network namespaces, and what is done to it</description>
+  <description>Fault injection into real processes that run in network namespaces</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-harness</artifactId>
 
   <name>Incumbent harness</name>
-  <description>What the processes of the demo, the benchmarks and the faults have in common</description>
+  <description>Shared code for the demo, benchmark and fault injection processes</description>
 
   <properties>
     <module.name>dev.incumbent.lab.harness</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-peers</artifactId>
 
   <name>Incumbent peers</name>
-  <description>Candidates of the peers that `bench --against` measures beside ours, with their clients, and in its tests JMH benchmarks; never shipped</description>
+  <description>Candidates and clients of the systems that `bench --against` compares, and JMH benchmarks; not published</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

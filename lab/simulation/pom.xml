@@ -13,7 +13,7 @@
   <artifactId>incumbent-simulation</artifactId>
 
   <name>Incumbent simulation</name>
-  <description>The protocol code in virtual time, with every fault that a seed draws</description>
+  <description>Deterministic simulation of the protocol in virtual time, with seeded fault injection</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

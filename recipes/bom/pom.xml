@@ -10,7 +10,7 @@
   <packaging>pom</packaging>
 
   <name>Incumbent BOM</name>
-  <description>The artifacts of Incumbent in one version, and nobody else's</description>
+  <description>Bill of materials that aligns the versions of Incumbent's artifacts; manages no third-party dependencies</description>
   <licenses>
     <license>
       <name>Apache-2.0</name>

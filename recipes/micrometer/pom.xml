@@ -13,7 +13,7 @@
   <artifactId>incumbent-micrometer</artifactId>
 
   <name>Incumbent for Micrometer</name>
-  <description>Leaderships as meters: who leads, for how long, and why leaderships ended</description>
+  <description>Micrometer metrics for leaderships, leases and rejected writes</description>
 
   <properties>
     <module.name>dev.incumbent.micrometer</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-spring-boot3</artifactId>
 
   <name>Incumbent for Spring Boot 3.5</name>
-  <description>What only Spring Boot 3.5 has, and the starter's tests under it</description>
+  <description>Auto-configuration specific to Spring Boot 3.5, and the starter's tests on that version</description>
 
   <properties>
     <module.name>dev.incumbent.spring.boot3</module.name>

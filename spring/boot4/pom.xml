@@ -13,7 +13,7 @@
   <artifactId>incumbent-spring-boot4</artifactId>
 
   <name>Incumbent for Spring Boot 4</name>
-  <description>What only Spring Boot 4 has, and the starter's tests under it</description>
+  <description>Auto-configuration specific to Spring Boot 4, and the starter's tests on that version</description>
 
   <properties>
     <module.name>dev.incumbent.spring.boot4</module.name>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-spring</artifactId>
 
   <name>Incumbent for Spring</name>
-  <description>What the starter does under any version of Spring Boot</description>
+  <description>Auto-configuration and annotations shared by all supported Spring Boot versions</description>
 
   <properties>
     <module.name>dev.incumbent.spring</module.name>

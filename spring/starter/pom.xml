@@ -13,7 +13,7 @@
   <artifactId>incumbent-spring-boot-starter</artifactId>
 
   <name>Incumbent starter for Spring Boot</name>
-  <description>All that an application with Spring Boot 3.5 or 4 needs</description>
+  <description>Starter for leader election and fencing in Spring Boot 3.5 and 4</description>
 
   <properties>
     <module.name>dev.incumbent.spring.starter</module.name>

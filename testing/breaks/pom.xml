@@ -13,7 +13,7 @@
   <artifactId>incumbent-breaks</artifactId>
 
   <name>Incumbent breaks</name>
-  <description>Deliberately broken classes that the checker must convict, in the demo and in fault runs; never shipped</description>
+  <description>Deliberately broken classes that the checker must detect in the demo and in fault runs; not published</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinator-kit</artifactId>
 
   <name>Incumbent coordinator kit</name>
-  <description>The checks that every coordinator must pass</description>
+  <description>Conformance tests for coordinators and lease stores</description>
 
   <properties>
     <!-- What checks the kits is in testing/faulty: nothing waits for it there. -->

@@ -13,7 +13,7 @@
   <artifactId>incumbent-coordinators-test</artifactId>
 
   <name>Incumbent over real servers</name>
-  <description>The runnable jar beside the servers of each coordinator, as tests</description>
+  <description>Tests of the runnable jar against a real server of each coordinator</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-faulty</artifactId>
 
   <name>Incumbent faulty implementations</name>
-  <description>Coordinators and stores that lie, and the checks of the coordinator kit that convict them</description>
+  <description>Faulty coordinators and stores, and tests that the coordinator kit detects them</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

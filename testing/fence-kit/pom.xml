@@ -13,7 +13,7 @@
   <artifactId>incumbent-fence-kit</artifactId>
 
   <name>Incumbent fence kit</name>
-  <description>The checks that every fence must pass</description>
+  <description>Conformance tests for fences</description>
 
   <properties>
     <module.name>dev.incumbent.kit.fence</module.name>

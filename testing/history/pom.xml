@@ -13,7 +13,7 @@
   <artifactId>incumbent-history</artifactId>
 
   <name>Incumbent history checkers</name>
-  <description>Pure checkers over a recorded history; they know no implementation</description>
+  <description>Implementation-independent checkers for recorded histories</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>

@@ -13,7 +13,7 @@
   <artifactId>incumbent-model</artifactId>
 
   <name>Incumbent models</name>
-  <description>Alloy models of fences and leases, checked in the build</description>
+  <description>Alloy models of fences and leases, checked during the build</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
