@@ -21,8 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import javax.sql.DataSource;
 
 /**
- * Where an application begins: of all replicas that call {@link #lead} for an election, one runs
- * its work at a time.
+ * The entry point for applications: runs work in one replica at a time. Each replica calls {@link
+ * #lead} with the same election name, and the elected replica runs the work.
  *
  * <pre>{@code
  * try (Incumbent incumbent = Incumbent.connect("jdbc:postgresql://db/app")) {
@@ -35,14 +35,20 @@ import javax.sql.DataSource;
  * }
  * }</pre>
  *
- * <p>Whoever fails stands again after a pause. Work that returns gives the election to the next
- * replica, which runs it in its turn; a job that is due once a day for all of them takes {@link
- * LeadOptions#every}.
+ * <p>If the work throws an exception, the replica releases the leadership and rejoins the election
+ * after a backoff. If the work returns, the leadership passes to the next replica, which then runs
+ * the same work. To run a job once per period across all replicas, use {@link LeadOptions#every}.
  *
- * <p>Guarantees: those of the {@link Coordinator} behind it. NOT guaranteed: that a write lands
- * while the leadership is valid; only a fence decides that ({@link LeadOptions#fencedBy}).
+ * <p>Guarantees: those of the underlying {@link Coordinator}. In particular, every leadership has a
+ * higher fencing token than the previous one (S-1), and leases do not overlap as long as clock
+ * drift stays within its bound (S-2).
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Not guaranteed: that a write arrives while the leadership is still valid. A leader that was
+ * paused, for example by garbage collection, can write after its successor has started. Register a
+ * fence with {@link LeadOptions#fencedBy} and write through it, so that such writes are rejected
+ * (S-3).
+ *
+ * <p>Threads: thread-safe.
  */
 public final class Incumbent implements AutoCloseable {
   private final Coordinator coordinator;
@@ -60,40 +66,46 @@ public final class Incumbent implements AutoCloseable {
   }
 
   /**
-   * Connects in the background to the coordinator of a URI: {@code jdbc:postgresql://db/app},
-   * {@code etcd://…}, {@code incumbent://…}; in tests, {@code mem:NAME}. The time to live is {@link
-   * Coordinators#defaultTtl}.
+   * Connects in the background to the coordinator at the given URI, such as {@code
+   * jdbc:postgresql://db/app}, {@code etcd://…}, {@code incumbent://…} or, in tests, {@code
+   * mem:NAME}. The lease TTL is {@link Coordinators#defaultTtl}.
    *
-   * @throws IllegalArgumentException if the URI is malformed, or the artifact that serves it is not
-   *     on the class path; names it
+   * @throws IllegalArgumentException if the URI is malformed, or if the artifact for its scheme is
+   *     not on the class path; the message names the artifact
    */
   public static Incumbent connect(String uri) {
     return connect(uri, ClientConfig.ofThisProcess().withTtl(Coordinators.defaultTtl(uri)));
   }
 
-  /** The same under another label, or with another lease: {@link ClientConfig#withTtl}. */
+  /**
+   * Connects like {@link #connect(String)}, with the given client label and lease timings. Set the
+   * TTL with {@link ClientConfig#withTtl}.
+   */
   public static Incumbent connect(String uri, ClientConfig config) {
     Objects.requireNonNull(uri, "uri");
     return new Incumbent(Coordinators.connect(uri, required(config)), true);
   }
 
   /**
-   * Keeps the elections in the application's own database, in two tables that are made when they
-   * are missing.
+   * Uses the application's own database as the coordinator. Elections are stored in two tables,
+   * which are created if they do not exist.
    *
-   * <p>It takes two connections, and on PostgreSQL a third, and keeps them until it is closed, so
-   * that a lease is renewed however busy the application keeps its pool: make the pool larger by as
-   * many. Close it before the pool.
+   * <p>This instance keeps two connections from the pool (up to three on PostgreSQL) until it is
+   * closed, so that leases are renewed even when the application exhausts the pool. Increase the
+   * pool size by that number, and close this instance before the pool.
    *
-   * @throws dev.incumbent.error.UnavailableException if the database cannot be reached now, or
-   *     refuses the user; says which
-   * @throws IllegalArgumentException if the database is of a kind that cannot hold elections
+   * @throws dev.incumbent.error.UnavailableException if the database is unreachable or rejects the
+   *     user; the message says which
+   * @throws IllegalArgumentException if the database product is not supported
    */
   public static Incumbent connect(DataSource database) {
     return connect(database, ClientConfig.ofThisProcess());
   }
 
-  /** The same under another label, or with another lease: {@link ClientConfig#withTtl}. */
+  /**
+   * Connects like {@link #connect(DataSource)}, with the given client label and lease timings. Set
+   * the TTL with {@link ClientConfig#withTtl}.
+   */
   public static Incumbent connect(DataSource database, ClientConfig config) {
     Objects.requireNonNull(database, "database");
     return new Incumbent(JdbcProvider.connect(database, required(config)), true);
@@ -112,7 +124,7 @@ public final class Incumbent implements AutoCloseable {
   }
 
   /**
-   * Connects to a node that runs in this process.
+   * Connects to a node of the built-in cluster that is embedded in this process.
    *
    * <pre>{@code
    * try (Node node = Node.start(config);
@@ -123,13 +135,19 @@ public final class Incumbent implements AutoCloseable {
     return connect(node, ClientConfig.ofThisProcess());
   }
 
-  /** The same under another label, or with another lease: {@link ClientConfig#withTtl}. */
+  /**
+   * Connects like {@link #connect(CoordinatorSource)}, with the given client label and lease
+   * timings. Set the TTL with {@link ClientConfig#withTtl}.
+   */
   public static Incumbent connect(CoordinatorSource node, ClientConfig config) {
     Objects.requireNonNull(node, "node");
     return new Incumbent(node.connect(required(config)), true);
   }
 
-  /** Uses a coordinator that the application has connected itself, and closes itself. */
+  /**
+   * Uses a coordinator that is already connected. The caller remains responsible for closing the
+   * coordinator; {@link #close} leaves it open.
+   */
   public static Incumbent with(Coordinator coordinator) {
     return new Incumbent(Objects.requireNonNull(coordinator, "coordinator"), false);
   }
@@ -139,23 +157,29 @@ public final class Incumbent implements AutoCloseable {
   }
 
   /**
-   * Runs {@code work} whenever this replica leads the election: until that returns, or is told to
-   * stop by {@link dev.incumbent.election.Leadership#stopSignal}.
+   * Joins the election and runs {@code work} when this replica becomes the leader. This method
+   * returns immediately, and the work runs on its own thread.
    *
-   * <p>Returns at once. If the work throws, this replica stands again after a pause of 1 s, which
-   * grows to 1 min, and any other may lead meanwhile. If it returns by itself, it is done here.
+   * <p>The work must watch {@link dev.incumbent.election.Leadership#stopSignal} and return when the
+   * signal is set; its thread is not interrupted (C-4). If the work returns without a stop signal,
+   * this replica leaves the election. If it throws an exception, the replica rejoins the election
+   * after a backoff that grows from 1 s to 1 min. Another replica can lead in the meantime.
    *
-   * @return closes to stop standing; {@link Candidacy#finished} completes when the work has
-   *     returned by itself
-   * @throws IllegalArgumentException if the name is no election's
-   * @throws dev.incumbent.error.RejectedException if this stands in that election already
+   * @param election the name of the election, which must be the same in all replicas
+   * @param work the work to run as the leader
+   * @return the candidacy. Close it to leave the election. {@link Candidacy#finished} completes
+   *     once the work has returned without a stop signal.
+   * @throws IllegalArgumentException if {@code election} is not a valid election name
+   * @throws dev.incumbent.error.RejectedException if this instance is already a candidate in that
+   *     election
    */
   public Candidacy lead(String election, LeaderTask work) {
     return lead(election, LeadOptions.defaults(), work);
   }
 
   /**
-   * The same, otherwise than by default.
+   * Runs {@code work} while this replica is the leader, using the given options. See {@link
+   * #lead(String, LeaderTask)} for stopping, failures and exceptions.
    *
    * <pre>{@code
    * incumbent.lead("report", LeadOptions.every(Duration.ofDays(1)), leadership -> writeReport());
@@ -183,13 +207,16 @@ public final class Incumbent implements AutoCloseable {
   private void requireOpen() {
     if (closed) {
       throw new UnavailableException(
-          Failure.of(FailureCode.UNAVAILABLE, "this Incumbent is closed: connect another"));
+          Failure.of(
+              FailureCode.UNAVAILABLE,
+              "this Incumbent is closed: create a new one with Incumbent.connect()"));
     }
   }
 
   /**
-   * Leads until a stage completes, without a thread for as long: for a process that leads thousands
-   * of elections.
+   * Joins the election like {@link #lead(String, LeaderTask)}, but leads until the stage that
+   * {@code work} returns has completed. The leadership does not occupy a thread, so one process can
+   * lead thousands of elections.
    *
    * <pre>{@code
    * incumbent.leadAsync("shard-17", leadership -> {
@@ -202,24 +229,36 @@ public final class Incumbent implements AutoCloseable {
     return lead(election, LeadOptions.defaults(), work);
   }
 
-  /** The same, otherwise than by default. */
+  /**
+   * Runs asynchronous work like {@link #leadAsync(String, AsyncLeaderTask)}, using the given
+   * options.
+   */
   public Candidacy leadAsync(String election, LeadOptions options, AsyncLeaderTask work) {
     return lead(election, options, work);
   }
 
-  /** Tells of each leadership that {@link #lead} brings from now on, until that is closed. */
+  /**
+   * Registers a listener for all subsequent leadership events of this instance.
+   *
+   * @return the registration; close it to remove the listener
+   */
   public Observation observe(LeadershipListener listener) {
     return listeners.add(Objects.requireNonNull(listener, "listener"));
   }
 
-  /** The coordinator behind it, for whatever else it can do: who leads, its health, hand-overs. */
+  /**
+   * Returns the underlying coordinator, which you can use to look up leaders, check health and hand
+   * over leaderships.
+   */
   public Coordinator coordinator() {
     return coordinator;
   }
 
   /**
-   * Tells all work to stop, waits until it has returned, and gives the elections to others.
-   * Idempotent. Waits no longer than their leases last, and not at all for work that calls it.
+   * Signals all work to stop, waits for it to return, and releases the leaderships.
+   *
+   * <p>This method waits no longer than the remaining leases, and does not wait for work from which
+   * it is called. It is idempotent.
    */
   @Override
   public void close() {

@@ -34,10 +34,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A candidate that stands again after its work has failed, and after a return if it was asked to:
- * one candidacy of the coordinator's after the other.
+ * A candidacy that rejoins the election after its work fails, and optionally after the work
+ * returns. It runs a sequence of the coordinator's candidacies.
  *
- * <p>Threads: safe for use by any thread; no user code runs under its lock.
+ * <p>Threads: thread-safe; no user code runs under its lock.
  */
 final class LastingCandidacy implements Candidacy {
   private static final Logger LOG = System.getLogger(Incumbent.class.getName());
@@ -93,9 +93,9 @@ final class LastingCandidacy implements Candidacy {
   }
 
   /**
-   * Stands for the first time.
+   * Starts the first campaign.
    *
-   * @throws dev.incumbent.error.IncumbentException if the coordinator's client refuses it
+   * @throws dev.incumbent.error.IncumbentException if the coordinator's client rejects it
    */
   void begin() {
     if (isClosed()) {
@@ -107,7 +107,7 @@ final class LastingCandidacy implements Candidacy {
         work instanceof AsyncLeaderTask async
             ? new AsyncAttempt(attempt, async)
             : new BlockingAttempt(attempt);
-    // Before it can lead, which another thread tells.
+    // Notify before campaigning: the start of the leadership is reported on another thread.
     listeners.tell(it -> it.stands(config.election(), config.candidate()));
     Candidacy begun;
     synchronized (this) {
@@ -136,10 +136,12 @@ final class LastingCandidacy implements Candidacy {
     return metadata;
   }
 
-  /** The coordinator refused the candidate, for want of room, say. */
+  /**
+   * Handles a candidacy that the coordinator rejected, for example because the election is full.
+   */
   private @Nullable Void refused(Throwable refusal) {
     Duration next = backOff.next(Duration.ZERO);
-    LOG.log(Level.ERROR, this + " is refused; it stands again in " + text(next), refusal);
+    LOG.log(Level.ERROR, this + " was rejected; rejoining the election in " + text(next), refusal);
     over(lastEnd(), Optional.of(next));
     return null;
   }
@@ -177,7 +179,7 @@ final class LastingCandidacy implements Candidacy {
     return lastEnd;
   }
 
-  /** Whoever stands now is done when its work has returned; whoever pauses is done. */
+  /** Stops rejoining. An active candidacy finishes when its work returns, a waiting one now. */
   void standNoMore() {
     synchronized (this) {
       closed = true;
@@ -212,7 +214,7 @@ final class LastingCandidacy implements Candidacy {
             () ->
                 CompletableFuture.failedStage(
                     new UnavailableException(
-                        Failure.of(FailureCode.UNAVAILABLE, this + " does not lead"))));
+                        Failure.of(FailureCode.UNAVAILABLE, this + " is not the leader"))));
   }
 
   @Override
@@ -239,8 +241,8 @@ final class LastingCandidacy implements Candidacy {
   }
 
   /**
-   * Closes them side by side: each may have to wait for its work. If the calling thread runs such
-   * work, nobody waits.
+   * Closes the candidacies in parallel, because each may wait for its work. Does not wait if the
+   * calling thread runs such work.
    */
   static void closeAll(List<LastingCandidacy> all) {
     int threads = Math.min(all.size(), CLOSED_AT_ONCE);
@@ -299,7 +301,7 @@ final class LastingCandidacy implements Candidacy {
     }
   }
 
-  /** What came of one candidacy of the coordinator's. */
+  /** The outcome of one of the coordinator's candidacies. */
   private final class Attempt {
     private volatile Optional<Duration> retry = Optional.empty();
     private volatile long begunNanos;
@@ -317,13 +319,16 @@ final class LastingCandidacy implements Candidacy {
               : thrown;
       Duration led = Duration.ofNanos(System.nanoTime() - begunNanos);
       if (leadership.stopSignal().cause().isPresent()) {
-        LOG.log(Level.INFO, "the work of " + leadership + " was told to stop, and threw", failure);
+        LOG.log(
+            Level.INFO,
+            "the work of " + leadership + " threw an exception after its stop signal",
+            failure);
       } else {
         Duration next = backOff.next(led);
         retry = Optional.of(next);
         LOG.log(
             Level.ERROR,
-            "the work of " + leadership + " threw; it stands again in " + text(next),
+            "the work of " + leadership + " failed; rejoining the election in " + text(next),
             failure);
       }
       listeners.tell(it -> it.failed(leadership, failure));
@@ -350,7 +355,7 @@ final class LastingCandidacy implements Candidacy {
     }
   }
 
-  /** Work that has a thread. What it throws ends here: the candidate stands again. */
+  /** Runs blocking work. Exceptions are handled here, so that the candidate can rejoin. */
   private final class BlockingAttempt implements LeaderTask {
     private final Attempt attempt;
 
@@ -428,7 +433,7 @@ final class LastingCandidacy implements Candidacy {
     }
   }
 
-  /** How long a candidate pauses after a failure: twice as long each time, with jitter. */
+  /** Exponential backoff with jitter, applied after a failure. */
   private static final class BackOff {
     private static final Duration FIRST = Duration.ofSeconds(1);
     private static final Duration LONGEST = Duration.ofMinutes(1);
@@ -436,7 +441,9 @@ final class LastingCandidacy implements Candidacy {
     private Duration next = FIRST;
 
     /**
-     * @param worked how long the work went well before: long enough, and it begins anew
+     * Returns the next delay.
+     *
+     * @param worked how long the work ran before it failed; a long run resets the backoff
      */
     synchronized Duration next(Duration worked) {
       Duration now = worked.compareTo(LONGEST) > 0 ? FIRST : next;

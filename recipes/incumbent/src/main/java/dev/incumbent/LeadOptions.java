@@ -14,13 +14,16 @@ import java.util.Optional;
 import java.util.function.UnaryOperator;
 
 /**
- * How {@link Incumbent#lead} leads, where the defaults do not fit: immutable, each method returns
- * another one.
+ * Options for {@link Incumbent#lead}: the candidate's name and priority, its fences, and when its
+ * work runs. Start with {@link #defaults} for work that runs whenever the replica leads, or with
+ * {@link #every} for a periodic job.
  *
  * <pre>{@code
  * LeadOptions.defaults().candidate("blue").priority(10).fencedBy(fence)
  * LeadOptions.every(Duration.ofDays(1))
  * }</pre>
+ *
+ * <p>Threads: immutable and thread-safe. Each method that sets an option returns a new instance.
  */
 public final class LeadOptions {
   private static final Duration MAX_TIME = Duration.ofDays(365);
@@ -46,22 +49,27 @@ public final class LeadOptions {
   }
 
   /**
-   * The candidate is named after this host and process, has no fence and no priority over others,
-   * and is done once its work returns by itself.
+   * Returns the default options. The candidate is named after this host and process, has priority 0
+   * and no fence, and leaves the election when its work returns without a stop signal.
    */
   public static LeadOptions defaults() {
     return DEFAULTS;
   }
 
   /**
-   * The work runs once in each period, in whichever replica leads then, however often they are
-   * started again; a run that threw is tried again. The first one begins at once.
+   * Returns options for a job that runs once per period across all replicas, on whichever replica
+   * is the leader at the time. Restarting replicas does not cause extra runs. The first run starts
+   * immediately, and a run that throws an exception is retried.
    *
-   * <p>The next one is due a period after the last one began, by the replicas' wall clocks; {@link
-   * #at} fixes the time of day instead. A run that returns counts as completed, also after its stop
-   * signal: throw an exception if it stops early.
+   * <p>The next run is due one period after the last one started, according to the replicas' wall
+   * clocks. Use {@link #at} to set a time of day instead. A run that returns counts as completed
+   * even if its stop signal was set, so throw an exception if it stops early.
+   *
+   * <p>Not guaranteed: exactly one run per period. If the leader crashes before a completed run is
+   * recorded, the next leader repeats it.
    *
    * @param period 1 s to 365 days
+   * @throws IllegalArgumentException if the period is out of range
    */
   public static LeadOptions every(Duration period) {
     require("period", period, MIN_PERIOD);
@@ -73,16 +81,16 @@ public final class LeadOptions {
   }
 
   /**
-   * Starts the periods at this time of day, and every period before and after it, however late or
-   * early the last run was. A period without a completed run is caught up immediately; that
-   * includes the first. A time that daylight saving time skips occurs at the change, and a repeated
-   * one occurs once.
+   * Aligns the periods to the given time of day, regardless of when the last run started. If the
+   * current period has no completed run, the job runs immediately; this includes the first period.
+   * A time that daylight saving time skips occurs at the transition, and a repeated time occurs
+   * once.
    *
    * <pre>{@code
    * LeadOptions.every(Duration.ofDays(1)).at(LocalTime.of(2, 0), ZoneId.of("Europe/Berlin"))
    * }</pre>
    *
-   * @throws IllegalArgumentException if the period does not divide a day
+   * @throws IllegalArgumentException if the period does not divide a day evenly
    * @throws IllegalStateException if these options were not created by {@link #every}
    */
   public LeadOptions at(LocalTime time, ZoneId zone) {
@@ -114,7 +122,7 @@ public final class LeadOptions {
   public LeadOptions maxAttempts(int attempts) {
     if (attempts < 1) {
       throw new IllegalArgumentException(
-          "attempts " + attempts + " is out of range: allowed 1 or more");
+          "attempts " + attempts + " is out of range: expected 1 or more");
     }
     return job("maxAttempts", it -> new JobOptions(it.schedule(), it.maxRuntime(), attempts));
   }
@@ -141,16 +149,23 @@ public final class LeadOptions {
     return new LeadOptions(candidate, pause, job.map(change), campaign);
   }
 
-  /** Names the candidate, which people and other replicas see; by default {@code HOST/PROCESS}. */
+  /**
+   * Sets the candidate's name, which operators and other replicas see. Default: {@code
+   * HOST/PROCESS}.
+   *
+   * @throws IllegalArgumentException if the name is not a valid {@link CandidateName}
+   */
   public LeadOptions candidate(String name) {
     Objects.requireNonNull(name, "name");
     return new LeadOptions(Optional.of(new CandidateName(name)), pause, job, campaign);
   }
 
   /**
-   * Stands again so long after the work has returned by itself. Others lead meanwhile.
+   * Rejoins the election after the given delay when the work returns without a stop signal. Other
+   * replicas can lead in the meantime. By default, the candidate leaves the election.
    *
    * @param after 0 to 365 days
+   * @throws IllegalArgumentException if the delay is out of range
    */
   public LeadOptions again(Duration after) {
     require("pause", after, Duration.ZERO);
@@ -158,9 +173,13 @@ public final class LeadOptions {
   }
 
   /**
-   * Registers the fences through which every write of the work goes, and every read that must be
-   * current. On the built-in cluster a crashed leader is then replaced immediately; on PostgreSQL,
-   * add {@link #fastFailover}.
+   * Registers the fences that protect the work. Each new leader claims them before its work starts
+   * (S-4), and they then reject writes from earlier leaders (S-3).
+   *
+   * <p>By calling this method, you declare that every write of the work, and every read that must
+   * be current, goes through one of these fences. The built-in cluster then replaces a crashed
+   * leader immediately, without waiting for its lease. For the same behaviour on PostgreSQL, add
+   * {@link #fastFailover}.
    */
   public LeadOptions fencedBy(Fence... fences) {
     for (Fence fence : Objects.requireNonNull(fences, "fences")) {
@@ -170,24 +189,29 @@ public final class LeadOptions {
   }
 
   /**
-   * On PostgreSQL, replaces this leader about 200 ms after its process dies, instead of after its
-   * lease. Other stores log a warning and use the lease.
+   * On PostgreSQL, replaces this leader about 200 ms after its process dies, instead of when its
+   * lease expires. Other stores log a warning and wait for the lease. This option requires {@link
+   * #fencedBy}; without it, {@link Incumbent#lead} throws {@link IllegalArgumentException}.
    *
-   * <p>NOT guaranteed: that the replaced leader is dead, so effects that bypass the fence can
-   * overlap. Without {@link #fencedBy}, {@link Incumbent#lead} throws {@link
-   * IllegalArgumentException}.
+   * <p>Not guaranteed: that the replaced leader is dead. Effects that bypass the fence can overlap
+   * with those of its successor.
    */
   public LeadOptions fastFailover() {
     return campaign(CampaignConfig.Builder::fastFailover);
   }
 
-  /** A higher one is granted first; −1,000 to 1,000, by default 0. */
+  /**
+   * Sets the candidate's priority. Among waiting candidates, the one with the highest priority is
+   * elected first. Default: 0.
+   *
+   * @param priority −1,000 to 1,000
+   */
   public LeadOptions priority(int priority) {
     return campaign(it -> it.priority(priority));
   }
 
   /**
-   * Sets whatever else a candidate can have.
+   * Customizes the {@link CampaignConfig}, for settings that have no method in this class.
    *
    * <pre>{@code
    * LeadOptions.defaults().campaign(it -> it.maxTenure(Duration.ofHours(1)))
@@ -212,12 +236,12 @@ public final class LeadOptions {
     return job;
   }
 
-  /** How long after a return it stands again; empty if it does not. */
+  /** The delay before rejoining after the work returns; empty if the candidate does not rejoin. */
   Optional<Duration> pause() {
     return pause;
   }
 
-  /** The period given to {@link #every}; empty if the work runs whenever a replica leads. */
+  /** Returns the period passed to {@link #every}, or empty if the work is not periodic. */
   public Optional<Duration> period() {
     return job.map(it -> it.schedule().period());
   }
@@ -229,7 +253,7 @@ public final class LeadOptions {
           what
               + " "
               + value
-              + " is out of range: allowed "
+              + " is out of range: expected "
               + least.toMillis()
               + " ms to "
               + MAX_TIME.toDays()

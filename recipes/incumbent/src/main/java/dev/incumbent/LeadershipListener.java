@@ -7,7 +7,8 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StaleTokenException;
 
 /**
- * Is told what happens to the leaderships of an {@link Incumbent}: for metrics, logs and events.
+ * Receives the leadership events of an {@link Incumbent}, for example to record metrics or write
+ * logs.
  *
  * <pre>{@code
  * incumbent.observe(new LeadershipListener() {
@@ -18,25 +19,25 @@ import dev.incumbent.error.StaleTokenException;
  * });
  * }</pre>
  *
- * <p>Threads: called on the thread of the work, under no lock; keep it short, the work waits. What
- * it throws is logged.
+ * <p>Threads: methods are called on the work's thread, with no lock held. They delay the work, so
+ * keep them short. Exceptions that they throw are logged and do not affect the leadership.
  */
 public interface LeadershipListener {
-  /** A candidate is about to stand: at first, and after each pause that followed its work. */
+  /** Called before a candidate joins an election, and each time before it rejoins. */
   default void stands(ElectionName election, CandidateName candidate) {}
 
-  /** It leads, and its work begins. */
+  /** Called when the candidate has become the leader, just before its work starts. */
   default void started(Leadership leadership) {}
 
-  /** The work threw; called before {@link #ended}. */
+  /** Called when the work has thrown an exception, before {@link #ended}. */
   default void failed(Leadership leadership, Throwable failure) {}
 
   /**
-   * The work threw because a fence refused a write that came with an old token (S-3); called after
-   * {@link #failed}. Refusals that the work caught itself are not told.
+   * Called after {@link #failed} if the work failed because a fence rejected a stale write (S-3).
+   * Rejections that the work catches itself are not reported.
    */
   default void refused(Leadership leadership, StaleTokenException refusal) {}
 
-  /** The leadership that had started is over, and its work has returned. */
+  /** Called when a started leadership has ended and its work has returned. */
   default void ended(Leadership leadership, EndReason reason) {}
 }

@@ -8,16 +8,16 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
 /**
- * Who is told of leaderships. A fault of theirs costs no leadership.
+ * The registered listeners. A failing listener does not affect a leadership.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class LeadershipListeners {
   private static final Logger LOG = System.getLogger(Incumbent.class.getName());
 
   private final List<Subscription> all = new CopyOnWriteArrayList<>();
 
-  /** Each is one of its own, so that a listener that was added twice is told twice. */
+  /** Has identity, so that a listener that is added twice is notified twice. */
   private static final class Subscription {
     private final LeadershipListener listener;
 
@@ -37,7 +37,10 @@ final class LeadershipListeners {
       try {
         event.accept(one.listener);
       } catch (Throwable t) {
-        LOG.log(Level.ERROR, "leadership listener " + one.listener.getClass().getName(), t);
+        LOG.log(
+            Level.ERROR,
+            "leadership listener " + one.listener.getClass().getName() + " threw an exception",
+            t);
       }
     }
   }

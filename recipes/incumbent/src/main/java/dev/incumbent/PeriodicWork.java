@@ -208,7 +208,8 @@ final class PeriodicWork implements LeaderTask {
           return listed.map(Elections.Listed::view);
         }
       } catch (CompletionException | IncumbentException e) {
-        LOG.log(Level.DEBUG, "when " + leadership.election() + " ran last is asked again", e);
+        LOG.log(
+            Level.DEBUG, "cannot read the last run of " + leadership.election() + "; retrying", e);
       }
     } while (!leadership.stopSignal().await(RETRY));
     return Optional.empty();
@@ -267,7 +268,8 @@ final class PeriodicWork implements LeaderTask {
       if (failure.get().code() == FailureCode.REJECTED) {
         LOG.log(
             Level.WARNING,
-            "A run of {0} is done, but cannot be recorded: the next leader runs it again. {1}",
+            "A run of {0} completed but cannot be recorded, so the next leader will repeat"
+                + " it. {1}",
             leadership.election(),
             failure.get().getMessage());
         unrecorded = Optional.of(began);
@@ -277,7 +279,8 @@ final class PeriodicWork implements LeaderTask {
           || leadership.stopSignal().await(RETRY)) {
         LOG.log(
             Level.WARNING,
-            "A run of {0} is done, but was not recorded: the next leader runs it again. {1}",
+            "A run of {0} completed but was not recorded, so the next leader will repeat"
+                + " it. {1}",
             leadership.election(),
             failure.get().getMessage());
         if (leadership.stopSignal().cause().isEmpty()) {

@@ -1,4 +1,4 @@
-/** Leader election with fencing tokens, for the JVM: begin with {@link dev.incumbent.Incumbent}. */
+/** Leader election with fencing tokens for the JVM. Start with {@link dev.incumbent.Incumbent}. */
 @NullMarked
 package dev.incumbent;
 

@@ -232,7 +232,9 @@ final class IncumbentTest {
     assertThat(Duration.ofNanos(three - two)).isGreaterThan(Duration.ofMillis(3_750));
   }
 
-  /** An earlier version's session in the record is enough for that (docs/operations/upgrading.md). */
+  /**
+   * An earlier version's session in the record is enough for that (docs/operations/upgrading.md).
+   */
   @Test
   void repeatsNoRunThatCannotBeRecorded() throws Exception {
     Failure refusal = Failure.rejected("completed run", "of 'report'", "none yet");
@@ -424,7 +426,7 @@ final class IncumbentTest {
     assertThatThrownBy(() -> replica.lead("", leadership -> {}))
         .hasMessageContaining("election name is empty");
     assertThatThrownBy(() -> LeadOptions.every(Duration.ofMillis(3)))
-        .hasMessage("period PT0.003S is out of range: allowed 1000 ms to 365 days");
+        .hasMessage("period PT0.003S is out of range: expected 1000 ms to 365 days");
     assertThatThrownBy(() -> Incumbent.connect("mongodb://db"))
         .hasMessageContaining("has no known scheme");
     assertThat(standing.finished().toCompletableFuture()).isNotDone();

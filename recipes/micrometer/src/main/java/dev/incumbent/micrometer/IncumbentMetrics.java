@@ -27,62 +27,62 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What happens to the leaderships of one {@link Incumbent}, as meters.
+ * Publishes the leaderships of one {@link Incumbent} as Micrometer meters.
  *
  * <pre>{@code
  * new IncumbentMetrics(incumbent).bindTo(registry);   // before the first lead()
  * }</pre>
  *
  * <table>
- * <caption>The meters, each with the tags {@code election} and {@code candidate}</caption>
- * <tr><td>{@value #LEADING}</td><td>gauge: 1 while this candidate leads, else 0</td></tr>
- * <tr><td>{@value #LEASE_LEFT}</td><td>gauge, seconds: until the leadership would end if no renewal
- *     were answered any more; 0 without one</td></tr>
- * <tr><td>{@value #GRANTS}</td><td>counter: leaderships whose work has begun</td></tr>
- * <tr><td>{@value #ENDS}</td><td>counter: leaderships that ended; its tag {@code reason} is an
- *     {@link EndReason} in lower case, such as {@code handed-over}</td></tr>
- * <tr><td>{@value #ELECTION_TIME}</td><td>timer: how long nobody led before this candidate was
- *     granted the election, at most since it stood</td></tr>
+ *   <caption>Meters, each tagged with {@code election} and {@code candidate}</caption>
+ *   <tr><td>{@value #LEADING}</td><td>gauge: 1 while this candidate leads, otherwise 0</td></tr>
+ *   <tr><td>{@value #LEASE_LEFT}</td><td>gauge, in seconds: the time until the leadership ends
+ *       unless it is renewed; 0 without a leadership</td></tr>
+ *   <tr><td>{@value #GRANTS}</td><td>counter: leaderships whose work has started</td></tr>
+ *   <tr><td>{@value #ENDS}</td><td>counter: leaderships that have ended; the tag {@code reason} is
+ *       an {@link EndReason} in lower case, such as {@code handed-over}</td></tr>
+ *   <tr><td>{@value #ELECTION_TIME}</td><td>timer: the time without a leader before this candidate
+ *       was elected, counted from no earlier than the start of its campaign</td></tr>
  * </table>
  *
- * <p>{@link RefusedWrites} has what fences refuse.
+ * <p>{@link RefusedWrites} counts the writes that fences reject.
  *
- * <p>NOT guaranteed: the exact time to elect. It is the difference of two wall clocks, and the
- * lease of a leader that crashed is over before it begins.
+ * <p>Not guaranteed: an exact election time. It is the difference between two wall clocks, and does
+ * not include the wait for a crashed leader's lease to expire.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
-  /** Whether a candidate of this process leads. */
+  /** Gauge: whether a candidate in this process is the leader. */
   public static final String LEADING = "incumbent.leading";
 
-  /** The time left to its lease. */
+  /** Gauge: the remaining time of the lease. */
   public static final String LEASE_LEFT = "incumbent.lease.left";
 
-  /** How many leaderships have begun. */
+  /** Counter: the number of leaderships that have started. */
   public static final String GRANTS = "incumbent.grants";
 
-  /** How many have ended, by reason. */
+  /** Counter: the number of leaderships that have ended, by reason. */
   public static final String ENDS = "incumbent.leadership.ends";
 
-  /** How long an election was without a leader. */
+  /** Timer: how long an election had no leader. */
   public static final String ELECTION_TIME = "incumbent.election.time";
 
   private final Incumbent incumbent;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
 
-  /** The meters of all that {@code incumbent} leads; none is there before {@link #bindTo}. */
+  /** Creates the metrics for {@code incumbent}. No meter is registered before {@link #bindTo}. */
   public IncumbentMetrics(Incumbent incumbent) {
     this.incumbent = incumbent;
   }
 
-  /** Shows a registry each candidate that begins to stand from now on. */
+  /** Registers meters for each candidate that joins an election after this call. */
   @Override
   public void bindTo(MeterRegistry registry) {
     observations.add(incumbent.observe(new Meters(registry, incumbent.coordinator().elections())));
   }
 
-  /** Measures no more; what was measured stays in the registries. */
+  /** Stops recording. Existing meters remain in their registries. */
   @Override
   public void close() {
     observations.forEach(Observation::close);
@@ -127,7 +127,7 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
     public void started(Leadership leadership) {
       Candidate candidate = candidate(leadership);
       CandidateState its = of(candidate);
-      // First, so that who reads that it leads finds the grant counted.
+      // Count first, so that a reader who sees the gauge at 1 also sees the grant.
       grants(candidate).increment();
       its.leadership = Optional.of(leadership);
       long since = its.sinceMillis;
@@ -161,18 +161,18 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
       return new Candidate(leadership.election(), leadership.candidate());
     }
 
-    /** Its meters are there, at 0, from when it stands. */
+    /** Registers the candidate's meters, at 0, when it first campaigns. */
     private CandidateState of(Candidate candidate) {
       return standing.computeIfAbsent(
           candidate,
           it -> {
             CandidateState its = new CandidateState();
             Gauge.builder(LEADING, its, CandidateState::leading)
-                .description("1 while this candidate leads, else 0")
+                .description("1 while this candidate is the leader, otherwise 0")
                 .tags(it.tags())
                 .register(registry);
             TimeGauge.builder(LEASE_LEFT, its, TimeUnit.NANOSECONDS, CandidateState::leftNanos)
-                .description("Until the leadership would end without a renewal")
+                .description("Time until the leadership ends unless its lease is renewed")
                 .tags(it.tags())
                 .register(registry);
             grants(it);
@@ -183,23 +183,23 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
 
     private Counter grants(Candidate candidate) {
       return Counter.builder(GRANTS)
-          .description("Leaderships whose work has begun")
+          .description("Leaderships whose work has started")
           .tags(candidate.tags())
           .register(registry);
     }
 
     private Timer electionTime(Candidate candidate) {
       return Timer.builder(ELECTION_TIME)
-          .description("How long nobody led before this candidate did")
+          .description("Time without a leader before this candidate was elected")
           .tags(candidate.tags())
           .register(registry);
     }
   }
 
   /**
-   * From the end of the leadership before, or from when the candidate stood if that was later, to
-   * the grant; empty if the election has forgotten the grant, or nobody had led before and the
-   * candidate stood before it was measured.
+   * The time to the grant, from the end of the previous leadership or the start of the campaign,
+   * whichever is later. Empty if the grant has left the history, or if there was no previous leader
+   * and the campaign started before measuring did.
    */
   static OptionalLong vacantMillis(ElectionView view, GrantId grant, long stoodAtMillis) {
     List<ElectionView.Past> history = view.history();

@@ -7,8 +7,7 @@ import io.micrometer.core.instrument.binder.MeterBinder;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * The writes that a fence has refused because their token was old (S-3), as the meter {@value
- * #NAME}.
+ * Counts the stale writes that a fence has rejected (S-3), as the meter {@value #NAME}.
  *
  * <pre>{@code
  * RefusedWrites refused = new RefusedWrites();
@@ -16,13 +15,13 @@ import java.util.concurrent.atomic.LongAdder;
  * refused.bindTo(registry);
  * }</pre>
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class RefusedWrites implements Counters, MeterBinder {
-  /** A counter without tags. */
+  /** The name of the counter, which has no tags. */
   public static final String NAME = "incumbent.stale.writes.refused";
 
-  /** What every fence of ours calls them. */
+  /** The name under which the built-in fences count rejected writes. */
   private static final String COUNTED_AS = "writes.stale.refused";
 
   private final LongAdder refused = new LongAdder();
@@ -40,7 +39,7 @@ public final class RefusedWrites implements Counters, MeterBinder {
   @Override
   public void bindTo(MeterRegistry registry) {
     FunctionCounter.builder(NAME, refused, LongAdder::doubleValue)
-        .description("Writes that a fence refused because their token was old")
+        .description("Writes that a fence rejected because their token was stale")
         .register(registry);
   }
 }

@@ -1,4 +1,4 @@
-/** Leaderships as Micrometer's meters. */
+/** Micrometer metrics for leaderships and fences. */
 @NullMarked
 package dev.incumbent.micrometer;
 

@@ -8,8 +8,8 @@ import org.junit.jupiter.api.extension.ParameterContext;
 import org.junit.jupiter.api.extension.ParameterResolver;
 
 /**
- * Gives each test that asks for it a {@link TestCoordinator} of its own, or an {@link Incumbent}
- * that is connected to that.
+ * A JUnit 5 extension that injects a new {@link TestCoordinator} into each test, or an {@link
+ * Incumbent} connected to it. Both are closed after the test.
  *
  * <pre>{@code
  * @ExtendWith(IncumbentExtension.class)
@@ -19,7 +19,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
  *     ReportJob job = new ReportJob(incumbent);
  *     Leadership first = coordinator.awaitLeadership("report");
  *     coordinator.revoke("report");
- *     // It leads again once its work has returned, and not before.
+ *     // The replica is elected again only after its work has returned.
  *     assertThat(coordinator.awaitLeadership("report").token()).isGreaterThan(first.token());
  *   }
  * }
@@ -28,7 +28,7 @@ import org.junit.jupiter.api.extension.ParameterResolver;
 public final class IncumbentExtension implements ParameterResolver, AfterEachCallback {
   private static final Namespace NAMESPACE = Namespace.create(IncumbentExtension.class);
 
-  /** Else a constructor of the test's would be given another coordinator than its method. */
+  /** Gives a test's constructor and its method the same coordinator. */
   @Override
   public ExtensionContextScope getTestInstantiationExtensionContextScope(ExtensionContext root) {
     return ExtensionContextScope.TEST_METHOD;

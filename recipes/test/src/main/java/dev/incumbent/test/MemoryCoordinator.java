@@ -20,10 +20,10 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 
 /**
- * A client of elections in memory that remembers its candidacies, so that a test can name an
- * election and reach who leads it.
+ * A client of in-memory elections that tracks its candidacies, so that a test can find the leader
+ * of an election by name.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class MemoryCoordinator implements Coordinator {
   private final Coordinator client;
@@ -38,7 +38,7 @@ final class MemoryCoordinator implements Coordinator {
     this.left = left;
   }
 
-  /** The leadership of that election whose work it runs now, and has not been told to stop. */
+  /** This client's leadership of the election, if its work is running without a stop signal. */
   Optional<Leadership> findLeadership(ElectionName election) {
     return candidacies.keySet().stream()
         .flatMap(candidacy -> candidacy.findLeadership().stream())
@@ -58,7 +58,7 @@ final class MemoryCoordinator implements Coordinator {
     return cut;
   }
 
-  /** From now on it reaches nobody; returns what mends that. */
+  /** Disconnects this client, and returns the action that reconnects it. */
   Runnable cut() {
     cut = true;
     way.cut();

@@ -14,7 +14,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
 /**
  * The elections of one name, and the clients that are connected to them.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class MemoryElections {
   private static final Map<String, MemoryElections> BY_NAME = new ConcurrentHashMap<>();
@@ -42,7 +42,7 @@ final class MemoryElections {
     return client;
   }
 
-  /** Who leads that election now, and is not paused. */
+  /** The client that leads the election and is not paused. */
   Optional<MemoryCoordinator> findLeader(ElectionName election) {
     return clients.stream()
         .filter(client -> !client.isCut() && client.findLeadership(election).isPresent())
@@ -54,7 +54,7 @@ final class MemoryElections {
     return clients.stream().anyMatch(it -> !it.isCut() && !it.campaigns(election).isEmpty());
   }
 
-  /** Who comes next under that name finds nothing. */
+  /** Discards these elections, so that the next client with this name starts empty. */
   void forget() {
     BY_NAME.remove(name, this);
   }

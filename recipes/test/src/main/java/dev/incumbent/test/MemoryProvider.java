@@ -6,12 +6,12 @@ import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
 
 /**
- * Connects to elections in this process' memory: {@code mem:NAME}, the same for everybody who says
- * that name.
+ * Provides in-memory elections for the URI {@code mem:NAME}. All clients in this process that use
+ * the same name share the same elections.
  *
- * <p>NOT guaranteed: that anything outlives the process.
+ * <p>Not guaranteed: persistence. All state is lost when the process exits.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class MemoryProvider implements CoordinatorProvider {
   static final String SCHEME = "mem";
@@ -26,7 +26,7 @@ public final class MemoryProvider implements CoordinatorProvider {
     String name = uri.getSchemeSpecificPart();
     if (name.equals("/")) {
       throw new IllegalArgumentException(
-          "coordinator '" + uri + "' has no name: allowed mem:NAME, such as mem:orders");
+          "coordinator '" + uri + "' has no name: use mem:NAME, such as mem:orders");
     }
     return MemoryElections.of(name).connect(config);
   }

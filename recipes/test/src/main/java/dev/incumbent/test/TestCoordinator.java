@@ -16,26 +16,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A coordinator in memory that does to a leader what happens to leaders, when a test says so.
+ * An in-memory coordinator with which a test can revoke, pause or disconnect a leader.
  *
  * <pre>{@code
  * try (TestCoordinator coordinator = TestCoordinator.start();
  *     ReportJob job = new ReportJob(coordinator.uri())) {
  *   Leadership first = coordinator.awaitLeadership("report");
  *   coordinator.revoke("report");
- *   // It leads again once its work has returned, and not before.
+ *   // The replica is elected again only after its work has returned.
  *   assertThat(coordinator.awaitLeadership("report").token()).isGreaterThan(first.token());
  * }
  * }</pre>
  *
- * <p>With JUnit 5, {@link IncumbentExtension} gives one to each test.
+ * <p>With JUnit 5, {@link IncumbentExtension} provides one for each test.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class TestCoordinator implements AutoCloseable {
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
-  /** So long that no busy machine takes a leadership away that the test did not. */
+  /** Long enough that a busy machine does not cause a lease to expire. */
   private static final Duration LEASE = Duration.ofMinutes(1);
 
   private final String name = UUID.randomUUID().toString();
@@ -45,19 +45,18 @@ public final class TestCoordinator implements AutoCloseable {
 
   private TestCoordinator() {}
 
-  /** Starts one that has no elections yet. */
+  /** Starts a coordinator with no elections. */
   public static TestCoordinator start() {
     return new TestCoordinator();
   }
 
-  /** What the application under test connects to: {@code mem:…}. */
+  /** Returns the {@code mem:…} URI to which the application under test connects. */
   public String uri() {
     return MemoryProvider.SCHEME + ":" + name;
   }
 
   /**
-   * Connects a replica of the application, which is closed together with this. Its lease lasts for
-   * a minute.
+   * Connects a new replica with a TTL of one minute. It is closed when this coordinator is closed.
    */
   public Incumbent connect() {
     Incumbent replica = Incumbent.connect(uri(), ClientConfig.ofThisProcess().withTtl(LEASE));
@@ -66,9 +65,9 @@ public final class TestCoordinator implements AutoCloseable {
   }
 
   /**
-   * Waits until the work of a leader runs, in any replica that is not paused or cut off.
+   * Waits until a leader's work is running in any replica that is not paused or cut off.
    *
-   * @throws AssertionError after 30 s
+   * @throws AssertionError if there is no such leader within 30 s
    */
   public Leadership awaitLeadership(String election) {
     ElectionName of = new ElectionName(election);
@@ -84,11 +83,11 @@ public final class TestCoordinator implements AutoCloseable {
       }
       if (System.nanoTime() - end > 0) {
         throw new AssertionError(
-            "nobody leads '"
+            "election '"
                 + election
                 + "' at "
                 + uri()
-                + " after "
+                + " has no leader after "
                 + PATIENCE.toSeconds()
                 + " s");
       }
@@ -101,13 +100,13 @@ public final class TestCoordinator implements AutoCloseable {
       TimeUnit.MILLISECONDS.sleep(1);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while it waited for a leader", e);
+      throw new AssertionError("interrupted while waiting for a leader", e);
     }
   }
 
   /**
-   * Takes the leadership away, as an operator does: the work is told to stop, and when it has
-   * returned another leads. Returns once the work is told.
+   * Revokes the current leadership, as an operator would, and returns once its stop signal is set.
+   * The next leader is elected after the work has returned.
    */
   public void revoke(String election) {
     Leadership leadership = awaitLeadership(election);
@@ -116,14 +115,15 @@ public final class TestCoordinator implements AutoCloseable {
   }
 
   /**
-   * Lets the leader's process stand still for longer than its lease, as a long garbage collection
-   * or a frozen machine does: another may lead from now on, and the work has not heard of that.
-   * What it writes now is stale, and a fence has to refuse it.
+   * Simulates a pause of the leader's process that outlasts its lease, such as a long garbage
+   * collection or a frozen machine. Another replica can now be elected, while the old leader's work
+   * continues without a stop signal. Its writes are stale, and a fence must reject them.
    *
-   * <p>If no other replica is a candidate, a stand-in claims the leader's fences and leaves again
-   * before this returns. Otherwise wait for the successor with {@link #awaitLeadership}.
+   * <p>If no other replica is a candidate, a temporary candidate claims the leader's fences and
+   * leaves before this method returns. Otherwise, wait for the successor with {@link
+   * #awaitLeadership}.
    *
-   * @return wakes the process: its work is told that the leadership is lost
+   * @return an action that resumes the process and signals its work that the leadership is lost
    */
   public Runnable pause(String election) {
     Leadership leadership = awaitLeadership(election);
@@ -147,7 +147,7 @@ public final class TestCoordinator implements AutoCloseable {
     };
   }
 
-  /** Does to the fences what a successor would. */
+  /** Claims the fences as a successor would. */
   private void claim(String election, Fence[] fences) {
     LeadOptions options = LeadOptions.defaults().candidate("stand-in").fencedBy(fences);
     try (Incumbent standIn = Incumbent.connect(uri(), ClientConfig.of("stand-in").withTtl(LEASE))) {
@@ -157,10 +157,10 @@ public final class TestCoordinator implements AutoCloseable {
   }
 
   /**
-   * Cuts the leader's process off from the coordinator: the leadership is in jeopardy soon, and
-   * lost when its lease is over ({@link ClientConfig#withTtl} makes that short).
+   * Disconnects the leader's process from the coordinator. The leadership soon enters jeopardy, and
+   * is lost when its lease expires. Use {@link ClientConfig#withTtl} to shorten the lease.
    *
-   * @return connects it again
+   * @return an action that reconnects the process
    */
   public Runnable cutOff(String election) {
     return awaitLeader(new ElectionName(election)).cut();
@@ -169,15 +169,15 @@ public final class TestCoordinator implements AutoCloseable {
   private static void awaitStop(Leadership leadership) {
     try {
       if (!leadership.stopSignal().await(PATIENCE)) {
-        throw new AssertionError(leadership + " was not told to stop");
+        throw new AssertionError(leadership + " did not receive its stop signal");
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new AssertionError("interrupted while a leader was to be told to stop", e);
+      throw new AssertionError("interrupted while waiting for a leader's stop signal", e);
     }
   }
 
-  /** Closes the replicas that it connected, and forgets all elections. */
+  /** Closes the replicas that {@link #connect} created, and discards all elections. */
   @Override
   public void close() {
     replicas.forEach(Incumbent::close);

@@ -1,4 +1,4 @@
-/** What applications test their own leadership with: a coordinator in memory, told what to do. */
+/** Test support for applications: an in-memory coordinator that simulates leader failures. */
 @NullMarked
 package dev.incumbent.test;
 

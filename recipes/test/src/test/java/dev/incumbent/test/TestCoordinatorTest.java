@@ -150,6 +150,6 @@ final class TestCoordinatorTest {
   void refusesAUriWithoutAName() {
     assertThatThrownBy(() -> Incumbent.connect("mem:"))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("allowed mem:NAME");
+        .hasMessageContaining("use mem:NAME");
   }
 }

@@ -408,7 +408,7 @@ class PostgresTest {
       assertThat(replica.bean(ReplicaStatus.class).details()).containsKey("elections");
       write(replica, "request").run();
       assertThat(entries()).hasSize(2);
-      assertThat(log.text()).containsOnlyOnce("The connection pool is tight");
+      assertThat(log.text()).containsOnlyOnce("The connection pool is too small");
     }
   }
 

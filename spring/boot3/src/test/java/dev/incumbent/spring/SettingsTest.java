@@ -37,14 +37,15 @@ class SettingsTest {
   @Test
   void badValuesAreNamedWithWhatIsAllowed() {
     refuses("incumbent.ttl=10ms", "incumbent.ttl: ttl 10 ms is out of range: allowed 500 ms to");
-    refuses("incumbent.coordinator=database", "incumbent.coordinator is 'database': allowed");
+    refuses("incumbent.coordinator=database", "incumbent.coordinator is 'database': expected");
     refuses("incumbent.candidate=a\nb", "incumbent.candidate: candidate name");
     refuses(
-        "incumbent.coordinator=datasource", "the application has none: add spring-boot-starter");
-    refuses("incumbent.startup-wait=-1s", "incumbent.startup-wait is PT-1S: allowed 0s to");
-    refuses("incumbent.max-failures=-1", "incumbent.max-failures is -1: allowed");
-    refuses("incumbent.claims-data-source=none", "incumbent.claims-data-source is 'none': allowed");
-    refuses("incumbent.fast-failover=true", "incumbent.fast-failover needs a fence");
+        "incumbent.coordinator=datasource",
+        "the application has no DataSource. Add spring-boot-starter");
+    refuses("incumbent.startup-wait=-1s", "incumbent.startup-wait is PT-1S: expected 0s to");
+    refuses("incumbent.max-failures=-1", "incumbent.max-failures is -1: expected");
+    refuses("incumbent.claims-data-source=none", "incumbent.claims-data-source is 'none', but");
+    refuses("incumbent.fast-failover=true", "incumbent.fast-failover requires a fence");
     refuses("incumbent.coordinator=nowhere:1", "no known scheme");
   }
 
@@ -126,7 +127,7 @@ class SettingsTest {
             it ->
                 assertThat(it.getStartupFailure())
                     .rootCause()
-                    .hasMessageContaining("allowed one of the beans [orders, reports]"));
+                    .hasMessageContaining("Use one of [orders, reports]"));
     two.withPropertyValues("incumbent.data-source=orders")
         .run(
             it -> {
@@ -145,7 +146,7 @@ class SettingsTest {
             it ->
                 assertThat(it.getStartupFailure())
                     .rootCause()
-                    .hasMessageContaining("data source 'early' has no fence"));
+                    .hasMessageContaining("Data source 'early' is not fenced"));
     application
         .withUserConfiguration(Two.class)
         .withPropertyValues("incumbent.coordinator=mem:two")

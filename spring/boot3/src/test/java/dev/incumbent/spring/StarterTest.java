@@ -54,7 +54,7 @@ class StarterTest {
         assertThatThrownBy(() -> b.job().leader())
             .isInstanceOf(NotLeadingException.class)
             .hasMessageContaining("Job.leader()")
-            .hasMessageContaining("does not lead election 'job'");
+            .hasMessageContaining("is not the leader of election 'job'");
         assertThat(a.job().count()).isEqualTo(1);
         assertThat(b.job().count()).isZero();
         b.job().run();

@@ -21,10 +21,9 @@ final class ApplicationDatabase {
   }
 
   /**
-   * The bean's name: the one that was set, the only one that Spring would give to who names none,
-   * or the primary one.
+   * The bean name: the configured one, else the only default candidate, else the primary one.
    *
-   * @throws IllegalArgumentException if the one that was set is not there
+   * @throws IllegalArgumentException if the configured bean does not exist
    */
   Optional<String> findName() {
     List<String> names = names();
@@ -32,7 +31,11 @@ final class ApplicationDatabase {
     if (set.isPresent()) {
       if (!names.contains(set.get())) {
         throw new IllegalArgumentException(
-            "incumbent.data-source is '" + set.get() + "': allowed one of the beans " + names);
+            "incumbent.data-source is '"
+                + set.get()
+                + "', but there is no such DataSource bean. Use one of "
+                + names
+                + ".");
       }
       return set;
     }
@@ -54,12 +57,13 @@ final class ApplicationDatabase {
             () ->
                 new IllegalStateException(
                     names().isEmpty()
-                        ? "incumbent.coordinator is datasource, but the application has none: add"
-                            + " spring-boot-starter-jdbc and set spring.datasource.url"
-                        : "the application has the data sources "
+                        ? "incumbent.coordinator is datasource, but the application has no"
+                            + " DataSource. Add spring-boot-starter-jdbc and set"
+                            + " spring.datasource.url."
+                        : "The application has the data sources "
                             + names()
-                            + " and none is primary: set incumbent.data-source to one of them, or"
-                            + " incumbent.fenced=false if elections are elsewhere"));
+                            + " and none is primary. Set incumbent.data-source to one of them, or"
+                            + " incumbent.fenced=false if you use an external coordinator."));
   }
 
   Optional<DataSource> find() {
@@ -75,7 +79,11 @@ final class ApplicationDatabase {
     String name = properties.claimsDataSource();
     if (name != null && !allNames().contains(name)) {
       throw new IllegalArgumentException(
-          "incumbent.claims-data-source is '" + name + "': allowed one of the beans " + allNames());
+          "incumbent.claims-data-source is '"
+              + name
+              + "', but there is no such DataSource bean. Use one of "
+              + allNames()
+              + ".");
     }
     if (name != null && names().isEmpty()) {
       throw new IllegalArgumentException(
@@ -86,9 +94,9 @@ final class ApplicationDatabase {
   }
 
   /**
-   * The fence around the data source.
+   * The fence that wraps the data source.
    *
-   * @throws IllegalStateException if there should be one, and is none
+   * @throws IllegalStateException if fencing is enabled but the data source is not wrapped
    */
   Optional<FencedDataSource> findFence() {
     var unused = findClaims();
@@ -98,11 +106,11 @@ final class ApplicationDatabase {
     Optional<FencedDataSource> fence = own.flatMap(ApplicationDatabase::unwrapFence);
     if (isWanted && fence.isEmpty()) {
       throw new IllegalStateException(
-          "data source '"
+          "Data source '"
               + findName().orElse("")
-              + "' has no fence, because a BeanPostProcessor, or what that needs, asked for it too"
-              + " early: inject an ObjectProvider<DataSource> there, make the bean a"
-              + " FencedDataSource yourself, or set incumbent.fenced=false");
+              + "' is not fenced, because a BeanPostProcessor or one of its dependencies"
+              + " requested it too early. Inject an ObjectProvider<DataSource> there, declare"
+              + " the bean as a FencedDataSource, or set incumbent.fenced=false.");
     }
     return fence;
   }

@@ -20,7 +20,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * Checks that the application's pool and database user suit the elections and the fence, and
  * reserves connections for claims when this replica first campaigns.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class DatabaseSetup implements LeadershipListener, DisposableBean {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());

@@ -33,7 +33,7 @@ import org.springframework.core.task.SimpleAsyncTaskExecutor;
  * <p>A <em>guest</em> campaigns only because a scheduled method was called directly in a replica
  * that does not schedule it. It has the lowest priority, and hands over to any other candidate.
  *
- * <p>Threads: safe for use by any thread; no user code runs under its lock.
+ * <p>Threads: thread-safe; no user code runs under its lock.
  */
 final class ElectionCampaign implements AsyncLeaderTask {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());

@@ -17,7 +17,7 @@ import java.util.concurrent.CopyOnWriteArraySet;
  * This replica's part in one election: decides from the election's methods whether it campaigns,
  * and what follows when a call is skipped or fails.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ElectionCandidate {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
@@ -199,7 +199,7 @@ final class ElectionCandidate {
     Optional<String> problem = findProblem();
     if (problem.isEmpty()) {
       reported.remove(method.name());
-      LOG.log(Level.DEBUG, "{0} is left to the leader", method.name());
+      LOG.log(Level.DEBUG, "Skipped {0}, because this replica is not the leader", method.name());
     } else if (reported.add(method.name())) {
       LOG.log(Level.WARNING, "{0} did not run, because {1}", method.name(), problem.get());
     }

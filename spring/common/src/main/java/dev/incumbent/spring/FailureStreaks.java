@@ -8,7 +8,7 @@ import java.util.Map;
  * Decides when a job has failed so often in a row that another replica should try it. A job that
  * fails everywhere must not keep the election moving, so hand-overs back off from 1 min to 1 h.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class FailureStreaks {
   private static final long FIRST_BACKOFF_NANOS = Duration.ofMinutes(1).toNanos();

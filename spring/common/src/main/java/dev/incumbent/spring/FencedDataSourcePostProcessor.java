@@ -14,7 +14,7 @@ import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.util.ReflectionUtils;
 
 /**
- * Puts the fence around the application's data source, so that whatever writes through it under a
+ * Wraps the application's data source in the fence, so that every write made through it under a
  * leadership is checked.
  */
 final class FencedDataSourcePostProcessor implements BeanPostProcessor {
@@ -47,8 +47,8 @@ final class FencedDataSourcePostProcessor implements BeanPostProcessor {
   }
 
   /**
-   * For beans that ask for the pool's own type, or an interface of it: all that is not a data
-   * source's goes there.
+   * Keeps the pool's type for beans that inject it. Methods that {@code DataSource} does not
+   * declare go directly to the pool.
    */
   private static DataSource ofSameType(DataSource pool, FencedDataSource fenced) {
     ProxyFactory proxy = new ProxyFactory(pool);

@@ -28,8 +28,8 @@ import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
 
 /**
- * Connects the application to its coordinator, fences its data source, and lets it campaign in the
- * elections of its {@link LeaderOnly} methods.
+ * Connects the application to its coordinator, fences its data source, and campaigns in the
+ * elections that its {@link LeaderOnly} methods name.
  */
 @AutoConfiguration(
     afterName = {
@@ -185,7 +185,10 @@ public class IncumbentAutoConfiguration {
     return new ReplicaStatus(incumbent, elections, properties);
   }
 
-  /** How this replica campaigns. The application's own bean replaces it, and names the fence. */
+  /**
+   * The default campaign options. An application bean that replaces them must register the fence
+   * itself.
+   */
   @Bean
   @ConditionalOnMissingBean
   LeadOptions leadOptions(IncumbentProperties properties, ApplicationDatabase database) {
@@ -200,8 +203,9 @@ public class IncumbentAutoConfiguration {
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    "incumbent.fast-failover needs a fence, and no DataSource is fenced. Add one"
-                        + " and leave incumbent.fenced on, or remove the property."))
+                    "incumbent.fast-failover requires a fence, but no DataSource is"
+                        + " fenced. Add a DataSource and leave incumbent.fenced on, or remove"
+                        + " the property."))
         .fastFailover();
   }
 }

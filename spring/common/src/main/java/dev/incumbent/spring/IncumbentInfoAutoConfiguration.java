@@ -8,7 +8,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProp
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** Names the leader of each election in the info endpoint. */
+/** Adds the leader of each election to the Actuator info endpoint. */
 @AutoConfiguration(after = IncumbentAutoConfiguration.class)
 @ConditionalOnClass(InfoContributor.class)
 @ConditionalOnBean(ReplicaStatus.class)

@@ -11,7 +11,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnMissingBean;
 import org.springframework.context.annotation.Bean;
 
-/** Shows the application's meter registries its leaderships. */
+/** Publishes leadership and fence metrics to the application's meter registries. */
 @AutoConfiguration(after = IncumbentAutoConfiguration.class)
 @ConditionalOnClass(MeterRegistry.class)
 @ConditionalOnBean(Incumbent.class)
@@ -21,7 +21,7 @@ public class IncumbentMetricsAutoConfiguration {
     return new IncumbentMetrics(incumbent);
   }
 
-  /** The fence is made with the data source, so it has to be there early: it needs nothing. */
+  /** Static and without dependencies, because the fence is created early, with the data source. */
   @Bean
   @ConditionalOnMissingBean(Counters.class)
   static RefusedWrites refusedWrites() {

@@ -12,25 +12,27 @@ import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
- * What can be set under {@code incumbent}.
+ * The configuration properties with the prefix {@code incumbent}.
  *
- * @param coordinator where the elections are held: {@value #DATA_SOURCE} for the application's own
- *     database, or a coordinator's URI
- * @param dataSource the bean of that database, where the application has several and none is
- *     primary
- * @param candidate this replica's name, by default its host's and its process' number
- * @param ttl how long a leader that fell silent keeps its elections; 500 ms to 1 h
- * @param fenced whether the database refuses what a former leader still writes
- * @param createTables whether the fence's table is made at the start, if it is missing
+ * @param coordinator the coordinator: {@value #DATA_SOURCE} for the application's own database, or
+ *     a coordinator URI
+ * @param dataSource the name of the {@code DataSource} bean to use, if there are several and none
+ *     is primary
+ * @param candidate this replica's candidate name; by default the host name and process id
+ * @param ttl how long an unresponsive leader keeps its leaderships; 500 ms to 1 h
+ * @param fenced whether the database rejects writes from a former leader
+ * @param createTables whether to create the fence table at startup if it does not exist
  * @param campaign whether this replica campaigns for {@link LeaderOnly} methods
- * @param startupWait how long early calls wait for an election's first answer; by default the TTL
- *     plus 10 s
- * @param maxFailures after how many failures of a job in a row the leader hands over; 0 for never
+ * @param startupWait how long calls after startup wait for the outcome of the election; by default
+ *     the TTL plus 10 s
+ * @param maxFailures the number of consecutive failures of a job after which the leader hands over;
+ *     0 to never hand over
  * @param schema the schema of Incumbent's tables
- * @param claimsDataSource the bean of a separate data source for the fence's claims
- * @param keepIdleTimeout whether PostgreSQL ends a fenced transaction that is idle for a lease
+ * @param claimsDataSource the name of a separate {@code DataSource} bean for the fence's claims
+ * @param keepIdleTimeout whether PostgreSQL terminates a fenced transaction that is idle for the
+ *     length of a lease
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
- * @param fastFailover whether a crashed leader on PostgreSQL is replaced before its lease ends
+ * @param fastFailover whether a crashed leader on PostgreSQL is replaced before its lease expires
  */
 @ConfigurationProperties("incumbent")
 public record IncumbentProperties(
@@ -48,7 +50,7 @@ public record IncumbentProperties(
     @DefaultValue("false") boolean keepIdleTimeout,
     @DefaultValue("false") boolean downOnOutage,
     @DefaultValue("false") boolean fastFailover) {
-  /** The coordinator that is the application's own database. */
+  /** The value of {@code incumbent.coordinator} that selects the application's own database. */
   public static final String DATA_SOURCE = "datasource";
 
   @ConstructorBinding
@@ -57,7 +59,7 @@ public record IncumbentProperties(
       throw new IllegalArgumentException(
           "incumbent.coordinator is '"
               + coordinator
-              + "': allowed "
+              + "': expected "
               + DATA_SOURCE
               + " for the application's own database, or a URI such as etcd://HOST:PORT/PREFIX");
     }
@@ -70,13 +72,13 @@ public record IncumbentProperties(
     if (startupWait != null
         && (startupWait.isNegative() || startupWait.compareTo(Duration.ofHours(2)) > 0)) {
       throw new IllegalArgumentException(
-          "incumbent.startup-wait is " + startupWait + ": allowed 0s to 2h");
+          "incumbent.startup-wait is " + startupWait + ": expected 0s to 2h");
     }
     if (maxFailures < 0) {
       throw new IllegalArgumentException(
           "incumbent.max-failures is "
               + maxFailures
-              + ": allowed 1 or more, or 0 for no hand-over");
+              + ": expected 1 or more, or 0 for no hand-over");
     }
   }
 
@@ -110,7 +112,7 @@ public record IncumbentProperties(
     return startupWait == null ? ttl.plusSeconds(10) : startupWait;
   }
 
-  /** Without the cause: what is shown of a failed start is the innermost message. */
+  /** Drops the cause, because Spring Boot shows only the innermost message of a failed startup. */
   private static void check(String property, Runnable making) {
     try {
       making.run();

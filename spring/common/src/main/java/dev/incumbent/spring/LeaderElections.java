@@ -28,7 +28,7 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  * drains. This bean then waits for the busy ones in the phase in which Spring waits for its
  * schedulers, so that both share one time limit.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class LeaderElections implements SmartLifecycle, DisposableBean, SchedulingConfigurer {
   private final ObjectProvider<Incumbent> incumbent;
@@ -119,8 +119,8 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
       throw new IllegalStateException(
           "@LeaderOnly(\""
               + candidates.firstKey()
-              + "\") needs a coordinator: set incumbent.coordinator to datasource, for the"
-              + " application's own database, or to a coordinator's URI");
+              + "\") needs a coordinator: set incumbent.coordinator to datasource to use the"
+              + " application's own database, or to a coordinator URI.");
     }
     return connected;
   }

@@ -7,7 +7,7 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs a bean's method only while this replica leads the named election.
+ * Runs a bean method only while this replica is the leader of the named election.
  *
  * <pre>{@code
  * @Scheduled(cron = "0 0 2 * * *")
@@ -15,25 +15,40 @@ import java.lang.annotation.Target;
  * void report() { … }
  * }</pre>
  *
- * <p>While another replica leads, or none, a call of a method that returns nothing does nothing. So
- * does each run of a scheduled one. Any other method throws {@link NotLeadingException}.
+ * <p><b>On a replica that is not the leader</b>, calls to a {@code void} or {@code @Scheduled}
+ * method are skipped. Any other method throws {@link NotLeadingException}, because its caller
+ * expects a result.
  *
- * <p>Calls right after startup wait until this replica knows who leads. A replica campaigns for a
- * scheduled method only if it schedules it. A replica that becomes the leader catches up on the
- * latest call of a {@code fixedDelay} or {@code fixedRate} job, if that call was skipped, and in
- * its first hour on skipped runners and startup listeners. It does not catch up on a cron tick.
+ * <p><b>At startup</b>, calls wait until this replica knows which replica leads, for at most {@code
+ * incumbent.startup-wait}. A replica campaigns for a scheduled method only if that method is
+ * scheduled in this replica.
  *
- * <p>Guarantees: S-5 (the election goes to nobody else before the method has returned, unless its
- * lease runs out), and S-3 for the transactions of the application's data source. What the method
- * does elsewhere, and in other threads, has no fence.
+ * <p><b>On becoming the leader</b>, a replica catches up on the latest call of each {@code
+ * fixedDelay} or {@code fixedRate} job if that call was skipped. During its first hour, it also
+ * catches up on skipped runners and startup listeners. It does not catch up on a missed cron tick.
  *
- * <p>As with {@code @Transactional}, a call from within the same bean bypasses it. It applies
- * inside {@code @Async} and outside {@code @Transactional}, whatever their order.
+ * <p><b>Proxies.</b> As with {@code @Transactional}, a call from within the same bean bypasses this
+ * annotation, and the method must not be final, private or static. The check runs inside
+ * {@code @Async} and outside {@code @Transactional}, regardless of their configured order. The
+ * method must finish its work before it returns: unless it is {@code @Async}, it cannot return a
+ * future or a reactive type.
+ *
+ * <p>Guarantees: the leadership is not released while the method is running, unless its lease
+ * expires (S-5). Transactions on the application's data source are fenced, so the database rejects
+ * those of a former leader (S-3).
+ *
+ * <p>Not guaranteed: fencing of any other effect, such as an HTTP call, or of work that the method
+ * starts on other threads.
+ *
+ * @see Unfenced
  */
 @Documented
 @Target(ElementType.METHOD)
 @Retention(RetentionPolicy.RUNTIME)
 public @interface LeaderOnly {
-  /** The election's name, which may have placeholders: {@code "${jobs.report}"}. */
+  /**
+   * The name of the election. It can contain property placeholders, such as {@code
+   * "${jobs.report}"}.
+   */
   String value();
 }

@@ -26,7 +26,7 @@ import org.springframework.util.function.SingletonSupplier;
 /**
  * Runs a call of a {@link LeaderOnly} method under its leadership, or skips it.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class LeaderOnlyInterceptor {
   private static final boolean HAS_SPRING_JDBC =
@@ -212,7 +212,8 @@ final class LeaderOnlyInterceptor {
       } catch (Exception | Error e) {
         throw e;
       } catch (Throwable t) {
-        throw new IllegalStateException("a method threw neither an exception nor an error", t);
+        throw new IllegalStateException(
+            "The method threw a Throwable that is neither an Exception nor an Error", t);
       }
     }
   }

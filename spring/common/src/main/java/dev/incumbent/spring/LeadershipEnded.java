@@ -4,7 +4,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 
 /**
- * The application event of a leadership that is over, whose {@link LeaderOnly} methods have
- * returned.
+ * The application event that is published when a leadership has ended and its {@link LeaderOnly}
+ * methods have returned.
  */
 public record LeadershipEnded(Leadership leadership, EndReason reason) {}

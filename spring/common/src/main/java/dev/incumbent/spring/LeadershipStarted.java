@@ -3,10 +3,11 @@ package dev.incumbent.spring;
 import dev.incumbent.election.Leadership;
 
 /**
- * The application event of a replica that begins to lead, for an {@code @EventListener}.
+ * The application event that is published when this replica becomes the leader. Receive it with an
+ * {@code @EventListener}.
  *
- * <p>Listeners run under the leadership, and before the first {@link LeaderOnly} method: what they
- * write is fenced. One that throws gives the leadership back, and this replica stands again after a
- * pause.
+ * <p>Listeners run under the leadership, so their writes are fenced, and they finish before the
+ * first {@link LeaderOnly} method runs. If a listener throws an exception, the replica releases the
+ * leadership and rejoins the election after a backoff.
  */
 public record LeadershipStarted(Leadership leadership) {}

@@ -1,7 +1,8 @@
 package dev.incumbent.spring;
 
 /**
- * This replica does not lead the election that a {@link LeaderOnly} method asks for; nothing ran.
+ * Thrown when a {@link LeaderOnly} method that returns a value is called on a replica that is not
+ * the leader. The method did not run.
  */
 public final class NotLeadingException extends IllegalStateException {
   private static final long serialVersionUID = 1L;
@@ -9,8 +10,8 @@ public final class NotLeadingException extends IllegalStateException {
   NotLeadingException(String method, String election) {
     super(
         method
-            + " did not run: this replica does not lead election '"
+            + " did not run: this replica is not the leader of election '"
             + election
-            + "'. Call it in the replica that does, or let it return nothing, to be skipped");
+            + "'. Call it on the leader, or make it void so that other replicas skip it.");
   }
 }

@@ -8,7 +8,7 @@ import java.util.concurrent.locks.ReentrantLock;
  * Holds calls back while this replica does not know yet whether it leads. All calls share one
  * deadline, so an unreachable coordinator delays the application only once.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class PendingAnswer {
   /** No monitor: up to Java 23 a virtual thread that waits for one pins its carrier. */

@@ -75,10 +75,10 @@ record PoolBudget(int size, int elections, int claims) {
       effects.add("the elections keep up to " + elections + " of them");
     }
     if (claims > 0) {
-      effects.add("a new leader has to wait for a free one before it can start");
+      effects.add("a new leader has to wait for a free connection before it can start");
     }
     return Optional.of(
-        "The connection pool is tight at %d connections: %s. Set %s to %d or more."
+        "The connection pool is too small at %d connections: %s. Set %s to %d or more."
             .formatted(size, String.join(", and ", effects), PROPERTY, recommended()));
   }
 

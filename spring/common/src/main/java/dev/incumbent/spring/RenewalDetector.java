@@ -6,10 +6,11 @@ import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Tells a live leader from a crashed one whose lease has not expired yet: only a live one moves the
- * end of its lease. After a crash and a restart, the holder is often this replica's predecessor.
+ * Distinguishes a live leader from a crashed one whose lease has not expired yet: only a live
+ * leader extends its lease. After a crash and a restart, the holder is often this replica's
+ * predecessor.
  *
- * <p>Threads: one at a time.
+ * <p>Threads: not thread-safe.
  */
 final class RenewalDetector {
   /** Covers rounding to milliseconds and the drift between two clocks. */

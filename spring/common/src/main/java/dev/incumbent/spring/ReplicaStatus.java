@@ -18,9 +18,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What this replica is in its elections, for health and info.
+ * This replica's status in its elections, as shown by the health and info endpoints.
  *
- * <p>Threads: safe for use by any thread; asks the coordinator, and waits for at most a second.
+ * <p>Threads: thread-safe. Methods that query the coordinator block for at most one second.
  */
 public final class ReplicaStatus {
   private static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(1);
@@ -38,14 +38,17 @@ public final class ReplicaStatus {
     this.elections = elections;
   }
 
-  /** Whether the coordinator answers: a replica that does not lead is on standby only then. */
+  /**
+   * Returns whether the coordinator is reachable. A replica that does not lead is a working standby
+   * only if it is.
+   */
   public boolean isConnected() {
     return incumbent.coordinator().health().state() == CoordinatorHealth.State.AVAILABLE;
   }
 
   /**
-   * Whether this replica leads, or could: the coordinator answers, and nothing else is in the way,
-   * such as a fence whose table is missing.
+   * Returns whether this replica is able to lead: the coordinator is reachable, and there is no
+   * other problem, such as a missing fence table.
    */
   public boolean isFit() {
     return isConnected() && canLead(incumbent.coordinator().health());
@@ -59,8 +62,9 @@ public final class ReplicaStatus {
   }
 
   /**
-   * The status for the health endpoint: {@code UP}, {@code DOWN}, or {@code UNKNOWN} while an
-   * external coordinator is unavailable, which does not change the application's overall status.
+   * Returns the status for the health endpoint: {@code UP}, {@code DOWN}, or {@code UNKNOWN} while
+   * an external coordinator is unavailable. {@code UNKNOWN} does not affect the application's
+   * overall status.
    */
   public String healthStatus() {
     CoordinatorHealth health = incumbent.coordinator().health();
@@ -71,9 +75,9 @@ public final class ReplicaStatus {
   }
 
   /**
-   * Each election with this replica's role in it ({@code leading}, {@code standby}, {@code cut off}
-   * or {@code not campaigning}) and, where it is known, the candidate that leads; and why this
-   * replica cannot lead.
+   * Returns the health details: this replica's role in each election ({@code leading}, {@code
+   * standby}, {@code cut off} or {@code not campaigning}), each leader that is known, and the
+   * reason if this replica cannot lead.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();
@@ -112,7 +116,10 @@ public final class ReplicaStatus {
         .map(it -> it.candidate().value());
   }
 
-  /** Who leads each election, as far as the coordinator says so in time. */
+  /**
+   * Returns the leader of each election. Elections for which the coordinator does not respond in
+   * time are omitted.
+   */
   public Map<String, String> leaders() {
     return leaders(PATIENCE_NANOS);
   }

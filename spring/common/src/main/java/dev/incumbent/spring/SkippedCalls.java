@@ -25,7 +25,7 @@ import org.springframework.scheduling.TaskScheduler;
  * <p>Only the latest call of each method is kept, so a method never runs more often than it is
  * called.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class SkippedCalls {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());

@@ -24,7 +24,7 @@ import java.util.concurrent.TimeUnit;
  * A leadership whose stop signal can be set while its lease is still renewed. Closing the candidacy
  * would set the signal too, but would leave running methods only the rest of the lease.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class StoppableLeadership implements Leadership {
   private final Leadership granted;
@@ -57,7 +57,7 @@ final class StoppableLeadership implements Leadership {
         () -> {
           if (ownCause.isPresent()) {
             throw new LeadershipLostException(
-                Failure.of(FailureCode.LEADERSHIP_LOST, this + " was told to stop"));
+                Failure.of(FailureCode.LEADERSHIP_LOST, this + " has received its stop signal"));
           }
           return CurrentLeadership.call(this, work);
         });

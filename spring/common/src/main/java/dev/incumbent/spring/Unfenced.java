@@ -7,8 +7,9 @@ import java.lang.annotation.RetentionPolicy;
 import java.lang.annotation.Target;
 
 /**
- * Runs the SQL of a bean's method without the fence, for statements that cannot run in a fenced
- * transaction: {@code VACUUM}, {@code CREATE INDEX CONCURRENTLY}, procedures that commit.
+ * Runs the SQL of a bean method without the fence. Use it for statements that cannot run in a
+ * fenced transaction, such as {@code VACUUM}, {@code CREATE INDEX CONCURRENTLY} and procedures that
+ * commit.
  *
  * <pre>{@code
  * @Scheduled(cron = "0 0 3 * * *")
@@ -17,11 +18,11 @@ import java.lang.annotation.Target;
  * void vacuum() { jdbc.execute("VACUUM orders"); }
  * }</pre>
  *
- * <p>Put it on a {@link LeaderOnly} method, or on a method of another bean that one calls. A
- * transaction that is already fenced stays fenced, and so do {@link LeaderOnly} methods that this
- * one calls.
+ * <p>Annotate either a {@link LeaderOnly} method or a method of another bean that it calls. A
+ * transaction that is already fenced stays fenced, as do {@link LeaderOnly} methods that the
+ * annotated method calls.
  *
- * <p>NOT guaranteed: S-3. A leader that was paused can run these statements after another replica
+ * <p>Not guaranteed: S-3. A leader that was paused can run these statements after another replica
  * has taken over.
  */
 @Documented

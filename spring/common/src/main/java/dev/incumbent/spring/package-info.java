@@ -1,4 +1,6 @@
-/** Elections in a Spring Boot application. */
+/**
+ * Leader election for Spring Boot applications. Start with {@link dev.incumbent.spring.LeaderOnly}.
+ */
 @NullMarked
 package dev.incumbent.spring;
 

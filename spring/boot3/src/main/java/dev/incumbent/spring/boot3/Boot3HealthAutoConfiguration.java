@@ -10,7 +10,10 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
 import org.springframework.context.annotation.Bean;
 
-/** Tells the health endpoint of Spring Boot 3.5 a replica on standby from one that is cut off. */
+/**
+ * Registers a Spring Boot 3.5 health indicator that distinguishes a standby from a replica that
+ * cannot reach the coordinator.
+ */
 @AutoConfiguration(after = IncumbentAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(ReplicaStatus.class)

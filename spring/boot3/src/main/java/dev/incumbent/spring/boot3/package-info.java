@@ -1,4 +1,4 @@
-/** What only Spring Boot 3.5 has. */
+/** Auto-configuration that is specific to Spring Boot 3.5. */
 @NullMarked
 package dev.incumbent.spring.boot3;
 

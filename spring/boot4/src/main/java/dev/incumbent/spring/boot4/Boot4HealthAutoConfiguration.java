@@ -10,7 +10,10 @@ import org.springframework.boot.health.contributor.Health;
 import org.springframework.boot.health.contributor.HealthIndicator;
 import org.springframework.context.annotation.Bean;
 
-/** Tells the health endpoint of Spring Boot 4 a replica on standby from one that is cut off. */
+/**
+ * Registers a Spring Boot 4 health indicator that distinguishes a standby from a replica that
+ * cannot reach the coordinator.
+ */
 @AutoConfiguration(after = IncumbentAutoConfiguration.class)
 @ConditionalOnClass({HealthIndicator.class, ConditionalOnEnabledHealthIndicator.class})
 @ConditionalOnBean(ReplicaStatus.class)

@@ -1,4 +1,4 @@
-/** What only Spring Boot 4 has. */
+/** Auto-configuration that is specific to Spring Boot 4. */
 @NullMarked
 package dev.incumbent.spring.boot4;
 
