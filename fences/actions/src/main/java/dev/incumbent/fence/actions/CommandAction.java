@@ -10,20 +10,23 @@ import java.util.Map;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Runs a command that fences the predecessor: exit code 0 means that it is fenced, anything else
- * that it may not be.
+ * Runs a command that fences the predecessor. Exit code 0 means that it is fenced; any other result
+ * means that it may not be.
  *
- * <p>The command finds whom to fence in its environment, all as text: {@code
- * INCUMBENT_FENCE_ELECTION}, {@code _CLUSTER}, {@code _TOKEN}, {@code _GRANT}, {@code _SESSION},
- * {@code _CANDIDATE}, {@code _INCARNATION}, and of the incarnation {@code _HOST}, {@code _PID},
- * {@code _STARTMILLIS}, {@code _PODUID} (empty if unknown); {@code _SUCCESSORTOKEN} is the token of
- * the leadership that fences. Go by the incarnation: the name may be somebody else's by now.
+ * <p>The command receives its target in environment variables: {@code INCUMBENT_FENCE_ELECTION},
+ * {@code _CLUSTER}, {@code _TOKEN}, {@code _GRANT}, {@code _SESSION}, {@code _CANDIDATE} and {@code
+ * _INCARNATION}; the incarnation's {@code _HOST}, {@code _PID}, {@code _STARTMILLIS} and {@code
+ * _PODUID} (empty if unknown); and {@code _SUCCESSORTOKEN}, the token of the new leadership.
+ * Identify the target by its incarnation, because another process may have taken over the candidate
+ * name.
  *
- * <p>NOT guaranteed: anything about what the command does. Its standard input is empty; the last
- * line of what it prints stands in the reason for which a promotion failed.
+ * <p>The command's standard input is empty. If it fails, the last line of its output is included in
+ * the reason for the failed promotion. At the timeout, the command and its children are killed with
+ * SIGKILL.
  *
- * <p>Threads: safe for use by any thread. When its time is over the command and its children are
- * ended by SIGKILL.
+ * <p>Not guaranteed: that the command actually fences anything.
+ *
+ * <p>Threads: thread-safe.
  */
 public final class CommandAction implements FencingAction {
   private static final String PREFIX = "INCUMBENT_FENCE_";
@@ -35,7 +38,7 @@ public final class CommandAction implements FencingAction {
     this.command = List.copyOf(command);
   }
 
-  /** Runs a program with arguments; no shell reads them. */
+  /** Creates an action that runs a program directly, without a shell. */
   public static CommandAction of(String program, String... arguments) {
     List<String> command = new ArrayList<>(List.of(program));
     command.addAll(List.of(arguments));

@@ -13,19 +13,19 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * Asks an HTTP service to fence the predecessor: a status from 200 to 299 means that it is fenced,
- * anything else that it may not be.
+ * Calls an HTTP service that fences the predecessor. A 2xx status means that it is fenced; any
+ * other result means that it may not be.
  *
- * <p>It is a POST with a JSON object that says whom to fence: {@code election}, {@code cluster},
- * {@code token}, {@code grant}, {@code session}, {@code candidate}, {@code incarnation}, {@code
- * host}, {@code pid}, {@code startMillis}, {@code podUid}, {@code successorToken}; all are strings,
- * and empty if unknown. The service goes by the incarnation and answers when it is done: 202 is an
- * answer like any other.
+ * <p>The request is a POST with a JSON object that identifies the target: {@code election}, {@code
+ * cluster}, {@code token}, {@code grant}, {@code session}, {@code candidate}, {@code incarnation},
+ * {@code host}, {@code pid}, {@code startMillis}, {@code podUid} and {@code successorToken}. All
+ * values are strings, and are empty if unknown. The service must identify the target by its
+ * incarnation, and respond only when fencing is complete: 202 also counts as complete. Redirects
+ * are not followed.
  *
- * <p>NOT guaranteed: that a request whose answer did not come in time had no effect. Redirects are
- * not followed.
+ * <p>Not guaranteed: that a request that timed out had no effect.
  *
- * <p>Threads: safe for use by any thread. It gives up when its time is over.
+ * <p>Threads: thread-safe. A call blocks until the action's timeout at most.
  */
 public final class HttpAction implements FencingAction {
   private static final int MAX_SHOWN_CHARS = 120;
@@ -39,12 +39,12 @@ public final class HttpAction implements FencingAction {
     this.headers = headers;
   }
 
-  /** A call of a service. */
+  /** Creates an action that posts to the given URI. */
   public static HttpAction post(URI uri) {
     return new HttpAction(uri, Map.of());
   }
 
-  /** The same with one more header, such as {@code Authorization}. */
+  /** Returns a copy of this action with an additional header, such as {@code Authorization}. */
   public HttpAction withHeader(String name, String value) {
     Map<String, String> more = new TreeMap<>(headers);
     more.put(name, value);
@@ -60,7 +60,7 @@ public final class HttpAction implements FencingAction {
   public void fence(FencingTarget target) throws IOException, InterruptedException {
     Duration left = target.remaining().get();
     if (left.isZero()) {
-      throw new IOException("no time is left");
+      throw new IOException("the timeout has expired");
     }
     HttpRequest.Builder request =
         HttpRequest.newBuilder(uri)

@@ -7,7 +7,7 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** Reads what a command prints, so that it never waits for that, and keeps the last line. */
+/** Drains a command's output so that the command never blocks on it, and keeps the last line. */
 final class LastLine {
   private static final int MAX_CHARS = 1_000;
 

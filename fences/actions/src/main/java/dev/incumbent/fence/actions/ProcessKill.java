@@ -13,31 +13,33 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Ends the predecessor's process by SIGKILL if it runs on this machine, and waits until it is gone.
+ * Kills the predecessor's process with SIGKILL if it runs on this machine, and waits until it has
+ * exited. This requires permission to signal the process.
  *
- * <p>A process is the predecessor only if it has its process id <em>and</em> its start time, on the
- * host that it told: a process id that was given to another since is never touched, and tells that
- * the predecessor is gone.
+ * <p>A process is the predecessor only if its host, process id <em>and</em> start time all match. A
+ * process that has reused the id is never signalled, and proves that the predecessor has exited.
  *
  * <pre>
- * the process with that id          done                        fenced
- * there is none                     nothing                     yes
- * started at another time           nothing                     yes: the id was given to another
- * started a whole number of         nothing                     not known: on Linux start times are told
- * seconds earlier or later                                      by way of the wall clock, and somebody
- *                                                               may have set that
- * started at that time              SIGKILL, waits until it is  yes
- *                                   gone, or a zombie
- * it is this very process           nothing                     no
- * another host, pod, or form        nothing                     not known
+ * process with that id          action                 fenced
+ * none                          none                   yes
+ * started at another time       none                   yes: the id was reused
+ * started a whole number of     none                   unknown: Linux derives start times from
+ * seconds earlier or later                             the wall clock, which may have changed
+ * started at that time          SIGKILL, then wait     yes
+ *                               for exit or zombie
+ * is this process               none                   no
+ * other host or pod, or the     none                   unknown
+ * incarnation names none
  * </pre>
  *
- * <p>NOT guaranteed: anything about what that process started, and about effects of its that are
- * under way elsewhere, such as a request already sent. Not for use between containers that have one
- * host name and processes of their own, unless they are pods that tell their uid: it would take one
- * that runs in another for gone. It takes the right to signal the process.
+ * <p>Do not use this action between containers that share a host name but not a PID namespace,
+ * unless they are pods that report their uid. It would mistake a predecessor in another container
+ * for one that has exited.
  *
- * <p>Threads: safe for use by any thread; it blocks until the process is gone or its time is over.
+ * <p>Not guaranteed: that the predecessor's child processes stop, or that effects already in
+ * flight, such as a request that was sent, are prevented.
+ *
+ * <p>Threads: thread-safe. A call blocks until the process has exited or the action times out.
  */
 public final class ProcessKill implements FencingAction {
   private static final long LOOK_MILLIS = 5;
@@ -57,7 +59,8 @@ public final class ProcessKill implements FencingAction {
         target
             .predecessor()
             .process()
-            .orElseThrow(() -> new IOException("its incarnation names no process"));
+            .orElseThrow(
+                () -> new IOException("the predecessor's incarnation does not identify a process"));
     requireThisHost(process);
     requireThisPod(process);
     Optional<ProcessHandle> found = ProcessHandle.of(process.pid());
@@ -69,7 +72,8 @@ public final class ProcessKill implements FencingAction {
   private static void requireThisHost(Incarnation process) throws UnknownHostException {
     String here = ThisHost.name();
     if (!here.equals(process.host())) {
-      throw new UnknownHostException("it runs on host " + process.host() + ", not on " + here);
+      throw new UnknownHostException(
+          "the predecessor runs on host " + process.host() + ", not on " + here);
     }
   }
 
@@ -78,7 +82,9 @@ public final class ProcessKill implements FencingAction {
     Optional<String> pod = process.podUid();
     if (pod.isPresent() && !pod.get().equals(System.getenv(POD_UID))) {
       throw new IOException(
-          "it ran in pod " + pod.get() + ", whose processes are not seen from here");
+          "the predecessor ran in pod "
+              + pod.get()
+              + ", whose processes are not visible from here");
     }
   }
 
@@ -87,7 +93,7 @@ public final class ProcessKill implements FencingAction {
     Optional<Instant> start = found.info().startInstant();
     if (start.isEmpty()) {
       if (found.isAlive()) {
-        throw new IOException("when process " + process.pid() + " started is not known");
+        throw new IOException("the start time of process " + process.pid() + " is unknown");
       }
       return false;
     }
@@ -101,11 +107,11 @@ public final class ProcessKill implements FencingAction {
     }
     if (apart % CLOCK_STEP_MILLIS == 0) {
       throw new IOException(
-          "process "
+          "the start time of process "
               + process.pid()
-              + " is told to have started "
+              + " differs from the predecessor's by exactly "
               + apart / CLOCK_STEP_MILLIS
-              + " s from when the predecessor did: the wall clock may have been set");
+              + " s: the wall clock may have been changed");
     }
     return false;
   }
@@ -113,10 +119,10 @@ public final class ProcessKill implements FencingAction {
   private static void kill(ProcessHandle process, FencingTarget target)
       throws IOException, InterruptedException {
     if (process.equals(ProcessHandle.current())) {
-      throw new IOException("it is this very process");
+      throw new IOException("the predecessor is this process");
     }
     if (target.remaining().get().isZero()) {
-      throw new IOException("no time is left");
+      throw new IOException("the timeout has expired");
     }
     boolean sent = process.destroyForcibly();
     while (process.isAlive() && !isZombie(process)) {
@@ -124,7 +130,7 @@ public final class ProcessKill implements FencingAction {
         throw new IOException(
             "process "
                 + process.pid()
-                + (sent ? " is not gone yet" : " could not be signalled: no right to"));
+                + (sent ? " has not exited yet" : " could not be signalled: permission denied"));
       }
       Thread.sleep(LOOK_MILLIS);
     }

@@ -7,7 +7,9 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** What a script or a service is told of whom to fence: one text a field, all always there. */
+/**
+ * The fields that identify the target to a script or service. All are strings and always present.
+ */
 final class TargetFields {
   private TargetFields() {}
 

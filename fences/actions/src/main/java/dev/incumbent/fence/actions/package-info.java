@@ -1,6 +1,6 @@
 /**
- * Fencing actions that need nothing but the JDK: a command, an HTTP call, the end of a process on
- * this machine.
+ * Fencing actions that require only the JDK: run a command, call an HTTP service, or kill a local
+ * process.
  */
 @NullMarked
 package dev.incumbent.fence.actions;

@@ -67,7 +67,7 @@ final class ProcessKillTest {
 
     assertThatThrownBy(() -> kill.fence(Targets.of(shifted, LONG)))
         .isInstanceOf(IOException.class)
-        .hasMessageContaining("the wall clock may have been set");
+        .hasMessageContaining("the wall clock may have been changed");
 
     assertThat(process.isAlive()).isTrue();
   }
@@ -113,13 +113,13 @@ final class ProcessKillTest {
 
     assertThatThrownBy(
             () -> kill.fence(Targets.of(Targets.onThisHost(self.pid(), start(self)), LONG)))
-        .hasMessage("it is this very process");
+        .hasMessage("the predecessor is this process");
   }
 
   @Test
   void doesNotKnowAProcessFromATextOfAnotherForm() {
     assertThatThrownBy(() -> kill.fence(Targets.of("anna on web-1", LONG)))
-        .hasMessage("its incarnation names no process");
+        .hasMessage("the predecessor's incarnation does not identify a process");
   }
 
   @Test
@@ -145,7 +145,7 @@ final class ProcessKillTest {
     Incarnation late = Targets.onThisHost(process.pid(), start(process));
 
     assertThatThrownBy(() -> kill.fence(Targets.of(late, Duration.ZERO)))
-        .hasMessage("no time is left");
+        .hasMessage("the timeout has expired");
 
     assertThat(process.isAlive()).isTrue();
   }

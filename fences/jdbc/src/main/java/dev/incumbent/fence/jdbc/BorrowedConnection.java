@@ -9,12 +9,12 @@ import java.util.List;
 import javax.sql.DataSource;
 
 /**
- * A connection on loan from a pool: {@link #close} gives it back with no transaction open and with
- * the autocommit mode that it came with, or broken, so that the pool throws it away.
+ * A connection borrowed from a pool. {@link #close} returns it with no open transaction and its
+ * original autocommit mode, or aborts it so that the pool discards it.
  *
- * <p>A data source may give each caller the connection of the transaction that it is in (Spring's
- * {@code TransactionAwareDataSourceProxy} does). A transaction in which the caller has written is
- * neither rolled back nor committed here: the loan is refused.
+ * <p>A data source may hand out the connection of the caller's current transaction, as Spring's
+ * {@code TransactionAwareDataSourceProxy} does. If the caller has written in that transaction, it
+ * is neither committed nor rolled back here: the connection is rejected.
  */
 final class BorrowedConnection implements AutoCloseable {
   private static final Logger LOG = System.getLogger(BorrowedConnection.class.getName());
@@ -109,16 +109,16 @@ final class BorrowedConnection implements AutoCloseable {
     if (dialect.hasWritten(connection)) {
       throw Failure.rejected(
               "connection of the fence's data source",
-              "in a transaction of the caller's that has written",
-              "one between transactions: call check(connection, writer) in that transaction, or"
-                  + " give the fence a data source that takes no part in it")
+              "in a caller's transaction that has uncommitted writes",
+              "a connection outside a transaction: call check(connection, writer) in that"
+                  + " transaction, or give the fence a data source that does not join it")
           .toException();
     }
   }
 
   /** A connection that cannot roll back must not reach its next user with a transaction open. */
   private void breakOff(SQLException reason) {
-    LOG.log(Level.DEBUG, "A connection is given back broken", reason);
+    LOG.log(Level.DEBUG, "Aborting a connection instead of returning it to the pool", reason);
     try {
       connection.abort(Runnable::run);
     } catch (SQLException e) {

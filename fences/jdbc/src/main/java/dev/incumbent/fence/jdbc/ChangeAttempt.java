@@ -18,10 +18,10 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The part of a claim, or of a move, that reads and raises the row, and that may wait for its lock.
+ * The part of a claim or move that reads and raises the row, and may wait for its lock.
  *
- * <p>Threads: {@link #call} runs on a thread of its own, so that nothing the database does can hold
- * the caller beyond its time; the rest is safe for use by any thread.
+ * <p>Threads: {@link #call} runs on a dedicated thread, so that the database cannot block the
+ * caller past its deadline. The other methods are thread-safe.
  */
 final class ChangeAttempt implements Callable<RowDecision> {
   private static final Logger LOG = System.getLogger(ChangeAttempt.class.getName());
@@ -63,7 +63,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
         return change(borrowed.connection(), dialect, start);
       } catch (SQLException e) {
         requireWorthRetrying(e);
-        LOG.log(Level.DEBUG, "The change of a fence row is tried again", e);
+        LOG.log(Level.DEBUG, "Retrying the update of a fence row", e);
       } finally {
         inUse = null;
       }
@@ -117,7 +117,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
     LOG.log(
         Level.INFO,
         () ->
-            "The first claim of fence scope '%s' made its row, for %s"
+            "The first claim of fence scope '%s' created its row, for %s"
                 .formatted(config.scope(), change.space()));
     return true;
   }
@@ -183,7 +183,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
     if (raised == RaiseOutcome.UNKNOWN || !SqlStates.isRetryable(failure)) {
       throw failure;
     }
-    LOG.log(Level.DEBUG, "The change of a fence row is tried again", failure);
+    LOG.log(Level.DEBUG, "Retrying the update of a fence row", failure);
     return false;
   }
 

@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * One claim or move, from the caller's side: it waits no longer than the time that was left when it
- * began, and has the holders of the row ended if the row is not free soon.
+ * One claim or move, seen from the caller. It waits no longer than the time that remained when it
+ * started, and terminates the sessions that hold the row if the row is not released soon.
  *
- * <p>Threads: used by the caller alone. It never interrupts the threads that it starts: an
- * interrupt closes the files of an H2 that runs in this process.
+ * <p>Threads: confined to the caller. It never interrupts the threads that it starts, because an
+ * interrupt closes the files of an embedded H2 database.
  */
 final class ChangeRun {
   private static final Logger LOG = System.getLogger(ChangeRun.class.getName());
@@ -90,7 +90,7 @@ final class ChangeRun {
       changing.get(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       attempt.abort();
-      throw outOfTime("no answer");
+      throw outOfTime("no response");
     }
   }
 
@@ -111,10 +111,10 @@ final class ChangeRun {
       throw Objects.requireNonNullElse(failed.getCause(), failed);
     } catch (CancellationException e) {
       Throwable cause = e.getCause();
-      return outOfTime(cause == null ? "no answer" : String.valueOf(cause.getMessage()));
+      return outOfTime(cause == null ? "no response" : String.valueOf(cause.getMessage()));
     } catch (IncumbentException e) {
       if (e.code() == change.outOfTime() && change.remaining().toMillis() < 1) {
-        return outOfTime("no answer");
+        return outOfTime("no response");
       }
       if (e.code() == FailureCode.STALE_TOKEN) {
         config.counters().add(JdbcFence.REFUSED_CLAIMS, 1);
@@ -131,11 +131,11 @@ final class ChangeRun {
    * @param doubt why nobody knows whether the row was changed, if it may have been
    */
   private IncumbentException outOfTime(String doubt) {
-    String why = " in the time left for it" + eviction.trouble();
+    String why = " before the deadline" + eviction.trouble();
     String verb = change.verb();
     if (attempt.mayHaveRaised()) {
       return failure(
-              FailureCode.OUTCOME_UNKNOWN, "may have been " + verb + " or not" + why + ": " + doubt)
+              FailureCode.OUTCOME_UNKNOWN, "may or may not have been " + verb + why + ": " + doubt)
           .toException();
     }
     FailureCode code =

@@ -6,9 +6,9 @@ import java.util.concurrent.Executor;
 import javax.sql.DataSource;
 
 /**
- * Connections that are set aside for claims; see {@link FencedDataSource#reserveClaimConnections}.
+ * Connections that are reserved for claims. See {@link FencedDataSource#reserveClaimConnections}.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class ClaimReservation implements AutoCloseable {
   private static final Duration RENEWAL = Duration.ofSeconds(10);

@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  * What a fence learns once about the connections of its claims: which sessions they can end, and
  * which schema's table they use.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ClaimSurvey {
   private static final Logger LOG = System.getLogger(ClaimSurvey.class.getName());
@@ -76,10 +76,10 @@ final class ClaimSurvey {
   private void warnOfPeers(List<String> roles) {
     if (!roles.isEmpty() && warnedOfPeers.compareAndSet(false, true)) {
       String message =
-          "These connected roles can claim the fence but cannot end this replica's database"
-              + " sessions: %s. If other replicas log in as one of them, a leader that pauses inside"
-              + " a transaction blocks its successor until its connection ends. In that case, grant"
-              + " pg_signal_backend to the role of every replica, or %s.";
+          "These connected roles can claim the fence but cannot end this replica's"
+              + " database sessions: %s. If other replicas log in as one of them, a leader that"
+              + " pauses inside a transaction blocks its successor until its connection ends. In"
+              + " that case, grant pg_signal_backend to the role of every replica, or %s.";
       LOG.log(
           Level.WARNING,
           message.formatted(String.join(", ", roles), FenceRefusals.KEEP_THE_IDLE_TIMEOUT));

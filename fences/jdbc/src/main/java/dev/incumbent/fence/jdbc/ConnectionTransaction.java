@@ -194,7 +194,7 @@ final class ConnectionTransaction {
         statement.setFetchSize(fetchSize);
       }
     } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "A connection did not go back to autocommit mode", e);
+      LOG.log(Level.DEBUG, "Could not restore a connection's autocommit mode", e);
       closeTarget();
     }
   }
@@ -347,7 +347,7 @@ final class ConnectionTransaction {
     try {
       target.rollback();
     } catch (SQLException e) {
-      LOG.log(Level.DEBUG, "A refused transaction was not rolled back by its session", e);
+      LOG.log(Level.DEBUG, "Could not roll back a rejected transaction", e);
       closeTarget();
     }
   }

@@ -14,22 +14,22 @@ import java.util.Optional;
 import javax.sql.DataSource;
 
 /**
- * Ends the PostgreSQL sessions in which a predecessor works, and waits until they are gone: for
+ * Terminates the PostgreSQL sessions of a predecessor and waits until they are gone. Use it for
  * work that no {@link JdbcFence} checks.
  *
- * <p>A leader puts its mark on each connection that it works with, {@link #mark}: the session's
- * {@code application_name} is then {@code incumbent-} and its grant id, which no other leadership
- * ever has. A connection pool's connections are marked when they are borrowed, and marked anew by
- * the next leadership.
+ * <p>The leader must call {@link #mark} on each connection that it uses. This sets the session's
+ * {@code application_name} to {@code incumbent-} followed by the grant id, which is unique to the
+ * leadership. Mark pooled connections each time you borrow them; the next leadership overwrites the
+ * mark.
  *
- * <p>NOT guaranteed: that the predecessor opens no new session, or works in one without the mark;
- * end its process before, or take the right to log in from it. What it committed before stays.
+ * <p>Not guaranteed: that the predecessor does not open a new session or use an unmarked one. To
+ * prevent that, kill its process first or revoke its login. What it has already committed is not
+ * undone.
  *
- * <p>Threads: safe for use by any thread; it blocks on the database, until the sessions are gone or
- * its time is over.
+ * <p>Threads: thread-safe. A call blocks until the sessions are gone or the action times out.
  *
- * <p>Errors: an {@code SQLException} if they are not gone in time, or the user may not end them (it
- * takes membership in the same role, or in {@code pg_signal_backend}).
+ * <p>Errors: {@code SQLException} if the sessions do not end in time, or if the user may not
+ * terminate them. That requires membership in the same role or in {@code pg_signal_backend}.
  */
 public final class DatabaseSessions implements FencingAction {
   private static final String MARK = "incumbent-";
@@ -45,15 +45,15 @@ public final class DatabaseSessions implements FencingAction {
     this.dataSource = dataSource;
   }
 
-  /** Ends sessions of the database server behind this data source. */
+  /** Creates an action that terminates sessions on this data source's database server. */
   public static DatabaseSessions of(DataSource dataSource) {
     return new DatabaseSessions(dataSource);
   }
 
   /**
-   * Marks a connection as one that works under a leadership, until it is marked anew: also if that
-   * is over. Mark it between transactions: the rollback of one that has written takes a mark back
-   * that was set in it.
+   * Marks a connection as belonging to a leadership. The mark remains until it is overwritten, even
+   * after the leadership has ended. Call this between transactions: a mark that is set in a
+   * transaction with writes is undone if that transaction rolls back.
    *
    * @throws RejectedException if the database is not PostgreSQL
    */
@@ -79,7 +79,8 @@ public final class DatabaseSessions implements FencingAction {
       int left = end(borrowed.connection(), target);
       while (left > 0) {
         if (target.remaining().get().toMillis() < 1) {
-          throw new SQLException(left + " of its database sessions are not gone yet");
+          throw new SQLException(
+              left + " of the predecessor's database sessions have not ended yet");
         }
         Thread.sleep(LOOK_MILLIS);
         left = end(borrowed.connection(), target);
@@ -107,7 +108,9 @@ public final class DatabaseSessions implements FencingAction {
     if (dialect != SqlDialect.POSTGRESQL) {
       throw new RejectedException(
           Failure.rejected(
-              "database product", dialect.name(), "PostgreSQL, whose sessions have names"));
+              "database product",
+              dialect.name(),
+              "PostgreSQL, because only its sessions can be marked"));
     }
   }
 }

@@ -6,7 +6,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
-/** Asks the database once what it is. */
+/** Detects the database product once, and caches its dialect. */
 final class DialectSource {
   private final AtomicReference<@Nullable FenceDialect> known = new AtomicReference<>();
   private final Optional<String> schema;

@@ -14,7 +14,7 @@ import java.util.List;
 import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
-/** Stands before a driver's object, and passes calls on to it. */
+/** A proxy that forwards calls to a driver's object. */
 final class DriverProxy {
   private static final List<Class<?>> KINDS =
       List.of(Connection.class, Statement.class, ResultSet.class, DatabaseMetaData.class);

@@ -12,12 +12,12 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The fence rows of each election that writes through a data source: one, whose lock its leader's
- * transactions share. H2 has no shared lock. There a transaction that waits for another of its own
- * thread, suspended by {@code REQUIRES_NEW}, would wait for ever: so an election has several rows.
- * A leader claims them all, and each of its open transactions locks one that is free.
+ * The fence rows of each election that writes through a data source. Usually there is one, and the
+ * leader's transactions share its lock. H2 has no shared lock, so a transaction would wait forever
+ * for one that {@code REQUIRES_NEW} has suspended on the same thread. On H2 an election therefore
+ * has several rows: a leader claims all of them, and each open transaction locks a free one.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ElectionRows {
   private static final int ROWS_OF_EXCLUSIVE_LOCKS = 4;

@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What is to become of a fence row: a claim's or a move's. The row's token only grows by it.
+ * A change to a fence row: a claim or a move. It can only increase the row's token.
  *
- * <p>Threads: asked by the thread that waits, the one that changes the row, and the one that ends
- * holders.
+ * <p>Threads: called by the waiting thread, the thread that updates the row, and the thread that
+ * terminates blocking sessions.
  */
 interface FenceChange {
   /** What happens to the row, for messages: {@code claimed}. */

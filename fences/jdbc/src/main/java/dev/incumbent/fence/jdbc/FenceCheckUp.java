@@ -9,10 +9,10 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Goes the way of a claim and changes nothing: raises no row the first time, and finds nothing to
- * do the second.
+ * A pre-flight check that follows the path of a claim without changing anything: the first pass
+ * raises no row, and the second finds nothing to do.
  *
- * <p>Threads: as {@link FenceChange}; the thread that changes the row decides.
+ * <p>Threads: as for {@link FenceChange}; the thread that updates the row decides.
  */
 final class FenceCheckUp implements FenceChange {
   private static final Duration BOUND = Duration.ofSeconds(10);
@@ -30,7 +30,7 @@ final class FenceCheckUp implements FenceChange {
 
   @Override
   public String toString() {
-    return "the rehearsal of a claim of " + space;
+    return "the pre-flight check for a claim of " + space;
   }
 
   @Override

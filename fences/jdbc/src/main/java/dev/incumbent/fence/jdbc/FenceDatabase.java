@@ -9,7 +9,7 @@ import org.jspecify.annotations.Nullable;
  * What all scopes of one fence share: its knowledge of the database, and the threads and
  * connections of its claims.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class FenceDatabase {
   private final JdbcFenceConfig config;

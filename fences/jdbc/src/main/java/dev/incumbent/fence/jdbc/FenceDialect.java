@@ -8,10 +8,10 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * What one database says differently.
+ * The SQL and behaviour that differ between databases.
  *
- * <p>Threads: one instance serves all connections of a fence; safe for use by any thread; every
- * method blocks on the database.
+ * <p>Threads: thread-safe; one instance serves all connections of a fence. Every method blocks on
+ * the database.
  */
 sealed interface FenceDialect
     permits PostgresFenceDialect, H2FenceDialect, SqliteFenceDialect, MysqlFenceDialect {

@@ -5,12 +5,12 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A fence row as it was read: see {@link JdbcFence} for what each field is.
+ * A snapshot of a fence row. {@link JdbcFence} describes the columns.
  *
- * @param space whose tokens are compared with this one's
- * @param token the high-water token; 0 while nobody has claimed the scope
- * @param grant the text of the grant id that set it; empty while nobody has
- * @param claimedAt when, by the database's clock: for people only
+ * @param space the token space whose tokens this fence accepts
+ * @param token the high-water token; 0 if the scope has never been claimed
+ * @param grant the id of the grant that set the token; empty if there is none
+ * @param claimedAt the time of the claim by the database's clock, for information only
  */
 public record FenceRecord(
     String scope, TokenSpace space, long token, String grant, Optional<Instant> claimedAt) {}

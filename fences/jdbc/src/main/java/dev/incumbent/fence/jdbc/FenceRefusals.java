@@ -11,14 +11,15 @@ import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 
-/** The refusals, each said once. */
+/** The failures that the fence reports. */
 final class FenceRefusals {
   static final String NAME_THE_SCHEMA =
-      "name the schema of the fence's table with the builder's schema(...), in Spring Boot with"
-          + " incumbent.schema";
+      "set the schema of the fence table with the builder's schema(...), or with"
+          + " incumbent.schema in Spring Boot";
 
   static final String KEEP_THE_IDLE_TIMEOUT =
-      "set the builder's keepIdleTimeout(true), in Spring Boot incumbent.keep-idle-timeout=true";
+      "set keepIdleTimeout(true) on the builder, or incumbent.keep-idle-timeout=true in"
+          + " Spring Boot";
 
   private FenceRefusals() {}
 
@@ -33,10 +34,10 @@ final class FenceRefusals {
             + scope
             + "' has no row in "
             + FenceTable.NAME
-            + ", and a missing row refuses: create the table and the scope once, with create() (and"
-            + " createScope(…) for a JdbcFence) or by the migration",
+            + ", so all claims and writes are rejected: create the table and the scope once,"
+            + " with create() (and createScope(…) for a JdbcFence) or with the migration",
         scope,
-        "a scope that was created");
+        "an existing scope");
   }
 
   /** What a leader meets that writes through a data source whose fence it did not claim. */
@@ -45,9 +46,9 @@ final class FenceRefusals {
         FailureCode.REJECTED,
         "the leader of election '"
             + election.value()
-            + "' has not claimed the fence of the data source that it writes through: name it in"
-            + " fencedBy(dataSource.fence()) when you campaign, or use unfenced() for work that"
-            + " needs no fence. If you do name it, its row in incumbent_fence has been deleted",
+            + "' has not claimed the fence of the data source that it writes through: register"
+            + " it with fencedBy(dataSource.fence()), or use unfenced() for work that needs no"
+            + " fence. If it is already registered, its row in incumbent_fence has been deleted",
         election.value(),
         "an election whose candidates claim this fence");
   }
@@ -106,11 +107,11 @@ final class FenceRefusals {
     return new OutcomeUnknownException(
         new Failure(
             FailureCode.OUTCOME_UNKNOWN,
-            "the database did not say whether fence scope '"
+            "the setup of fence scope '"
                 + scope
-                + "' was set up for good ("
+                + "' may or may not have been committed ("
                 + cause.getMessage()
-                + "): do it again",
+                + "): repeat the call",
             scope,
             ""),
         cause);
@@ -135,7 +136,7 @@ final class FenceRefusals {
             + where(fence)
             + " was claimed with the same token by another grant, "
             + fence.grant()
-            + " (the coordinator was put back from a copy)",
+            + " (the coordinator was restored from a backup)",
         Long.toString(offered),
         Long.toString(fence.token()));
   }

@@ -207,9 +207,9 @@ final class FencedConnection {
     }
     if (target.getAutoCommit()) {
       throw refused(
-          call + " of a leader's connection",
+          call + " on a leader's connection",
           "in autocommit mode",
-          "within a transaction, or in FencedDataSource.withoutFence(...)");
+          "a call within a transaction or within FencedDataSource.withoutFence(...)");
     }
     transaction.enter(writer);
   }
@@ -217,15 +217,15 @@ final class FencedConnection {
   private static void requireNoBoundary(String sql) {
     if (SqlCommands.endsTransaction(sql) || SqlCommands.beginsTransaction(sql)) {
       throw refused(
-          "command of a leader's",
+          "SQL command from a leader",
           sql.strip(),
-          "the same by the methods of Connection: setAutoCommit(false), commit(), rollback()");
+          "the equivalent method of Connection: setAutoCommit(false), commit() or" + " rollback()");
     }
   }
 
   /** Its changes would be committed before they could be checked. */
   private static RejectedException updatableInAutocommit() {
-    return refused("result set in autocommit mode", "updatable", "one that is read-only");
+    return refused("result set in autocommit mode", "updatable", "a read-only result set");
   }
 
   private static RejectedException refused(String what, String value, String allowed) {
@@ -314,10 +314,11 @@ final class FencedConnection {
       requireNoBoundary(sql);
       if (SqlCommands.isDefinition(sql) && rows.commitsDefinitions(target)) {
         throw refused(
-            "command of a leader's",
+            "SQL command from a leader",
             sql.strip(),
-            "a statement that does not commit implicitly (DELETE instead of TRUNCATE, for example);"
-                + " if it is harmless when late, FencedDataSource.withoutFence(...) or unfenced()");
+            "a statement that does not commit implicitly (for example, DELETE instead of"
+                + " TRUNCATE). If a stale leader can safely run it, use"
+                + " FencedDataSource.withoutFence(...) or unfenced()");
       }
       if (!target.getAutoCommit()) {
         transaction.enter(writer);

@@ -15,34 +15,39 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The application's data source, with a fence before each transaction of a leader's: whatever
- * writes through it (JdbcTemplate, JPA, jOOQ, {@code @Transactional}) stays as it is.
+ * A data source that fences every transaction of a leader. Code that writes through it
+ * (JdbcTemplate, JPA, jOOQ, {@code @Transactional}) needs no changes.
  *
  * <pre>{@code
- * FencedDataSource dataSource = FencedDataSource.of(pool);          // instead of the pool, everywhere
- * dataSource.create();                                              // once, or by the migration
+ * FencedDataSource dataSource = FencedDataSource.of(pool); // use it everywhere instead of the pool
+ * dataSource.create();                                     // once, or run the migration
  * CampaignConfig.of(election, candidate).fencedBy(dataSource.fence()).build();
  * }</pre>
  *
- * <p>Guarantees: S-3 for each statement that a thread runs while it has a {@link
- * CurrentLeadership}, whenever its connection was taken, and for each statement on a connection
- * that was taken under one. Before the first such statement of a transaction, the fence row of the
- * leadership's election is locked and compared, and the transaction stays fenced until it ends. In
- * autocommit mode each statement is such a transaction. A stale leader gets {@link
- * dev.incumbent.error.StaleTokenException} from the statement or from the commit.
+ * <p>Before the first fenced statement of a transaction, the fence row of the leadership's election
+ * is locked and its token is compared. The transaction then stays fenced until it ends. In
+ * autocommit mode, each statement is its own fenced transaction.
  *
- * <p>NOT guaranteed: anything about another thread's own connections, unless the leadership was
- * wrapped for that thread; about {@link #unfenced} and {@link #withoutFence}; about a driver's
- * object that was unwrapped outside the leadership, or a statement that was unwrapped to its
- * driver's class in autocommit mode; and what {@link JdbcFence} does not.
+ * <p>Guarantees: S-3 for every statement that a thread runs while it has a {@link
+ * CurrentLeadership}, regardless of when it obtained the connection, and for every statement on a
+ * connection that was obtained under a leadership.
  *
- * <p>A leader whose candidate did not name this {@link #fence} is refused: {@link
- * dev.incumbent.error.RejectedException}.
+ * <p>Not guaranteed: fencing of connections that another thread obtains, unless the leadership was
+ * propagated to that thread; of {@link #unfenced} and {@link #withoutFence}; of a driver object
+ * that was unwrapped outside the leadership; or of a statement that was unwrapped to its driver
+ * class in autocommit mode. The limits of {@link JdbcFence} also apply.
  *
- * <p>Threads: safe for use by any thread. A connection is for one thread at a time, as ever.
+ * <p>Errors: a stale leader gets a {@link dev.incumbent.error.StaleTokenException} from the
+ * statement or the commit. A leader whose candidate did not register this {@link #fence} gets a
+ * {@link dev.incumbent.error.RejectedException}.
+ *
+ * <p>Threads: thread-safe. As usual in JDBC, each connection is for one thread at a time.
  */
 public final class FencedDataSource implements DataSource {
-  /** The connections that a blocked claim needs: one to wait for the row, one to end its holder. */
+  /**
+   * The number of connections that a blocked claim needs: one to wait for the row, and one to
+   * terminate the session that holds it.
+   */
   public static final int CLAIM_CONNECTIONS = 2;
 
   private final DataSource application;
@@ -66,24 +71,27 @@ public final class FencedDataSource implements DataSource {
     this.rows = new ElectionRows(table);
   }
 
-  /** Puts the fence before the application's data source: around its pool, not below it. */
+  /**
+   * Wraps the application's data source in a fence. Wrap the pool itself, not the data source from
+   * which the pool obtains its connections.
+   */
   public static FencedDataSource of(DataSource application) {
     return builder(application).build();
   }
 
-  /** Starts a configuration. */
+  /** Returns a builder for a fence around the application's data source. */
   public static Builder builder(DataSource application) {
     return new Builder(application);
   }
 
   /**
-   * Makes the fence's table, and in it the row that lets each election's first claim make its own.
-   * Changes nothing that is there. The migration files do the same.
+   * Creates the fence table, and the row that allows each election's first claim to create its own
+   * row. Existing data is not changed. The bundled migration files do the same.
    *
-   * <p>Whoever calls this at each start does not hear of a table that was emptied.
+   * <p>If you call this at every startup, a table that was emptied goes unnoticed.
    *
-   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not say whether it made
-   *     them for good: call this again
+   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not confirm the commit;
+   *     call this method again
    */
   public void create() throws SQLException {
     table.create();
@@ -91,9 +99,9 @@ public final class FencedDataSource implements DataSource {
   }
 
   /**
-   * The fence for the candidates of any election: {@code CampaignConfig.fencedBy}. The first claim
-   * of an election binds its row to the coordinator that the token comes from; a claim from another
-   * is refused (S-1) until the scope is moved, {@link JdbcFence#move}.
+   * Returns the fence to register with {@code fencedBy}, for any election. An election's first
+   * claim binds its row to the coordinator that issued the token. Claims from another coordinator
+   * are rejected (S-1) until you move the scope with {@link JdbcFence#move}.
    */
   public Fence fence() {
     return new ClaimedRows(name, table, rows);
@@ -140,7 +148,7 @@ public final class FencedDataSource implements DataSource {
     return FenceOptOut.call(false, work);
   }
 
-  /** The application's own data source, for what needs no fence. */
+  /** Returns the underlying data source, for work that needs no fence. */
   public DataSource unfenced() {
     return application;
   }
@@ -180,7 +188,7 @@ public final class FencedDataSource implements DataSource {
     return application.getParentLogger();
   }
 
-  /** Leads to the pool itself, as tools that measure it expect. */
+  /** Also unwraps to the underlying pool, as monitoring tools expect. */
   @Override
   public <T> T unwrap(Class<T> type) throws SQLException {
     if (type.isInstance(this)) {
@@ -212,7 +220,7 @@ public final class FencedDataSource implements DataSource {
     }
   }
 
-  /** Builds a {@link FencedDataSource}. Not for use by several threads. */
+  /** Builds a {@link FencedDataSource}. Not thread-safe. */
   public static final class Builder {
     private final DataSource application;
     private String name = "database";
@@ -227,8 +235,9 @@ public final class FencedDataSource implements DataSource {
     }
 
     /**
-     * Names the fence, 1–255 bytes of UTF-8: where a candidate has several, each by another. All
-     * replicas, and later versions of them, call it the same. Default: {@code database}.
+     * Sets the name of the fence, 1–255 bytes of UTF-8. Each fence of a candidate needs a different
+     * name, and the name must be the same in all replicas and all their later versions. Default:
+     * {@code database}.
      */
     public Builder name(String value) {
       name = value;
@@ -236,8 +245,8 @@ public final class FencedDataSource implements DataSource {
     }
 
     /**
-     * Claims through another data source of the same database: one whose user may end sessions, or
-     * whose pool the application cannot empty.
+     * Sends claims through a separate data source for the same database, such as one whose user may
+     * terminate sessions or whose pool the application cannot exhaust.
      */
     public Builder claimsThrough(DataSource value) {
       claims = value;
@@ -256,7 +265,7 @@ public final class FencedDataSource implements DataSource {
       return this;
     }
 
-    /** Counts there: see {@link JdbcFence} for the names. */
+    /** Sets the destination for the fence's counters. {@link JdbcFence} lists their names. */
     public Builder counters(Counters value) {
       counters = value;
       return this;

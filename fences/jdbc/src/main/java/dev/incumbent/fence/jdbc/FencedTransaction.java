@@ -105,8 +105,8 @@ final class FencedTransaction {
     return new OutcomeUnknownException(
         failure(
             FailureCode.OUTCOME_UNKNOWN,
-            "the database did not say whether it committed: the transaction took effect once or not"
-                + " at all ("
+            "the database did not confirm the commit: the transaction took effect once or"
+                + " not at all ("
                 + e.getMessage()
                 + ")"),
         e);
@@ -122,8 +122,8 @@ final class FencedTransaction {
       throw new LeadershipLostException(
           failure(
               FailureCode.LEADERSHIP_LOST,
-              "the transaction idled for longer than was left of the lease when it began; the"
-                  + " database rolled it back"),
+              "the transaction was idle for longer than the lease that remained when it"
+                  + " started, so the database rolled it back"),
           e);
     }
     return e;
@@ -158,7 +158,7 @@ final class FencedTransaction {
       } catch (SQLException e) {
         if (attempt == LOOKS || !(SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e))) {
           reason.addSuppressed(e);
-          LOG.log(Level.DEBUG, "The database could not be asked to explain an error", e);
+          LOG.log(Level.DEBUG, "Could not query the database for the cause of an error", e);
           return Optional.empty();
         }
       }
@@ -172,11 +172,11 @@ final class FencedTransaction {
   private Failure endedEarly() {
     return failure(
         FailureCode.OUTCOME_UNKNOWN,
-        "the transaction ended before its commit (a COMMIT or ROLLBACK sent past the fence,"
-            + " a statement that commits by itself, such as DDL, or a deadlock that was"
-            + " ignored): what came before that took effect or not as a whole; what came after it"
-            + " was without the fence's lock, and was rolled back unless the work committed that,"
-            + " too");
+        "the transaction ended before its commit, because of a COMMIT or ROLLBACK that"
+            + " bypassed the fence, a statement that commits implicitly (such as DDL), or an"
+            + " ignored deadlock. The statements before that point were either all committed or"
+            + " all rolled back. Later statements ran without the fence's lock, and were rolled"
+            + " back unless the work committed them too");
   }
 
   private Failure failure(FailureCode code, String what) {

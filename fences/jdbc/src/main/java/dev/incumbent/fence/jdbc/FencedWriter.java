@@ -8,14 +8,15 @@ import java.time.Duration;
 import java.util.function.Supplier;
 
 /**
- * Who writes: what a fenced transaction carries to the database, captured at the grant (S-6).
+ * The identity that a fenced transaction presents to the database, captured when the leadership was
+ * granted (S-6).
  *
- * @param remaining the time left to the leadership's deadline, computed anew at each call; zero
- *     when it has passed
+ * @param remaining supplies the time left until the leadership's deadline, or zero once it has
+ *     passed
  */
 public record FencedWriter(
     TokenSpace space, FencingToken token, GrantId grant, Supplier<Duration> remaining) {
-  /** The writer that a leadership is. */
+  /** Returns the writer for a leadership. */
   public static FencedWriter of(Leadership leadership) {
     return new FencedWriter(
         leadership.space(), leadership.token(), leadership.grant(), leadership::remaining);

@@ -12,10 +12,10 @@ import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The connection as the user's work sees it: without the calls and commands that would end the
- * transaction, and the lock on the fence row with it, before the work has returned. Its statements
- * lead back to it. What gets past it (an unwrapped connection, a script of several commands) is
- * found out by {@link FenceDialect#isStillHeld}.
+ * The connection that the user's work sees. It rejects calls and commands that would end the
+ * transaction, and so release the fence row's lock, before the work returns. Its statements return
+ * this connection from {@code getConnection}. {@link FenceDialect#isStillHeld} detects what
+ * bypasses it, such as an unwrapped connection or a multi-statement script.
  */
 final class GuardedConnection {
   private static final Set<String> ENDS_TRANSACTION =
@@ -40,7 +40,7 @@ final class GuardedConnection {
       Connection target, Method method, @Nullable Object @Nullable [] args) throws Throwable {
     String name = method.getName();
     if (ENDS_TRANSACTION.contains(name) || (name.equals("rollback") && args == null)) {
-      throw refused("call of Connection", name);
+      throw refused("Connection method", name);
     }
     if (name.startsWith("prepare")) {
       requireNoEnd(args);
@@ -98,6 +98,7 @@ final class GuardedConnection {
         Failure.rejected(
             what,
             value,
-            "none that ends or alters the transaction: return to commit, throw to roll back"));
+            "a call that does not end or alter the transaction: return to commit, or throw"
+                + " to roll back"));
   }
 }

@@ -240,8 +240,8 @@ final class H2FenceDialect implements FenceDialect {
     if (WARNED_OF_DURABILITY.compareAndSet(false, true)) {
       LOG.log(
           Level.WARNING,
-          "A claim could not be forced to H2's disk: CHECKPOINT SYNC needs ALTER USER … ADMIN"
-              + " TRUE. Until H2's own delayed write, a crash of the database can take it back.");
+          "A claim could not be flushed to disk, so a crash of H2 before its next delayed"
+              + " write can lose it. To allow CHECKPOINT SYNC, run ALTER USER … ADMIN TRUE.");
     }
     return true;
   }

@@ -11,11 +11,12 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Ends the database sessions that hold the fence row while a claim or a move waits for it, on a
- * second connection.
+ * Uses a second connection to terminate the database sessions that hold the fence row while a claim
+ * or move waits for it.
  *
- * <p>Each look asks anew: is it still waiting, is there still time for it, is the committed token
- * still smaller? Only then, and in the statement that asks the last, is a session ended.
+ * <p>Each round checks that the change is still waiting, that it has time left, and that the
+ * committed token is still smaller. The statement that makes the last check also terminates the
+ * session.
  */
 final class HolderEviction implements Runnable {
   private static final Logger LOG = System.getLogger(HolderEviction.class.getName());
@@ -99,7 +100,7 @@ final class HolderEviction implements Runnable {
         throw e;
       }
       throw new SQLException(
-          "this user may not end the database session that holds it; needed: " + right, e);
+          "this user may not end the database session that holds it; it requires: " + right, e);
     }
   }
 
@@ -112,7 +113,7 @@ final class HolderEviction implements Runnable {
     LOG.log(
         Level.WARNING,
         () ->
-            "In fence scope '%s' %s %s the database's %s, which held its row"
+            "Fence scope '%s': %s %s the database's %s, which held the fence row"
                 .formatted(config.scope(), change, what, holder.name()));
     if (holder.ended()) {
       config.counters().add(JdbcFence.SESSIONS_ENDED, 1);
@@ -124,7 +125,7 @@ final class HolderEviction implements Runnable {
     LOG.log(
         Level.WARNING,
         () ->
-            "In fence scope '%s' %s waits for its row: %s"
+            "Fence scope '%s': %s is waiting for the fence row: %s"
                 .formatted(config.scope(), change, e.getMessage()));
   }
 }

@@ -15,54 +15,60 @@ import java.util.OptionalLong;
 import javax.sql.DataSource;
 
 /**
- * A fence in a SQL database: a row that each write of a leader locks and compares, in the same
- * transaction, before anything else.
+ * A fence in a SQL database. Each transaction of a leader first locks a fence row and compares the
+ * row's token with its own.
  *
- * <p>Guarantees: S-3 for what is written in {@link #transaction} or after {@link #check}: the lock
- * conflicts with a claim from the check to the commit, outside any savepoint, so a claim waits for,
- * or ends, each transaction that passed its check before it. S-4: a claim is one statement that
- * commits by itself. S-6: the token and grant id are the caller's own.
+ * <p>Guarantees: S-3 for writes in {@link #transaction} or after {@link #check}. The lock is held
+ * outside any savepoint from the check to the commit, so a claim waits for, or terminates, every
+ * transaction that has already passed its check. A claim is a single autocommit statement (S-4).
+ * The token and grant id are always the caller's own (S-6).
  *
- * <p>NOT guaranteed: anything about a write that goes past this class, or about one that the work
- * commits itself after it has ended the transaction (a {@code COMMIT} sent as text): that is found
- * out, but what is committed stays; that a transaction ends with the lease: until somebody claims,
- * one that passed its check may commit late, and no harm is done; and until then a vanished host's
- * transaction keeps its locks.
+ * <p>Not guaranteed: fencing of writes that bypass this class, or that the work commits itself
+ * after ending the transaction (with a {@code COMMIT} sent as SQL text). The latter is detected,
+ * but is not undone. A transaction also does not end with the lease: one that passed its check can
+ * commit late, which is harmless, until a successor claims the fence. Until then, a transaction
+ * from a host that has vanished keeps its locks.
  *
- * <p>Threads: safe for use by any thread. {@link #claim} needs one or two of its own and waits at
- * most for what was left of the lease when it was called; everything else blocks on the database.
- * On H2 the fenced transactions of one scope run one after another, on SQLite those of one file.
+ * <p>Threads: thread-safe. {@link #claim} uses one or two background threads and waits at most for
+ * the lease that remained when it was called. All other methods block on the database. Fenced
+ * transactions run one at a time per scope on H2, and per file on SQLite.
  *
- * <p>Errors: {@code STALE_TOKEN}, {@code LEADERSHIP_LOST}, {@code REJECTED}, {@code UNAVAILABLE}:
- * surely not applied; {@code OUTCOME_UNKNOWN}: applied or not; an {@link SQLException} is the
- * database's own, and the transaction was rolled back.
+ * <p>Errors: after {@code STALE_TOKEN}, {@code LEADERSHIP_LOST}, {@code REJECTED} or {@code
+ * UNAVAILABLE}, nothing was applied. After {@code OUTCOME_UNKNOWN}, the change may or may not have
+ * been applied. An {@link SQLException} comes from the database, and the transaction was rolled
+ * back.
  *
- * <p>The record, one row of {@code incumbent_fence} a scope:
+ * <p>Each scope has one row in {@code incumbent_fence}:
  *
  * <ul>
- *   <li>{@code scope}: the key. A missing row refuses, so it is made explicitly, once.
- *   <li>{@code cluster_id}, {@code election}: the token space. Another space's claim is refused.
- *   <li>{@code token}: the high-water token, 0 before the first claim. It is the coordinator's, the
- *       claimer brings it, or a floor that {@link #move} set; it only grows, because both
- *       statements that change it have {@code WHERE token < ?}.
- *   <li>{@code grant_id}: the grant that set it, 32 hexadecimal digits; empty if none did.
- *   <li>{@code claimed_at}: by the database's clock, for people.
+ *   <li>{@code scope}: the key. A missing row rejects everything, so create it explicitly, once.
+ *   <li>{@code cluster_id}, {@code election}: the token space. Claims from another space are
+ *       rejected.
+ *   <li>{@code token}: the high-water token, 0 before the first claim. It is either the
+ *       coordinator's token from the last claim or a floor set by {@link #move}. It never
+ *       decreases, because both statements that change it include {@code WHERE token < ?}.
+ *   <li>{@code grant_id}: the grant that set the token, as 32 hexadecimal digits; empty if none
+ *       did.
+ *   <li>{@code claimed_at}: the time of the claim by the database's clock, for information only.
  * </ul>
  *
- * <p>Answers of the conditional write: one row raised, the claim is made; none, somebody was
- * faster, and the row read next says {@code STALE_TOKEN}; no answer, the row is read again (a claim
- * repeated by the same grant succeeds) until the time is over, then {@code OUTCOME_UNKNOWN}.
+ * <p>A claim succeeds if its conditional update changes the row. If it changes none, another claim
+ * came first, and reading the row again yields {@code STALE_TOKEN}. Without a response, the row is
+ * read again (repeating a claim with the same grant succeeds) until the deadline, after which the
+ * result is {@code OUTCOME_UNKNOWN}.
  *
- * <p>Pause: a process that stops between check and commit holds the row; a claim with a larger
- * token ends its database session (SQLite has none: there the claim waits). Restart of the
- * database: a claim that was acknowledged is there (PostgreSQL: synchronous commit; H2: a
- * checkpoint, if the user is an administrator; SQLite: a synchronous commit), and on PostgreSQL's
- * synchronous standby, too: until that has confirmed it, the claim is unknown. Restore, and
- * failover to a copy that lags: the fence goes back with the data; a leader whose token is above it
- * is told {@code LEADERSHIP_LOST}, see {@code docs/guides/database-fence.md}.
+ * <p>A process that pauses between check and commit holds the row, and a claim with a higher token
+ * terminates its database session. SQLite has no sessions, so the claim waits instead.
  *
- * <p>Counts {@value #CLAIMS}, {@value #MOVES}, {@value #REFUSED_CLAIMS}, {@value #SESSIONS_ENDED}
- * and {@value FenceRowCheck#REFUSED_WRITES}.
+ * <p>An acknowledged claim survives a database restart: PostgreSQL and SQLite commit it
+ * synchronously, and H2 runs a checkpoint if the user is an administrator. If PostgreSQL has a
+ * synchronous standby, the outcome of a claim is unknown until the standby confirms it. A restore,
+ * or a failover to a lagging replica, rolls the fence back together with the data. A leader whose
+ * token is above the fence then gets {@code LEADERSHIP_LOST}; see {@code
+ * docs/guides/database-fence.md}.
+ *
+ * <p>Counters: {@value #CLAIMS}, {@value #MOVES}, {@value #REFUSED_CLAIMS}, {@value
+ * #SESSIONS_ENDED} and {@value FenceRowCheck#REFUSED_WRITES}.
  */
 public final class JdbcFence implements Fence {
   static final String CLAIMS = "claims.made";
@@ -85,22 +91,25 @@ public final class JdbcFence implements Fence {
     this.check = new FenceRowCheck(FenceRefusals.missing(config.scope()), config, database);
   }
 
-  /** The fence of a configuration. The database is not asked for anything yet. */
+  /** Creates a fence from a configuration, without contacting the database. */
   public static JdbcFence of(JdbcFenceConfig config) {
     return new JdbcFence(config);
   }
 
   /**
-   * A fence with the default configuration.
+   * Creates a fence with the default configuration.
    *
-   * @param scope the key of its row, 1–255 bytes of UTF-8
-   * @param name its name within its election, 1–255 bytes of UTF-8
+   * @param scope the key of the fence row, 1–255 bytes of UTF-8
+   * @param name the fence's name within its election, 1–255 bytes of UTF-8
    */
   public static JdbcFence of(DataSource dataSource, String scope, String name) {
     return of(JdbcFenceConfig.of(dataSource, scope, name).build());
   }
 
-  /** The statement that makes the table, for a migration; it changes nothing if it is there. */
+  /**
+   * Returns the statement that creates the fence table if it does not exist, for use in a
+   * migration.
+   */
   public static String ddl(SqlDialect dialect) {
     return dialect.dialect().ddl();
   }
@@ -111,10 +120,10 @@ public final class JdbcFence implements Fence {
   }
 
   /**
-   * Creates the table if it does not exist, and its schema if one was named.
+   * Creates the fence table if it does not exist, and its schema if one is configured.
    *
-   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not say whether it made
-   *     it for good: call this again
+   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not confirm the commit;
+   *     call this method again
    */
   public void create() throws SQLException {
     setUp(
@@ -147,13 +156,13 @@ public final class JdbcFence implements Fence {
   }
 
   /**
-   * Makes this fence's row, unclaimed, for the tokens of one space. A step of setting up, like a
-   * migration: at each start it would heal, and so hide, a row that was lost.
+   * Creates this fence's row, unclaimed, for the given token space. Run this once, like a
+   * migration. Calling it at every startup would recreate a lost row and so hide the loss.
    *
-   * @return whether it was made; false if it is there already, for the same space
-   * @throws dev.incumbent.error.RejectedException if it is there for another space
-   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not say whether it made
-   *     it for good: call this again
+   * @return true if the row was created, false if it already exists for the same space
+   * @throws dev.incumbent.error.RejectedException if the row exists for another space
+   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not confirm the commit;
+   *     call this method again
    */
   public boolean createScope(TokenSpace space) throws SQLException {
     Names.require("cluster id", space.cluster());
@@ -209,7 +218,7 @@ public final class JdbcFence implements Fence {
     return database.reserve();
   }
 
-  /** Reads the committed row, without a lock: what it says may have changed already. */
+  /** Reads the committed fence row without locking it, so the result may already be out of date. */
   public Optional<FenceRecord> findRecord() throws SQLException {
     try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
       return dialects.table(borrowed.connection()).read(borrowed.connection(), config.scope());
@@ -219,15 +228,15 @@ public final class JdbcFence implements Fence {
   /**
    * {@inheritDoc}
    *
-   * <p>First reads the committed row without a lock. Only if its token is smaller, it raises it; if
-   * a predecessor's open transaction is in the way for more than 20 ms, and the leadership is still
-   * valid, it ends the database session that holds the row, and asks both again before each.
+   * <p>Reads the committed row without a lock, and raises it only if its token is smaller. If a
+   * predecessor's open transaction blocks the update for more than 20 ms, the database session that
+   * holds the row is terminated. Before each termination, the claim checks again that the token is
+   * smaller and that the leadership is valid.
    *
-   * @throws dev.incumbent.error.LeadershipLostException if the leadership's time ran out; nothing
-   *     was claimed
-   * @throws dev.incumbent.error.UnavailableException if the database could not be asked, or the row
-   *     did not get free within what was left of the lease when the claim began; nothing was
-   *     claimed, and the message says what held it and which right is missing
+   * @throws dev.incumbent.error.LeadershipLostException if the lease expired; nothing was claimed
+   * @throws dev.incumbent.error.UnavailableException if the database was unreachable, or the row
+   *     was not released within the lease that remained when the claim started. Nothing was
+   *     claimed, and the message names the blocking session and any missing privilege.
    */
   @Override
   public void claim(Claim claim) throws InterruptedException {
@@ -247,7 +256,7 @@ public final class JdbcFence implements Fence {
   /**
    * {@inheritDoc}
    *
-   * <p>Sends the database what a claim sends it, with a token that raises no row, so that it waits
+   * <p>Sends the same statements as a claim, with a token that raises no row and therefore waits
    * for no lock. Blocks on the database.
    *
    * @throws dev.incumbent.error.RejectedException if the scope was never created
@@ -262,21 +271,22 @@ public final class JdbcFence implements Fence {
   }
 
   /**
-   * Moves the scope to another election or coordinator (S-1): sets the token space whose tokens it
-   * takes from now on, and a floor above every token that it has had; nobody's grant is current
-   * until the next claim, which must bring a token above the floor. Like a claim it is one
-   * statement, and waits for, or ends, each transaction that passed its check before it. Repeated
-   * with the same floor it succeeds.
+   * Moves the scope to another election or coordinator (S-1). This sets the token space that the
+   * fence accepts from now on, and a floor above every token it has had. No grant is current until
+   * the next claim, whose token must be above the floor.
    *
-   * @param floor the new high-water token; by default one above the present one
-   * @param atMost how long it may take; positive
+   * <p>Like a claim, a move is a single statement that waits for, or terminates, every transaction
+   * that has already passed its check. Repeating it with the same floor succeeds.
+   *
+   * @param floor the new high-water token; if empty, the current one plus 1
+   * @param atMost the timeout, which must be positive
    * @return the floor that was set
-   * @throws dev.incumbent.error.RejectedException if the floor is not above the present high-water
+   * @throws dev.incumbent.error.RejectedException if the floor is not above the current high-water
    *     token, or the scope was never created; nothing was moved
-   * @throws dev.incumbent.error.UnavailableException if the database could not be asked, or the row
-   *     did not get free in the time; nothing was moved
-   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not say whether it
-   *     committed: look at {@link #findRecord}
+   * @throws dev.incumbent.error.UnavailableException if the database was unreachable, or the row
+   *     was not released in time; nothing was moved
+   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not confirm the commit;
+   *     check with {@link #findRecord}
    */
   public long move(TokenSpace to, OptionalLong floor, Duration atMost) throws InterruptedException {
     Names.require("cluster id", to.cluster());
@@ -287,11 +297,11 @@ public final class JdbcFence implements Fence {
   }
 
   /**
-   * Runs {@code work} in a fenced transaction under this leadership, which is not released before
-   * it has returned (S-5); refused once the leadership was told to stop.
+   * Runs {@code work} in a fenced transaction under the given leadership. The leadership is not
+   * released until the work returns (S-5). For the other exceptions, see {@link
+   * #transaction(FencedWriter, SqlWork)}.
    *
-   * @throws dev.incumbent.error.LeadershipLostException also if the leadership was told to stop;
-   *     the rest as for {@link #transaction(FencedWriter, SqlWork)}
+   * @throws dev.incumbent.error.LeadershipLostException also if the stop signal is already set
    */
   public <T> T transaction(Leadership leadership, SqlWork<T> work) throws SQLException {
     try {
@@ -299,29 +309,31 @@ public final class JdbcFence implements Fence {
     } catch (SQLException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new IllegalStateException("a fenced transaction threw what it does not declare", e);
+      throw new IllegalStateException(
+          "a fenced transaction threw an undeclared checked exception", e);
     }
   }
 
   /**
-   * Takes a connection, begins, locks and checks the fence row, runs {@code work}, commits. A
-   * read-only piece of work that must be current goes through here too.
+   * Runs {@code work} in a fenced transaction: obtains a connection, locks and checks the fence
+   * row, runs the work, and commits. Use it also for reads that must be current.
    *
-   * @return what the work returned, once committed
-   * @throws dev.incumbent.error.StaleTokenException if the fence was claimed by another grant;
-   *     rolled back
-   * @throws dev.incumbent.error.LeadershipLostException if the lease has less than 1 ms left before
-   *     the check or before the commit, the fence is below the writer's own token, or the database
-   *     ended an idle transaction (see {@link #findEvictionProblem}); rolled back
+   * @return the result of the work, after the commit
+   * @throws dev.incumbent.error.StaleTokenException if another grant has claimed the fence; the
+   *     transaction was rolled back
+   * @throws dev.incumbent.error.LeadershipLostException if less than 1 ms of the lease remains at
+   *     the check or the commit, the fence is below the writer's token, or the database ended an
+   *     idle transaction (see {@link #findEvictionProblem}); the transaction was rolled back
    * @throws dev.incumbent.error.RejectedException if the scope was never created or belongs to
-   *     another token space; rolled back. Also if the data source gave the connection of a
-   *     transaction in which the caller has written: that goes on, and nothing was done
-   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not say whether it
-   *     committed, or its synchronous standby may not have it; or if the work ended the transaction
-   *     itself: then what it wrote before is committed, and the rest rolled back
-   * @throws SQLException the database's or the work's; rolled back. A serialization failure ({@code
-   *     40001}) is one, and worth trying again, unless it came from a claim: then it is {@code
-   *     StaleTokenException}
+   *     another token space; the transaction was rolled back. Also thrown if the data source
+   *     returned a connection with the caller's uncommitted writes; that transaction is left
+   *     untouched.
+   * @throws dev.incumbent.error.OutcomeUnknownException if the database did not confirm the commit,
+   *     or its synchronous standby may not have it. Also thrown if the work ended the transaction
+   *     itself: its earlier writes are then committed, and the rest is rolled back.
+   * @throws SQLException from the database or the work; the transaction was rolled back. A
+   *     serialization failure ({@code 40001}) can be retried; one that a claim caused is reported
+   *     as {@code StaleTokenException} instead.
    */
   public <T> T transaction(FencedWriter writer, SqlWork<T> work) throws SQLException {
     return new FencedTransaction(config, dialects, check, writer).run(work);
@@ -345,23 +357,24 @@ public final class JdbcFence implements Fence {
   }
 
   /**
-   * Locks and checks the fence row in the caller's own transaction: to be called first in it, and
-   * outside any savepoint (rolling back to one made before would let the lock go). The caller rolls
-   * back if this throws, commits only if not, and does nothing that ends the transaction between.
-   * Who cannot be sure of that calls it again just before the commit.
+   * Locks and checks the fence row in a transaction that the caller manages.
    *
-   * @param connection not in autocommit mode, nor read-only
-   * @throws dev.incumbent.error.RejectedException also if the connection is in autocommit mode; the
-   *     rest as for {@link #transaction(FencedWriter, SqlWork)}
-   * @throws SQLException a serialization failure ({@code 40001}) may be a claim's doing: tried
-   *     again, the check says so
+   * <p>Call this first in the transaction and outside any savepoint, because rolling back to an
+   * earlier savepoint releases the lock. Roll back if it throws an exception. Otherwise, do nothing
+   * that ends the transaction before you commit; if you cannot be sure of that, call it again just
+   * before the commit. For the other exceptions, see {@link #transaction(FencedWriter, SqlWork)}.
+   *
+   * @param connection a connection that is neither in autocommit mode nor read-only
+   * @throws dev.incumbent.error.RejectedException also if the connection is in autocommit mode
+   * @throws SQLException from the database. If a claim caused a serialization failure ({@code
+   *     40001}), the check in the retried transaction reports the stale token.
    */
   public void check(Connection connection, FencedWriter writer) throws SQLException {
     if (connection.getAutoCommit()) {
       throw Failure.rejected(
               "connection in autocommit mode",
               "true",
-              "false: the lock on the fence row must last to the commit")
+              "false, because the fence row must stay locked until the commit")
           .toException();
     }
     check.hold(connection, writer, FenceDialect::hold);

@@ -7,15 +7,15 @@ import java.util.regex.Pattern;
 import javax.sql.DataSource;
 
 /**
- * How one fence is reached: immutable, validated when built.
+ * The immutable configuration of a {@link JdbcFence}, validated on construction.
  *
- * @param scope the key of the fence's row, 1–255 bytes of UTF-8: one claim covers all that is
- *     written under it
+ * @param scope the key of the fence row, 1–255 bytes of UTF-8; one claim covers all writes in this
+ *     scope
  * @param name the fence's name within its election, 1–255 bytes of UTF-8
- * @param writes where fenced transactions take their connections from
- * @param claims where claims take theirs from, two at a time while one waits: the same database,
- *     possibly as another user
- * @param schema the schema of the fence's table; empty for each connection's current schema
+ * @param writes the data source for fenced transactions
+ * @param claims the data source for claims: the same database, possibly as another user. A blocked
+ *     claim uses two connections.
+ * @param schema the schema of the fence table; empty for each connection's current schema
  * @param keepIdleTimeout see {@link Builder#keepIdleTimeout}
  */
 public record JdbcFenceConfig(
@@ -41,7 +41,7 @@ public record JdbcFenceConfig(
     }
   }
 
-  /** A configuration without a schema. */
+  /** Creates a configuration that uses each connection's current schema. */
   public JdbcFenceConfig(
       String scope, String name, DataSource writes, DataSource claims, Counters counters) {
     this(scope, name, writes, claims, counters, Optional.empty(), false);
@@ -52,7 +52,7 @@ public record JdbcFenceConfig(
     return dataSource instanceof FencedDataSource fenced ? fenced.unfenced() : dataSource;
   }
 
-  /** Starts a configuration in which writes and claims use the same data source. */
+  /** Returns a builder in which writes and claims use the same data source. */
   public static Builder of(DataSource dataSource, String scope, String name) {
     return new Builder(dataSource, scope, name);
   }
@@ -62,7 +62,7 @@ public record JdbcFenceConfig(
     return new JdbcFenceConfig(other, name, writes, claims, counters, schema, keepIdleTimeout);
   }
 
-  /** Builds a {@link JdbcFenceConfig}. Not for use by several threads. */
+  /** Builds a {@link JdbcFenceConfig}. Not thread-safe. */
   public static final class Builder {
     private final DataSource writes;
     private final String scope;
@@ -80,8 +80,8 @@ public record JdbcFenceConfig(
     }
 
     /**
-     * Claims through another data source of the same database, so that the application's own user
-     * needs no right to end database sessions.
+     * Sends claims through a separate data source for the same database, so that the application's
+     * own user does not need the privilege to terminate sessions.
      */
     public Builder claimsThrough(DataSource value) {
       claims = value;
@@ -109,7 +109,7 @@ public record JdbcFenceConfig(
       return this;
     }
 
-    /** Counts there: see {@link JdbcFence} for the names. */
+    /** Sets the destination for the fence's counters. {@link JdbcFence} lists their names. */
     public Builder counters(Counters value) {
       counters = value;
       return this;

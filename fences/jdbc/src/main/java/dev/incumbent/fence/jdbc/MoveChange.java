@@ -12,9 +12,10 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * A move's change: the row gets another token space, a higher floor, and nobody's grant.
+ * The change of a move: the row gets another token space, a higher floor, and no grant.
  *
- * <p>Threads: as {@link FenceChange}; the row decided on is read by the thread that decides.
+ * <p>Threads: as for {@link FenceChange}; only the deciding thread reads the row that it decided
+ * on.
  */
 final class MoveChange implements FenceChange {
   private final TokenSpace to;
@@ -75,7 +76,7 @@ final class MoveChange implements FenceChange {
       throw Failure.rejected(
               "floor of fence scope '" + scope + "'",
               Long.toString(floor),
-              "above its high-water token " + fence.token() + ", to " + highest)
+              "a value above its high-water token " + fence.token() + ", up to " + highest)
           .toException();
     }
     from = Optional.of(fence.space());

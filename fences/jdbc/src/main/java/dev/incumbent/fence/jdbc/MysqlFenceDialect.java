@@ -23,10 +23,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
- * MySQL and MariaDB, by either driver: InnoDB's shared row lock, held to the commit. They number no
- * transactions for everybody to see: a savepoint ends with the one in which the row was locked.
+ * MySQL and MariaDB, with either driver. The check takes InnoDB's shared row lock and holds it
+ * until the commit. Neither exposes transaction ids to all users, so a savepoint marks the
+ * transaction that locked the row.
  *
- * <p>Keys are bytes: the collations of both compare without case, or without trailing spaces.
+ * <p>Keys are binary, because the collations of both ignore case or trailing spaces.
  *
  * <p>Source: MySQL's "InnoDB Locking Reads", "Statements That Cause an Implicit Commit",
  * "SAVEPOINT" and "The data_lock_waits Table"; MariaDB's "Information Schema INNODB_LOCK_WAITS
@@ -142,7 +143,7 @@ final class MysqlFenceDialect implements FenceDialect {
       "SHOW GLOBAL VARIABLES WHERE (Variable_name = 'wsrep_on' AND Value = 'ON')"
           + " OR (Variable_name = 'group_replication_single_primary_mode' AND Value = 'OFF')";
 
-  private static final String OF_SEVERAL = ", one of several servers that are written at once";
+  private static final String OF_SEVERAL = ", in a multi-primary cluster";
 
   /** They speak the protocol; their row locks are others. */
   private static final List<String> OTHERS =
@@ -241,9 +242,10 @@ final class MysqlFenceDialect implements FenceDialect {
   private static void requireNotRepeated(Connection connection) throws SQLException {
     if (REPEATING.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
       throw Failure.rejected(
-              "setting of the database's driver",
+              "JDBC driver setting",
               "transactionReplay=true",
-              "none by which it repeats a transaction whose check a successor has made stale")
+              "transactionReplay=false, because the driver could replay a transaction"
+                  + " after a successor has claimed the fence")
           .toException();
     }
   }
@@ -302,7 +304,7 @@ final class MysqlFenceDialect implements FenceDialect {
   /** An administrator may write to a replica, too, where nobody's claim arrives in time. */
   private static FenceRecord record(ResultSet rows) throws SQLException {
     if (!rows.getBoolean(7)) {
-      throw new SQLException("the server is read-only: fenced work needs the primary", "25006");
+      throw new SQLException("the server is read-only: fenced work requires the primary", "25006");
     }
     return FenceTable.record(rows);
   }
@@ -323,16 +325,17 @@ final class MysqlFenceDialect implements FenceDialect {
 
   @Override
   public EvictionReach evictionReach(Connection claims) throws SQLException {
-    String grant = "The user that claims needs: " + right + ".";
+    String grant = "Grant the user that claims these privileges: " + right + ".";
     try {
       if (!UnnamedStatements.isTrue(claims, isMariadb ? MARIADB_SEES_LOCKS : MYSQL_SEES_LOCKS)) {
-        return EvictionReach.none("performance_schema is off", "Switch it on.");
+        return EvictionReach.none("performance_schema is off", "Enable it.");
       }
     } catch (SQLException e) {
       if (!DENIED.contains(e.getErrorCode())) {
         throw e;
       }
-      return EvictionReach.none("the user that claims may not see who holds a lock", grant);
+      return EvictionReach.none(
+          "the user that claims may not see which session holds a lock", grant);
     }
     if (UnnamedStatements.column(claims, "SHOW GRANTS").stream()
         .anyMatch(row -> ENDS_ANY_SESSION.matcher(row).lookingAt())) {
@@ -397,8 +400,9 @@ final class MysqlFenceDialect implements FenceDialect {
         if (!rows.getBoolean(9) && WARNED_OF_DURABILITY.compareAndSet(false, true)) {
           LOG.log(
               Level.WARNING,
-              "The database answers a commit before it is on disk (innodb_flush_log_at_trx_commit,"
-                  + " sync_binlog): a crash of its machine can take back a claim.");
+              "The database acknowledges commits before they are on disk, so a crash of"
+                  + " its host can lose a claim. Set innodb_flush_log_at_trx_commit = 1 and"
+                  + " sync_binlog = 1.");
         }
         return new ClaimStart(Optional.of(record(rows)), (int) rows.getLong(8), List.of());
       }
@@ -490,7 +494,9 @@ final class MysqlFenceDialect implements FenceDialect {
   @Override
   public String missingRight(SQLException refusal) {
     return DENIED.contains(refusal.getErrorCode())
-        ? right + " TO the user that claims (without the second it ends its own sessions only)"
+        ? right
+            + " TO the user that claims (without the second privilege, it can end only its own"
+            + " sessions)"
         : "";
   }
 

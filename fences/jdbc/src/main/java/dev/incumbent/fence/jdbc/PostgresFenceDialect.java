@@ -257,7 +257,8 @@ final class PostgresFenceDialect implements FenceDialect {
       }
       if (!role.getBoolean(5)) {
         return EvictionReach.none(
-            "the role that claims may not call pg_terminate_backend", "Grant it EXECUTE on that.");
+            "the role that claims may not call pg_terminate_backend",
+            "Grant it EXECUTE on that function.");
       }
       String ownRole = "pg_has_role(" + role.getLong(1) + "::oid, session_user, 'USAGE') AND ";
       return new EvictionReach(
@@ -380,8 +381,8 @@ final class PostgresFenceDialect implements FenceDialect {
     Optional<SQLWarning> warning = warning(committed);
     if (warning.isPresent()) {
       throw new SQLException(
-          "committed on this server, which did not wait for its synchronous standby to confirm it:"
-              + " a failover may undo it ("
+          "the commit is not confirmed by the synchronous standby, so a failover may undo"
+              + " it ("
               + warning.get().getMessage()
               + ")",
           warning.get().getSQLState(),

@@ -21,7 +21,7 @@ import org.jspecify.annotations.Nullable;
  * pool at the same time, and gets whichever connection comes first. It is regularly exchanged for a
  * fresh one, so that the pool's maximum lifetime and validation still apply.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ReservedConnection {
   private static final Logger LOG = System.getLogger(ReservedConnection.class.getName());

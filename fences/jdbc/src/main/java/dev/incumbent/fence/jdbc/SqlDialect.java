@@ -10,19 +10,19 @@ import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
- * The databases that can hold a fence: a closed set, because which statement really is a check
- * differs from one to the next and was tried for each.
+ * The databases that can hold a fence. The set is closed, because the statement that makes a safe
+ * check differs between databases and has been tested for each.
  */
 public enum SqlDialect {
-  /** PostgreSQL 13 and later; not the products that merely speak its protocol. */
+  /** PostgreSQL 13 and later. Products that only implement its protocol are not supported. */
   POSTGRESQL("PostgreSQL", 13),
   /** H2 2.x, embedded or server. */
   H2("H2", 2),
-  /** SQLite 3, in a file; of a database in memory each connection has its own. */
+  /** SQLite 3, in a file. An in-memory database is private to each connection. */
   SQLITE("SQLite", 3),
-  /** MySQL 8 and later with InnoDB tables, by either driver. */
+  /** MySQL 8 and later with InnoDB tables, using the MySQL or the MariaDB driver. */
   MYSQL("MySQL", 8),
-  /** MariaDB 10 and later with InnoDB tables, by either driver; not as a Galera cluster. */
+  /** MariaDB 10 and later with InnoDB tables, using either driver. Galera is not supported. */
   MARIADB("MariaDB", 10);
 
   /** What MariaDB puts before its version for the sake of old clients. */
@@ -37,10 +37,9 @@ public enum SqlDialect {
   }
 
   /**
-   * The dialect of the database behind a connection.
+   * Returns the dialect of a connection's database.
    *
-   * @throws RejectedException if the product, or that version of it, is not one of these; the
-   *     message names it
+   * @throws RejectedException if the product or its version is not supported; the message names it
    */
   public static SqlDialect of(Connection connection) throws SQLException {
     DatabaseMetaData database = connection.getMetaData();

@@ -6,11 +6,11 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What an error of the database's tells about the transaction.
+ * Classifies database errors by their effect on the transaction.
  *
- * <p>Source: PostgreSQL's appendix "Error Codes"; H2's {@code ErrorCode}, which gives its own
- * five-digit codes as states where SQL has none; SQLite's "Result and Error Codes"; MySQL's and
- * MariaDB's error codes, whose states are often those of a whole class.
+ * <p>Source: PostgreSQL's appendix "Error Codes"; H2's {@code ErrorCode}, which uses its own
+ * five-digit codes where SQL defines no state; SQLite's "Result and Error Codes"; and the error
+ * codes of MySQL and MariaDB, whose states often identify only a class.
  */
 final class SqlStates {
   static final String IDLE_IN_TRANSACTION = "25P03";

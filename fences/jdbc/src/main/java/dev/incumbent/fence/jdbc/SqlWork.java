@@ -4,21 +4,23 @@ import java.sql.Connection;
 import java.sql.SQLException;
 
 /**
- * What a leader does inside one fenced transaction.
+ * The work of one fenced transaction.
  *
- * <p>Threads: runs once, on the thread that called {@code transaction}. The connection belongs to
- * the transaction: a call on it that would end the transaction early is refused with {@code
- * REJECTED} ({@code commit}, {@code rollback} of everything, {@code setAutoCommit}, {@code close},
- * {@code abort}, a change of isolation level), and so is a command that would ({@code COMMIT}).
- * What gets past that, through the driver's own connection for instance, is found out before the
- * commit: {@code OUTCOME_UNKNOWN}. A savepoint of the work's own is fine.
+ * <p>The connection belongs to the transaction. Calls that would end the transaction early fail
+ * with {@code REJECTED}: {@code commit}, a full {@code rollback}, {@code setAutoCommit}, {@code
+ * close}, {@code abort}, a change of isolation level, and commands such as {@code COMMIT}. If the
+ * work bypasses this, for example through the driver's own connection, that is detected before the
+ * commit and reported as {@code OUTCOME_UNKNOWN}. The work may use its own savepoints.
+ *
+ * <p>Threads: runs once, on the thread that called {@code transaction}.
  */
 @FunctionalInterface
 public interface SqlWork<T> {
   /**
-   * Does the work; whatever it throws rolls the transaction back.
+   * Runs the work. Any exception rolls the transaction back.
    *
-   * @throws SQLException whatever the database says; it reaches the caller of {@code transaction}
+   * @throws SQLException on a database error, which is rethrown to the caller of {@code
+   *     transaction}
    */
   T run(Connection connection) throws SQLException;
 }

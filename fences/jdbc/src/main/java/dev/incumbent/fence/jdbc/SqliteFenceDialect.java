@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * SQLite: one writer at a time in the whole file, so the check is to become that writer before
- * reading the row. Fenced transactions of every scope in the file run one after another, and a
- * claim waits for the one under way: SQLite has no server that could end it.
+ * SQLite allows one writer per file, so the check takes the write lock before reading the row.
+ * Fenced transactions of all scopes in the file run one at a time. A claim waits for the one in
+ * progress, because there is no server that could terminate it.
  *
  * <p>Source: SQLite's "File Locking And Concurrency", "Write-Ahead Logging", "Savepoints", and
  * "Response To Errors Within A Transaction".
@@ -40,7 +40,7 @@ final class SqliteFenceDialect implements FenceDialect {
 
   SqliteFenceDialect(Optional<String> schema) {
     if (schema.isPresent()) {
-      throw Failure.rejected("fence schema", schema.get(), "none: SQLite has no schemas")
+      throw Failure.rejected("fence schema", schema.get(), "no schema, because SQLite has none")
           .toException();
     }
     this.table = new FenceTable(schema, '"');
@@ -54,7 +54,7 @@ final class SqliteFenceDialect implements FenceDialect {
   @Override
   public EvictionReach evictionReach(Connection claims) {
     return EvictionReach.none(
-        "SQLite has no sessions", "End the process of a leader that is paused.");
+        "SQLite has no sessions", "To unblock a successor, kill the process of the paused leader.");
   }
 
   @Override
@@ -180,7 +180,8 @@ final class SqliteFenceDialect implements FenceDialect {
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Optional<FenceRecord> row = table.read(connection, scope);
     return row.isPresent() && row.get().token() < token
-        ? Set.of(new BlockingSession("one writer, whom only the end of its process ends", false))
+        ? Set.of(
+            new BlockingSession("single writer, which stops only when its process exits", false))
         : Set.of();
   }
 

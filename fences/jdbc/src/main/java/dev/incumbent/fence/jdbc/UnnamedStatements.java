@@ -11,9 +11,9 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGStatement;
 
 /**
- * Statements that have no name at the server. PostgreSQL's driver names a statement that is used
- * often, and each commit and rollback: {@code S_1}. Behind a pooler in transaction mode the name is
- * looked up on whichever server connection comes next, and there it may be another program's.
+ * Runs statements without server-side names. The PostgreSQL driver names frequently used statements
+ * and every commit and rollback ({@code S_1}). Behind a pooler in transaction mode, that name is
+ * resolved on an arbitrary server connection, where it may belong to another program.
  */
 final class UnnamedStatements {
   private static final boolean IS_DRIVER_THERE = isDriverThere();

@@ -5,7 +5,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FenceRule;
 import java.util.Optional;
 
-/** S-3's decision about a write, apart from the SQL that makes it a check. */
+/** The S-3 decision on a write, separate from the SQL that enforces it. */
 final class WriteRule {
   private WriteRule() {}
 
@@ -32,10 +32,11 @@ final class WriteRule {
         FenceRefusals.where(fence)
             + " "
             + stands
-            + ", below this leadership's own "
+            + ", which is below this leadership's token "
             + offered
-            + ": either it was not claimed with that one before this write, or the database went"
-            + " back to an earlier state. Stop, be granted the election anew, and claim",
+            + ": either this leadership did not claim the fence before writing, or the database"
+            + " was rolled back to an earlier state. Stop the work and campaign again, so that a"
+            + " new leadership claims the fence",
         Long.toString(offered),
         Long.toString(fence.token()));
   }

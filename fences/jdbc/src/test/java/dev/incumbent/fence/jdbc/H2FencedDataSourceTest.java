@@ -31,7 +31,7 @@ final class H2FencedDataSourceTest extends FencedSessionsContract {
     }
     assertThatThrownBy(() -> fenced.fence().claim(Scene.claim(6)))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("a missing row refuses");
+        .hasMessageContaining("all claims and writes are rejected");
   }
 
   @Override

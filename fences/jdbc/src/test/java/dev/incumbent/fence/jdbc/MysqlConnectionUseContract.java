@@ -25,7 +25,8 @@ abstract class MysqlConnectionUseContract extends ConnectionUseContract {
     FencedDataSource own = FencedDataSource.of(claimer);
     FencedDataSource other =
         FencedDataSource.builder(database().user("surveyed_writer")).claimsThrough(claimer).build();
-    assertThat(own.findEvictionProblem().orElseThrow()).contains("who holds a lock", "GRANT");
+    assertThat(own.findEvictionProblem().orElseThrow())
+        .contains("which session holds a lock", "GRANT");
 
     database()
         .run(

@@ -24,10 +24,10 @@ final class MysqlReplicaTest {
       database.run("INSERT INTO ledger VALUES ('" + scene.scope() + "', 'past the fence', 0)");
       assertThatThrownBy(() -> Writes.write(scene.fence(), scene, 5))
           .isInstanceOf(SQLException.class)
-          .hasMessageContaining("needs the primary");
+          .hasMessageContaining("requires the primary");
       assertThatThrownBy(() -> scene.fence().claim(Scene.claim(6)))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("needs the primary");
+          .hasMessageContaining("requires the primary");
     } finally {
       database.run("SET GLOBAL read_only = 0");
     }
@@ -49,9 +49,9 @@ final class MysqlReplicaTest {
       fence.claim(Scene.claim(5));
       server.restartWith("--innodb-read-only");
       assertThatThrownBy(() -> fence.transaction(Scene.writer(5), connection -> true))
-          .hasMessageContaining("needs the primary");
+          .hasMessageContaining("requires the primary");
       assertThatThrownBy(() -> fence.claim(Scene.claim(5)))
-          .hasMessageContaining("needs the primary");
+          .hasMessageContaining("requires the primary");
     } finally {
       server.stop();
     }

@@ -156,7 +156,7 @@ final class PostgresIdleTimeoutTest {
     FencedWriter writer = Writes.writer(() -> Duration.ofMillis(50));
     assertThatThrownBy(() -> keeping(scene).transaction(writer, idles))
         .isInstanceOf(LeadershipLostException.class)
-        .hasMessageContaining("idled");
+        .hasMessageContaining("was idle");
     assertThat(scene.ledger()).isEmpty();
   }
 

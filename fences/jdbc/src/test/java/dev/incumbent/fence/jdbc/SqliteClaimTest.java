@@ -32,7 +32,7 @@ final class SqliteClaimTest extends ClaimContract {
     try (Connection holder = scene.openTransactionOfToken5()) {
       assertThatThrownBy(() -> scene.fence().claim(claim))
           .isInstanceOf(LeadershipLostException.class)
-          .hasMessageContaining("only the end of its process ends");
+          .hasMessageContaining("stops only when its process exits");
       scene.write(holder, "unharmed", 5);
       holder.commit();
     }

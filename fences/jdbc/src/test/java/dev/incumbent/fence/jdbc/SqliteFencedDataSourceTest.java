@@ -28,7 +28,7 @@ final class SqliteFencedDataSourceTest extends FencedDataSourceContract {
     assertThatThrownBy(builder.schema("a\".b")::build).isInstanceOf(IllegalArgumentException.class);
     assertThatThrownBy(builder.schema("app").build()::create)
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("SQLite has no schemas");
+        .hasMessageContaining("no schema, because SQLite has none");
   }
 
   @Test
