@@ -109,7 +109,7 @@ class FenceMoveTest {
             "--to-cluster",
             "cluster-2");
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("jdbc:oracle:x", "allowed jdbc:postgresql:");
+    assertThat(run.err()).contains("jdbc:oracle:x", "expected jdbc:postgresql:");
   }
 
   @Test

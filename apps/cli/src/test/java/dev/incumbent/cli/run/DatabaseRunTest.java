@@ -252,10 +252,10 @@ final class DatabaseRunTest {
     assertRefused(command("backup", folder.resolve("b").toString()), "back up the storage");
     assertRefused(
         CommandLineRun.of("list", "--coordinator", "jdbc:sqlite:/no-such-folder/x"),
-        "there is no folder /no-such-folder");
+        "directory /no-such-folder does not exist");
     CommandLineRun unknown =
         CommandLineRun.of("list", "--coordinator", "jdbc:oracle:thin:anna/geheim@h");
-    assertRefused(unknown, "names no database that is known");
+    assertRefused(unknown, "this database is not supported");
     assertThat(unknown.err()).doesNotContain("geheim");
   }
 

@@ -12,7 +12,7 @@ import java.util.regex.Pattern;
  * The ACL token for the next request. A token file is read for every request, so a rotated token is
  * used immediately. While the file is missing or half written, the last token stays in use.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class AclToken {
   /** What a header can carry. */

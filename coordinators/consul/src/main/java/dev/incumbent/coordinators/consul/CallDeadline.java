@@ -2,7 +2,7 @@ package dev.incumbent.coordinators.consul;
 
 import java.time.Duration;
 
-/** By when a call of the store has to end, however many requests it takes. */
+/** The deadline of one store call, shared by all of its requests. */
 final class CallDeadline {
   private final long endNanos;
 

@@ -11,14 +11,14 @@ import java.util.regex.Pattern;
 import javax.net.ssl.SSLContext;
 
 /**
- * Where the elections are: a URI that was looked at, and what of it people may see.
+ * A parsed Consul URI.
  *
- * @param agent the HTTP or HTTPS address of an agent of Consul, without a slash at its end
- * @param prefix the folder of all keys, without a slash at its end
- * @param label what is shown: without settings
- * @param token sent with each request; never shown
- * @param tokenFile holds the token to send instead, whenever it can be read
- * @param trust who vouches for the agent; empty for what Java trusts
+ * @param agent the HTTP or HTTPS address of a Consul agent, without a trailing slash
+ * @param prefix the prefix of all keys, without a trailing slash
+ * @param label the address for messages, without settings
+ * @param token sent with each request; never printed
+ * @param tokenFile holds a token that takes precedence whenever the file is readable
+ * @param trust the CAs for the agent's certificate; empty for the JVM's trust store
  */
 record ConsulAddress(
     String agent,
@@ -28,7 +28,7 @@ record ConsulAddress(
     Optional<Path> tokenFile,
     Optional<SSLContext> trust) {
   static final String FORM =
-      "allowed consul://HOST[:PORT][/PREFIX][?token=TOKEN][&tls=true][&ca=FILE]";
+      "expected consul://HOST[:PORT][/PREFIX][?token=TOKEN][&tls=true][&ca=FILE]";
 
   private static final String DEFAULT_PREFIX = "incumbent";
   private static final int PORT = 8_500;
@@ -51,16 +51,16 @@ record ConsulAddress(
   static ConsulAddress of(URI uri, Map<String, String> environment) {
     String place = CoordinatorUri.of(uri.toString()).toString();
     if (uri.getRawUserInfo() != null) {
-      throw refused(place, "a token is not written before the host, but as a setting");
+      throw refused(place, "the token must be given as a setting, not before the host");
     }
     if (uri.getHost() == null) {
-      throw refused(place, "it names no host (letters, digits, '.' and '-')");
+      throw refused(place, "the host is missing or invalid (use letters, digits, '.' and '-')");
     }
     if (uri.getPort() == 0 || uri.getPort() > MAX_PORT) {
-      throw refused(place, "port " + uri.getPort() + " is out of range 1 to " + MAX_PORT);
+      throw refused(place, "port " + uri.getPort() + " is out of range (1 to " + MAX_PORT + ")");
     }
     if (uri.getRawFragment() != null) {
-      throw refused(place, "it has a '#': in a token that is written %23");
+      throw refused(place, "it contains '#' (in a token, write %23)");
     }
     Map<String, String> settings = settings(uri, place);
     boolean secure = isSecure(settings, place);
@@ -94,8 +94,9 @@ record ConsulAddress(
           place,
           "prefix '"
               + path
-              + "' is not made of letters, digits, '-', '_' and single '.' and '/', at most "
-              + MAX_PREFIX);
+              + "' is invalid (use at most "
+              + MAX_PREFIX
+              + " letters, digits, '-', '_' and single '.' and '/')");
     }
     return path;
   }
@@ -109,11 +110,11 @@ record ConsulAddress(
     for (String setting : query.split("&", -1)) {
       String[] parts = setting.split("=", 2);
       if (parts.length < 2 || !SETTINGS.contains(parts[0])) {
-        throw refused(place, "it has a setting that is none of token=…, tls=…, ca=…");
+        throw refused(place, "it has a setting other than token=…, tls=… and ca=…");
       }
       String value = CoordinatorUri.decode(parts[1]);
       if (settings.put(parts[0], value) != null) {
-        throw refused(place, "setting '" + parts[0] + "' is there twice");
+        throw refused(place, "setting '" + parts[0] + "' is given twice");
       }
     }
     return settings;
@@ -125,11 +126,11 @@ record ConsulAddress(
       case "true" -> true;
       case "false" -> {
         if (hasCa) {
-          throw refused(place, "ca=… needs tls=true");
+          throw refused(place, "ca=… requires tls=true");
         }
         yield false;
       }
-      default -> throw refused(place, "tls is neither true nor false");
+      default -> throw refused(place, "tls must be true or false");
     };
   }
 
@@ -137,14 +138,14 @@ record ConsulAddress(
       Map<String, String> settings, Optional<String> other, String place) {
     Optional<String> token = Optional.ofNullable(settings.get("token")).or(() -> other);
     if (token.filter(it -> !AclToken.isValid(it)).isPresent()) {
-      throw refused(place, "its token is empty, or has a character that no token has");
+      throw refused(place, "the token is empty or contains an invalid character");
     }
     return token;
   }
 
   static IllegalArgumentException refused(String place, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + place + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + place + "' is rejected: " + why + "; " + FORM);
   }
 
   /** The label only: the rest may be secret. */

@@ -25,13 +25,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Requests to an agent of Consul, about keys.
+ * Sends key-value requests to a Consul agent.
  *
- * <p>None is sent twice: Java's client repeats a {@code PUT} only if no connection was had. It
- * follows no redirection, so that the token goes nowhere else.
+ * <p>No request is sent twice: the JDK client retries a {@code PUT} only if it could not connect.
+ * Redirects are not followed, so the token is never sent elsewhere.
  *
- * <p>Threads: safe for use by any thread. A call blocks for as long as it is told; the client's own
- * threads are daemons, and end some time after nobody refers to it any more.
+ * <p>Threads: thread-safe. A call blocks up to its timeout. The client's threads are daemons, and
+ * exit some time after it becomes unreachable.
  */
 final class ConsulAgent {
   /** Asks the leader, which makes sure that it still is the leader. */
@@ -136,13 +136,13 @@ final class ConsulAgent {
     try {
       return reply(answer.get(within.toNanos(), TimeUnit.NANOSECONDS));
     } catch (TimeoutException e) {
-      throw new IOException("no answer within " + within.toMillis() + " ms", e);
+      throw new IOException("no response within " + within.toMillis() + " ms", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
-      throw new InterruptedIOException("the wait for the answer was interrupted");
+      throw new InterruptedIOException("interrupted while waiting for the response");
     } catch (ExecutionException e) {
       throw e.getCause() instanceof ConnectException
-          ? new ConnectException("no connection")
+          ? new ConnectException("could not connect")
           : new IOException(explain(e), e);
     } finally {
       answer.cancel(true);
@@ -168,7 +168,7 @@ final class ConsulAgent {
   private static String explain(ExecutionException failed) {
     Throwable cause = failed.getCause() == null ? failed : failed.getCause();
     String message = cause.getMessage();
-    return message == null ? "the connection broke" : message;
+    return message == null ? "the connection was lost" : message;
   }
 
   /** Closes the connections that no request is using. */
@@ -180,13 +180,13 @@ final class ConsulAgent {
   /** What people may read of an answer that is no result. */
   String explain(Reply reply) {
     if (reply.isOk() || reply.status() == 404) {
-      return "the answer "
+      return "the response (status "
           + reply.status()
-          + " is not Consul's, or a proxy has removed its X-Consul-Index header";
+          + ") is not from Consul, or a proxy has removed its X-Consul-Index header";
     }
     String said = reply.body().lines().findFirst().orElse("");
     String cut = said.length() > MAX_MESSAGE ? said.substring(0, MAX_MESSAGE) + "…" : said;
-    return "Consul answers " + reply.status() + (cut.isEmpty() ? "" : " " + cut);
+    return "Consul returned " + reply.status() + (cut.isEmpty() ? "" : " " + cut);
   }
 
   /** A request was not executed, with that effect. */

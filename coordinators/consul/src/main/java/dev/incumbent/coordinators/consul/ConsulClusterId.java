@@ -11,11 +11,11 @@ import java.util.Optional;
 import java.util.UUID;
 
 /**
- * Whose tokens these are: a random id under a key of its own, created by the first client, and
- * repeated in each record. A client that has read it uses no records of another id. If only the key
- * is deleted, it is restored from the records.
+ * The cluster id, which identifies the token space. The first client stores a random id under a
+ * dedicated key, and every record repeats it. A client that has read the id rejects records with
+ * another one. If only the key is deleted, it is restored from the records.
  *
- * <p>Threads: safe for use by any thread; a call may block.
+ * <p>Threads: thread-safe; calls may block.
  */
 final class ConsulClusterId {
   /** How long a check of the key holds. */
@@ -76,7 +76,8 @@ final class ConsulClusterId {
     if (!found.equals(get(limit))) {
       requireInPlace(limit);
       throw lost(
-          "record '%s' has id %s, but key '%s' has %s. Put the record's id back (consul kv put %s %s) and restart this process, or delete the record"
+          ("record '%s' has id %s, but key '%s' has %s. Restore the record's id (consul kv"
+                  + " put %s %s) and restart this process, or delete the record")
               .formatted(recordKey, found, key, get(limit), key, found));
     }
   }
@@ -91,7 +92,7 @@ final class ConsulClusterId {
   private String restore(CallDeadline limit) {
     Optional<String> ofRecords = ofRecords(limit);
     if (ofRecords.isEmpty() && known.isPresent()) {
-      throw replaced("is gone");
+      throw replaced("was deleted");
     }
     String id = ofRecords.orElseGet(() -> UUID.randomUUID().toString());
     return create(id, limit)
@@ -127,7 +128,7 @@ final class ConsulClusterId {
     }
     String id = reply.body().strip();
     if (id.isEmpty()) {
-      throw agent.unavailable("key '" + key + "' is empty: put the id back, or delete the key");
+      throw agent.unavailable("key '" + key + "' is empty: restore the id, or delete the key");
     }
     return Optional.of(id);
   }
@@ -148,7 +149,8 @@ final class ConsulClusterId {
   /** Others elect by other records, or soon will. */
   private LeadershipLostException replaced(String what) {
     return lost(
-        "key '%s' %s, so these are not the elections that this process knows. Put its id back (consul kv put %s %s), or restart every process"
+        ("key '%s' %s, so the elections that this process was using have been replaced."
+                + " Restore the id (consul kv put %s %s), or restart every process")
             .formatted(key, what, key, known.orElse("")));
   }
 

@@ -23,28 +23,26 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Elections in the key-value storage of Consul, one key each:
+ * Stores elections in Consul's key-value store, one key each:
  *
  * <pre>
- * PREFIX/coordinator      the cluster's id: random, made by the first client
+ * PREFIX/coordinator      the random cluster id, created by the first client
  * PREFIX/elections/NAME   the record, in JSON: see {@link KeptRecord}
  * </pre>
  *
- * <p>A record is set if its {@code ModifyIndex} is still the one with which the version was read
- * that it must have ({@code cas}): just before, or else by a consistent read of the write's own. So
- * no index is used that is older than {@link Revisions} allows. One that repeats, because an older
- * backup was restored into a new Consul, belongs to a record whose version is another.
+ * <p>A write uses {@code cas} with the {@code ModifyIndex} at which the expected version was read,
+ * either just before or by a consistent read within the write. No index is therefore older than
+ * {@link Revisions} allows. If an index repeats because an older backup was restored into a new
+ * Consul, it belongs to a record with a different version.
  *
- * <p>Answers of the write: {@code true}: set, and on the disks of a majority. {@code false}: not
- * set, unless the key now holds that very write: then somebody on the way had sent the request
- * twice. Refused by Consul (rights, size, too many requests): surely not set. Anything else:
- * unknown.
+ * <p>Write results: {@code true} means stored on the disks of a majority. {@code false} means not
+ * stored, unless the key now holds this same write because an intermediary sent the request twice.
+ * A rejection by Consul (permissions, size, rate limit) means not stored. Anything else is unknown.
  *
- * <p>NOT guaranteed: anything if a write is under way while all of Consul is replaced by a new one
- * with an older backup, and its record was written there, too, under the same index.
+ * <p>Not guaranteed: safety if a write is in flight while all of Consul is replaced from an older
+ * backup, and the record is then written there under the same index.
  *
- * <p>Threads: called by several at once; a call blocks for at most nine tenths of the time after
- * which it is given up.
+ * <p>Threads: thread-safe. A call blocks for at most nine tenths of the call timeout.
  */
 final class ConsulLeaseStore implements LeaseStore {
   static final StoreCapabilities CAPABILITIES =
@@ -127,9 +125,9 @@ final class ConsulLeaseStore implements LeaseStore {
       throw agent.unavailable(
           "key '"
               + key
-              + "' holds no record of an election: "
+              + "' does not contain an election record ("
               + e.getMessage()
-              + ": delete it, or choose another prefix");
+              + "): delete it, or choose another prefix");
     }
   }
 
@@ -226,6 +224,10 @@ final class ConsulLeaseStore implements LeaseStore {
   private Failure unknown(ElectionName election, String why) {
     return Failure.of(
         FailureCode.OUTCOME_UNKNOWN,
-        agent.label() + ": whether election '" + election + "' was changed is not known: " + why);
+        agent.label()
+            + ": the outcome of the write to election '"
+            + election
+            + "' is unknown: "
+            + why);
   }
 }

@@ -15,14 +15,14 @@ import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 
 /**
- * Hears of changes by one blocking query of the folder of all elections: it is answered once any of
- * them was written. Which one that was is not said, so all are told; whoever follows one reads it.
+ * Watches for changes with one blocking query on the prefix of all elections. The response does not
+ * identify the changed election, so all are reported and their followers read them.
  *
- * <p>As Consul's documentation asks: an index that goes back starts anew, none below 1 is asked
- * with, and where changes are frequent the queries are paced: the more elections are read after
- * each, the fewer. What changes meanwhile is told by the next answer, or found by polling.
+ * <p>As Consul's documentation requires, the index is reset if it decreases and is never below 1,
+ * and queries are rate-limited: the more elections are read after each, the longer the pause.
+ * Changes during a pause are reported by the next response or found by polling.
  *
- * <p>Threads: one of its own, a daemon, calls the consumer.
+ * <p>Threads: a dedicated daemon thread calls the consumer.
  */
 final class ConsulListener {
   private static final Logger LOG = System.getLogger(ConsulListener.class.getName());
@@ -78,7 +78,7 @@ final class ConsulListener {
           listen();
         } catch (IOException | IllegalArgumentException e) {
           // That Consul is out of reach is told by the calls that need it.
-          LOG.log(Level.DEBUG, "listens again soon, and polls until then", e);
+          LOG.log(Level.DEBUG, "the watch failed; polling until it is restarted", e);
         }
       } while (!closed.await(takeRetryMillis(), TimeUnit.MILLISECONDS));
     } catch (InterruptedException e) {

@@ -7,12 +7,13 @@ import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
 
 /**
- * Connects to elections in the key-value storage of Consul: {@code consul://HOST[:PORT][/PREFIX]}.
+ * Provides elections in Consul's key-value store, for the URI {@code
+ * consul://HOST[:PORT][/PREFIX]}.
  *
- * <p>An ACL token is in the URI ({@code ?token=…}), in the file that {@value #TOKEN_FILE} names, or
- * in {@value #TOKEN}; it is never shown.
+ * <p>The ACL token comes from the URI ({@code ?token=…}), from the file that {@value #TOKEN_FILE}
+ * names, or from {@value #TOKEN}. It is never printed.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class ConsulProvider implements CoordinatorProvider {
   /** Where Consul's own tools look for a token, too. */

@@ -13,9 +13,9 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 
 /**
- * The keys of elections. A letter, a digit, {@code -} and {@code _} stand for themselves; any other
- * byte of the name's UTF-8 is written {@code ,2F}: newer versions of Consul take no other
- * characters, and no key that ends like a file's name.
+ * Maps election names to keys. Letters, digits, {@code -} and {@code _} are kept, and any other
+ * UTF-8 byte is escaped as in {@code ,2F}. Newer Consul versions reject other characters, and keys
+ * that end in a file extension.
  */
 final class ElectionKeys {
   private static final Pattern KEY = Pattern.compile("([A-Za-z0-9_-]|,[0-9A-F]{2})+");
@@ -77,7 +77,7 @@ final class ElectionKeys {
       }
       return names;
     } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
-      throw new IllegalArgumentException("the answer is no list of keys", e);
+      throw new IllegalArgumentException("the response is not a list of keys", e);
     }
   }
 

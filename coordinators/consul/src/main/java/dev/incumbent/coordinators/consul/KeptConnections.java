@@ -14,11 +14,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * The connections that Java's client keeps for later requests. Java 17 cannot close them, and
- * Consul counts them for each address. So each is taken by a question that waits, which is given up
- * then: that closes its connection.
+ * The idle connections of the JDK's HTTP client. Java 17 cannot close them, and Consul limits
+ * connections per address. Each is therefore occupied with a pending request that is then
+ * cancelled, which closes its connection.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class KeptConnections {
   private static final long CLOSE_MILLIS = 500;

@@ -10,10 +10,10 @@ import java.nio.charset.StandardCharsets;
 import java.util.Base64;
 
 /**
- * An election's record as the value of its key, in JSON, so that people can read it.
+ * An election's record as stored under its key, in JSON for readability.
  *
- * @param cluster whose tokens these are
- * @param write random: tells this write from every other
+ * @param cluster the cluster id
+ * @param write a random id that distinguishes this write from all others
  * @param modifyIndex Consul's revision of the key
  */
 record KeptRecord(String cluster, String write, StoredRecord stored, long modifyIndex) {
@@ -63,7 +63,7 @@ record KeptRecord(String cluster, String write, StoredRecord stored, long modify
               Bytes.copyOf(bytes(field(value, "body")))),
           field(entry, "ModifyIndex").getAsLong());
     } catch (JsonParseException | IllegalStateException | UnsupportedOperationException e) {
-      throw new IllegalArgumentException("it is no JSON object", e);
+      throw new IllegalArgumentException("it is not a JSON object", e);
     }
   }
 

@@ -13,7 +13,7 @@ import java.util.Collection;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 
-/** Trust in the certificate authorities of one file, and in no others. */
+/** Trusts only the CAs in one file. */
 final class OwnTrust {
   private OwnTrust() {}
 
@@ -31,14 +31,14 @@ final class OwnTrust {
       }
       return trusting(authorities);
     } catch (IOException | InvalidPathException e) {
-      throw ConsulAddress.refused(place, "file '" + file + "' of ca=… cannot be read");
+      throw ConsulAddress.refused(place, "CA file '" + file + "' cannot be read");
     } catch (GeneralSecurityException e) {
       throw refused(file, place);
     }
   }
 
   private static IllegalArgumentException refused(String file, String place) {
-    return ConsulAddress.refused(place, "file '" + file + "' of ca=… has no certificate in PEM");
+    return ConsulAddress.refused(place, "CA file '" + file + "' contains no PEM certificate");
   }
 
   private static SSLContext trusting(Collection<? extends Certificate> authorities)

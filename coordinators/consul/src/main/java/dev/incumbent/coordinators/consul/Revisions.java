@@ -8,14 +8,14 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Consul's revisions of records that were read just now, so that a write which follows a read need
- * not read again.
+ * Caches the revisions of records that were just read, so that a following write need not read
+ * again.
  *
- * <p>A revision is a number that repeats when an older backup is restored into a new Consul. So
- * each is forgotten after {@value #LIFE_MILLIS} ms: in less nobody starts a new Consul, which waits
- * for a second or two before it elects its first leader, restores a backup, and writes on in it.
+ * <p>Revisions repeat when an older backup is restored into a new Consul, so each expires after
+ * {@value #LIFE_MILLIS} ms. That is too short to start a new Consul (whose first election takes a
+ * second or two), restore a backup and write to it.
  *
- * <p>Bound: those of the {@value #MAX} elections that were read last. Threads: safe for use by any.
+ * <p>Bound: the {@value #MAX} most recently read elections. Threads: thread-safe.
  */
 final class Revisions {
   static final int MAX = 1_000;

@@ -1,4 +1,4 @@
-/** Elections in the key-value storage of Consul, one record each. */
+/** Elections in Consul's key-value store, one record per election. */
 @NullMarked
 package dev.incumbent.coordinators.consul;
 

@@ -58,7 +58,7 @@ final class ConsulAccessTest {
       try (ConsulLeaseStore store = Stores.open(uri + wrong, Stores.PATIENT)) {
         assertThatThrownBy(() -> store.read(Stores.ORDERS))
             .isInstanceOf(StoreDeniedException.class)
-            .hasMessageContaining("Consul answers 403")
+            .hasMessageContaining("Consul returned 403")
             .hasMessageNotContaining(wrong);
       }
     } finally {
@@ -77,7 +77,7 @@ final class ConsulAccessTest {
     try (ConsulLeaseStore store = new ConsulLeaseStore(address, Stores.PATIENT)) {
       assertThatThrownBy(store::clusterId)
           .isInstanceOf(StoreDeniedException.class)
-          .hasMessageStartingWith("Consul answers 403")
+          .hasMessageStartingWith("Consul returned 403")
           .hasMessageContaining(file + ") must be a readable token file");
       Files.writeString(file, token(server, "first", LEAST) + "\n");
       assertThat(store.compareAndSet(Stores.ORDERS, 0, Stores.record(1, "first"))).isTrue();

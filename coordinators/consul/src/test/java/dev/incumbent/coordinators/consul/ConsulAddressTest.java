@@ -37,29 +37,29 @@ final class ConsulAddressTest {
 
   @ParameterizedTest
   @CsvSource({
-    "consul:geheim@h/a, names no host",
-    "consul:///a, names no host",
-    "consul://my_host/a, names no host",
-    "consul://geheim@h/a, not written before the host",
-    "consul://h:70000/a, port 70000 is out of range 1 to 65535",
+    "consul:geheim@h/a, the host is missing or invalid",
+    "consul:///a, the host is missing or invalid",
+    "consul://my_host/a, the host is missing or invalid",
+    "consul://geheim@h/a, not before the host",
+    "consul://h:70000/a, port 70000 is out of range (1 to 65535)",
     "consul://h:0/a, port 0 is out of range",
     "consul://h/a//b, prefix 'a//b'",
     "consul://h/a/../b, prefix 'a/../b'",
     "consul://h/a%20b, prefix 'a%20b'",
-    "consul://h/a?token=, its token is empty",
-    "consul://h/a?token=geheim%0A, a character that no token has",
-    "consul://h/a?token=geheim#x, it has a '#'",
-    "consul://h/a?tokn=geheim, none of token=",
-    "consul://h/a?token=geheim&token=geheim, 'token' is there twice",
-    "consul://h/a?tls=yes, neither true nor false",
-    "consul://h/a?tls=false&ca=/x, ca=… needs tls=true",
-    "consul://h/a?ca=/no-such-file, '/no-such-file' of ca=… cannot be read",
+    "consul://h/a?token=, the token is empty",
+    "consul://h/a?token=geheim%0A, an invalid character",
+    "consul://h/a?token=geheim#x, it contains '#'",
+    "consul://h/a?tokn=geheim, other than token=",
+    "consul://h/a?token=geheim&token=geheim, 'token' is given twice",
+    "consul://h/a?tls=yes, must be true or false",
+    "consul://h/a?tls=false&ca=/x, ca=… requires tls=true",
+    "consul://h/a?ca=/no-such-file, CA file '/no-such-file' cannot be read",
   })
   void refusesWhatNamesNoPlace(String uri, String why) {
     assertThatThrownBy(() -> of(uri))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why)
-        .hasMessageContaining("allowed consul://HOST")
+        .hasMessageContaining("expected consul://HOST")
         .hasMessageNotContaining("geheim");
   }
 
@@ -67,8 +67,10 @@ final class ConsulAddressTest {
   void refusesAFileWithoutCertificates() throws Exception {
     Path text = Files.writeString(folder.resolve("text"), "no certificate");
     Path none = Files.writeString(folder.resolve("none"), "");
-    assertThatThrownBy(() -> of("consul://h?ca=" + text)).hasMessageContaining("no certificate in");
-    assertThatThrownBy(() -> of("consul://h?ca=" + none)).hasMessageContaining("no certificate in");
+    assertThatThrownBy(() -> of("consul://h?ca=" + text))
+        .hasMessageContaining("no PEM certificate");
+    assertThatThrownBy(() -> of("consul://h?ca=" + none))
+        .hasMessageContaining("no PEM certificate");
   }
 
   @Test

@@ -92,7 +92,7 @@ final class ConsulProxyTest {
     assertThatThrownBy(() -> store.read(Stores.ORDERS))
         .isInstanceOf(UnavailableException.class)
         .isNotInstanceOf(StoreDeniedException.class)
-        .hasMessageStartingWith("the answer " + status + " is not Consul's");
+        .hasMessageStartingWith("the response (status " + status + ") is not from Consul");
     assertThatThrownBy(() -> store.list("", "", 10)).isInstanceOf(UnavailableException.class);
     ownStatus = FORWARD;
     assertThat(store.read(Stores.ORDERS)).contains(Stores.record(1, "first"));

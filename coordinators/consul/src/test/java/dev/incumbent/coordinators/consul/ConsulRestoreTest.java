@@ -176,7 +176,7 @@ final class ConsulRestoreTest {
       server.run("kv", "delete", "-recurse", "place");
       assertThatThrownBy(() -> store.read(Stores.ORDERS))
           .isInstanceOf(LeadershipLostException.class)
-          .hasMessageContaining("key 'place/coordinator' is gone")
+          .hasMessageContaining("key 'place/coordinator' was deleted")
           .hasMessageContaining("consul kv put place/coordinator " + id);
       assertThatThrownBy(() -> store.compareAndSet(Stores.ORDERS, 0, Stores.record(2, "never")))
           .isInstanceOf(LeadershipLostException.class);

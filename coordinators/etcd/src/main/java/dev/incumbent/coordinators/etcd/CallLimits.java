@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * Ends each call in time, and tells of one that failed whether anything of it can have left this
- * process. Watches last.
+ * Applies a deadline to every call except watches, and records whether a failed call can have been
+ * sent.
  */
 final class CallLimits implements ClientInterceptor {
   private final Duration call;

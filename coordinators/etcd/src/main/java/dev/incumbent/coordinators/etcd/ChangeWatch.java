@@ -16,15 +16,14 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 
 /**
- * Hears of changes by a watch on the one key that every write changes, which names the election. A
- * watch that ended, for whatever reason, is followed by another.
+ * Watches the one key that every write updates, whose value names the changed election. A watch
+ * that ends for any reason is restarted.
  *
- * <p>Between two watches the elections that were changed meanwhile are listed, at most {@value
- * #MOST_LISTED}: so nothing depends on what etcd has compacted, and a restored snapshot, whose
- * revisions begin further down, is taken up where it is. What is missed nevertheless is found by
- * polling.
+ * <p>Between two watches, up to {@value #MOST_LISTED} elections that changed in the meantime are
+ * listed. Nothing therefore depends on compacted revisions, and a restored snapshot with lower
+ * revisions is picked up where it is. Polling finds any change that is still missed.
  *
- * <p>Threads: calls the consumer on those of etcd's client; blocks none.
+ * <p>Threads: calls the consumer on the etcd client's threads, and never blocks them.
  */
 final class ChangeWatch {
   private static final int MOST_LISTED = 1_000;

@@ -9,11 +9,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where the elections are, as the URI has it, and what of it people may see.
+ * A parsed etcd URI.
  *
- * @param endpoints {@code HOST:PORT} of each member that may be asked
- * @param prefix of every key, without a slash at its end
- * @param label what is shown: without user, password and settings
+ * @param endpoints the {@code HOST:PORT} of each member
+ * @param prefix the prefix of every key, without a trailing slash
+ * @param label the address for messages, without user, password and settings
  */
 record EtcdAddress(
     List<String> endpoints,
@@ -27,8 +27,8 @@ record EtcdAddress(
   static final String DEFAULT_PREFIX = "/incumbent";
 
   static final String FORM =
-      "allowed etcd://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]…][/PREFIX]"
-          + "[?tls=true&ca=FILE&cert=FILE&key=FILE]";
+      "expected"
+          + " etcd://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]…][/PREFIX][?tls=true&ca=FILE&cert=FILE&key=FILE]";
 
   private static final int DEFAULT_PORT = 2379;
   private static final int MAX_PORT = 65_535;
@@ -57,7 +57,7 @@ record EtcdAddress(
     String authority = uri.getRawAuthority();
     if (authority == null) {
       // What follows may be anything.
-      throw refused(SCHEME + ":…", "it names no host");
+      throw refused(SCHEME + ":…", "the host is missing");
     }
     int at = authority.lastIndexOf('@');
     String hosts = CoordinatorUri.decode(authority.substring(at + 1));
@@ -65,7 +65,7 @@ record EtcdAddress(
     String label = CoordinatorUri.of(SCHEME + "://" + hosts + path).toString();
     List<String> endpoints = endpoints(hosts, label);
     if (uri.getRawFragment() != null) {
-      throw refused(label, "it has a fragment (a # in a password is written %23)");
+      throw refused(label, "it contains '#' (in a password, write %23)");
     }
     return new EtcdAddress(
         endpoints,
@@ -82,11 +82,13 @@ record EtcdAddress(
       if (!parts.matches()) {
         throw refused(
             label,
-            "'" + CoordinatorUri.of("//" + one).toString().substring(2) + "' is no HOST:PORT");
+            "'"
+                + CoordinatorUri.of("//" + one).toString().substring(2)
+                + "' is not a valid HOST:PORT");
       }
       int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
       if (port < 1 || port > MAX_PORT) {
-        throw refused(label, "port " + port + " is out of range: allowed 1 to " + MAX_PORT);
+        throw refused(label, "port " + port + " is out of range (1 to " + MAX_PORT + ")");
       }
       endpoints.add(parts.group(1) + ":" + port);
     }
@@ -102,7 +104,8 @@ record EtcdAddress(
     if (!PREFIX.matcher(prefix).matches()) {
       throw refused(
           label,
-          "its prefix may have letters, digits, '.', '_' and '-', in parts between single slashes");
+          "the prefix is invalid (use letters, digits, '.', '_' and '-', separated by"
+              + " single slashes)");
     }
     return prefix;
   }
@@ -115,18 +118,19 @@ record EtcdAddress(
       throw refused(
           label,
           user.isEmpty()
-              ? "it has a password and no user"
+              ? "it has a password but no user"
               : "user '"
                   + user
-                  + "' has no password: put it into the URI or into $"
-                  + EtcdProvider.PASSWORD);
+                  + "' has no password (set it in the URI or in $"
+                  + EtcdProvider.PASSWORD
+                  + ")");
     }
     return new Login(user, secret);
   }
 
   static IllegalArgumentException refused(String label, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + label + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
   /** The label only: the rest may be secret. */

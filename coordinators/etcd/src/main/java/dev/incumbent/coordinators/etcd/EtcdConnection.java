@@ -20,13 +20,13 @@ import java.util.logging.Logger;
 import javax.net.ssl.SSLException;
 
 /**
- * The way to the cluster: a client that talks to one member at a time. When that is lost, silent, a
- * learner, or cut off from the others, the next call takes a new client, which begins with another
- * member and waits for no back-off.
+ * The connection to the cluster: a client that talks to one member at a time. If that member is
+ * lost, unresponsive, a learner or partitioned, the next call creates a new client, which starts
+ * with another member and without a backoff.
  *
- * <p>Nothing is sent twice, except after etcd has refused a token that it does not know any more.
+ * <p>Nothing is sent twice, except after etcd has rejected an expired auth token.
  *
- * <p>Threads: safe for use by any thread; none is kept from ending the process.
+ * <p>Threads: thread-safe; no thread keeps the process alive.
  */
 final class EtcdConnection implements AutoCloseable {
   /** How long a client is kept at least: many calls can fail at once. */
@@ -154,7 +154,7 @@ final class EtcdConnection implements AutoCloseable {
       try {
         builder.sslContext(address.tls().get().context());
       } catch (SSLException e) {
-        throw new IllegalStateException("the files for TLS cannot be read any more", e);
+        throw new IllegalStateException("the TLS files are no longer readable", e);
       }
     }
     return builder.build();

@@ -14,9 +14,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.TimeoutException;
 
-/**
- * What the error of a call says: surely nothing changed, or nobody knows; and how people read it.
- */
+/** Classifies a call's error as not applied or unknown, and builds its message. */
 final class EtcdErrors {
   /** How etcd begins what it says itself. */
   private static final String OWN = "etcdserver: ";
@@ -116,14 +114,14 @@ final class EtcdErrors {
   }
 
   OutcomeUnknownException unknown(String what, Throwable failure) {
-    String message = "whether " + what + " was changed is not known: " + explain(failure);
+    String message = "the outcome of the write to " + what + " is unknown: " + explain(failure);
     return new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), failure);
   }
 
   /** The innermost reason, in one line. */
   private String explain(Throwable failure) {
     if (isLate(failure)) {
-      return address + ": no answer in time";
+      return address + ": the request timed out";
     }
     String reason = failure.toString();
     for (Throwable one = failure; one != null; one = one.getCause()) {
@@ -136,13 +134,15 @@ final class EtcdErrors {
 
   private String remedy(String reason) {
     if (reason.contains("permission denied")) {
-      return ". Give the user a role with readwrite on the prefix " + address.prefix() + "/";
+      return ". Grant the user a role with readwrite on the prefix " + address.prefix() + "/";
     }
     if (reason.contains("authentication failed") || reason.contains("user name is empty")) {
-      return ". Check the URI's user, and its password there or in $" + EtcdProvider.PASSWORD;
+      return ". Check the user in the URI, and the password in the URI or in $"
+          + EtcdProvider.PASSWORD;
     }
     return reason.contains(FULL)
-        ? ". To free space, compact and defragment it, disarm its alarm, and enable auto-compaction"
+        ? ". To free space, compact and defragment etcd, disarm its alarm, and enable"
+            + " auto-compaction"
         : "";
   }
 }

@@ -3,18 +3,18 @@ package dev.incumbent.coordinators.etcd;
 import io.etcd.jetcd.Response.Header;
 
 /**
- * Tells whether etcd still answers from the history that this process knows, or from another: a
- * restored snapshot, whose revisions and terms begin anew further down.
+ * Detects whether etcd still serves the history that this process knows, or a restored snapshot
+ * whose revisions and terms are lower.
  *
- * <p>Every answer here is linearizable, so in one history neither its revision nor its term is
- * below that of an answer which was there before the call began. A cluster restored under another
- * token has another id, too. One restored with a bumped revision gives itself away by the last
- * write to an election, which is older than one that this process knows.
+ * <p>All responses here are linearizable, so within one history neither revision nor term is below
+ * that of a response received before the call started. A cluster restored with another token also
+ * has another id. One restored with a bumped revision is detected by its last write to an election,
+ * which is older than one this process knows.
  *
- * <p>NOT guaranteed: to see a restored cluster of the same id whose revision, term and last write
- * are no older than all that this process saw; to it nothing was lost.
+ * <p>Not guaranteed: detection of a restored cluster with the same id whose revision, term and last
+ * write are no older than anything this process saw. For this process, nothing was lost.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class EtcdHistory {
   /**

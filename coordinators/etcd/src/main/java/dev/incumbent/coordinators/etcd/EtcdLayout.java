@@ -14,8 +14,8 @@ import java.util.Optional;
  * The keys and values of the elections under a prefix.
  *
  * <pre>
- * PREFIX/cluster         ID ELECTION               whose tokens these are, and what was written last
- * PREFIX/election:NAME   VERSION TOKEN HOLDER\n    then the election's state, in the protocol's format
+ * PREFIX/cluster         ID ELECTION               the cluster id, and the election written last
+ * PREFIX/election:NAME   VERSION TOKEN HOLDER\n    followed by the state, in the protocol's format
  * </pre>
  *
  * <p>A name stands in its key as it is, so that keys are as different as names, and in the order of

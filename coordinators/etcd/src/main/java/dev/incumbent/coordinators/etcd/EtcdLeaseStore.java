@@ -38,25 +38,24 @@ import java.util.function.Function;
 import java.util.function.UnaryOperator;
 
 /**
- * Elections in etcd, one key each ({@link EtcdLayout}), changed by one transaction whose condition
- * is the version that it replaces.
+ * Stores elections in etcd, one key each ({@link EtcdLayout}). A write is one transaction,
+ * conditional on the version that it replaces.
  *
- * <p>The condition is the protocol's version, which stands at the value's beginning, and no
- * revision of etcd's: these repeat once a snapshot was restored. No write that was computed from
- * one record so replaces another. A write that belongs to a {@link EtcdHistory} also asks that the
- * elections were last written no earlier than this process knows: it changes nothing in a restored
- * snapshot.
+ * <p>The condition uses the protocol's version at the start of the value, because etcd's revisions
+ * repeat after a snapshot restore. A write computed from one record therefore never replaces
+ * another. A write that belongs to an {@link EtcdHistory} also requires that the last write to any
+ * election is no older than the one this process knows, so it has no effect on a restored snapshot.
  *
- * <p>The token is a counter in the body, which only the state machine raises.
+ * <p>The token is a counter in the body, which only the state machine increments.
  *
- * <p>Answers of the conditional write: the condition held, and a quorum has it on disk: true. It
- * did not hold: false. etcd refused it, or no connection was had: surely not done. Anything else:
- * unknown; the protocol looks for the write's mark in the record.
+ * <p>Write results: true if the condition held and a quorum has the write on disk; false if the
+ * condition did not hold; not applied if etcd rejected it or there was no connection. Anything else
+ * is unknown, and the protocol then looks for the write's mark in the record.
  *
- * <p>Pause, restart, restore: {@code docs/coordinators/etcd.md}. No clock and no lease of etcd's is
- * used.
+ * <p>For pauses, restarts and restores, see {@code docs/coordinators/etcd.md}. Neither etcd's clock
+ * nor its leases are used.
  *
- * <p>Threads: called by several at once. Reads and writes of a record block none.
+ * <p>Threads: thread-safe. Reads and writes of a record do not block.
  */
 final class EtcdLeaseStore implements LeaseStore {
   static final StoreCapabilities CAPABILITIES =
@@ -107,7 +106,7 @@ final class EtcdLeaseStore implements LeaseStore {
 
   @Override
   public String clusterId() {
-    return await(identify(), "the cluster's id", answers::unreadable);
+    return await(identify(), "the cluster id", answers::unreadable);
   }
 
   /** Reads the id, or creates it. etcd denies a read-only user even a write that would not run. */
@@ -199,7 +198,11 @@ final class EtcdLeaseStore implements LeaseStore {
       throw new UnavailableException(
           Failure.of(
               FailureCode.UNAVAILABLE,
-              "key " + key + " is no election's record (" + e.getMessage() + "): delete it"),
+              "key "
+                  + key
+                  + " does not contain an election record ("
+                  + e.getMessage()
+                  + "): delete it"),
           e);
     }
   }
@@ -229,7 +232,7 @@ final class EtcdLeaseStore implements LeaseStore {
       return CompletableFuture.completedFuture(false);
     }
     long since = server.isPresent() ? known.written() : 0;
-    return failingAs(identify(), "the cluster's id", answers::unreadable)
+    return failingAs(identify(), "the cluster id", answers::unreadable)
         .thenCompose(id -> set(id, since, election, ifVersion, next))
         .exceptionallyCompose(
             failure ->
@@ -287,7 +290,7 @@ final class EtcdLeaseStore implements LeaseStore {
               }
               requireSame(answer.read(0));
               return answer.read(0).isEmpty()
-                  ? failingAs(makeId(), "the cluster's id", answers::unreadable)
+                  ? failingAs(makeId(), "the cluster id", answers::unreadable)
                       .thenApply(again -> false)
                   : CompletableFuture.completedFuture(false);
             });

@@ -32,7 +32,7 @@ import java.util.concurrent.TimeUnit;
  * <p>The token is not carried over to another connection: after a snapshot restore, etcd does not
  * reject a token from a later Raft index but waits for that index.
  *
- * <p>Threads: safe for use by any thread; nothing blocks.
+ * <p>Threads: thread-safe; nothing blocks.
  */
 final class EtcdLogin implements ClientInterceptor {
   private static final Metadata.Key<String> TOKEN =

@@ -8,11 +8,12 @@ import dev.incumbent.spi.Secrets;
 import java.net.URI;
 
 /**
- * Connects to elections in an etcd cluster: {@code etcd://HOST:PORT,HOST:PORT/PREFIX}.
+ * Provides elections in an etcd cluster, for the URI {@code etcd://HOST:PORT,HOST:PORT/PREFIX}.
  *
- * <p>A password is in the URI or in the environment variable {@value #PASSWORD}; it is never shown.
+ * <p>The password comes from the URI or from the environment variable {@value #PASSWORD}. It is
+ * never printed.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class EtcdProvider implements CoordinatorProvider {
   /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */

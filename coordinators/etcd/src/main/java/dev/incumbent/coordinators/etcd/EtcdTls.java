@@ -12,11 +12,11 @@ import java.util.TreeMap;
 import javax.net.ssl.SSLException;
 
 /**
- * How the server is known, and how the client shows who it is: PEM files, read anew for each
- * connection, so that renewed ones are taken up.
+ * The TLS settings. The PEM files are read again for each connection, so that renewed certificates
+ * take effect.
  *
- * @param ca who vouches for the server; empty for those that the JVM trusts
- * @param own the client's certificate and key, if the server asks for one
+ * @param ca the CAs for the server's certificate; empty for the JVM's trust store
+ * @param own the client's certificate and key, if the server requires one
  */
 record EtcdTls(Optional<File> ca, Optional<Identity> own) {
   private static final Set<String> SETTINGS = Set.of("tls", "ca", "cert", "key");
@@ -34,16 +34,16 @@ record EtcdTls(Optional<File> ca, Optional<Identity> own) {
     Map<String, String> settings = settings(query.orElse(""), label);
     Optional<String> wanted = Optional.ofNullable(settings.remove("tls"));
     if (wanted.isPresent() && !Set.of("true", "false").contains(wanted.get())) {
-      throw EtcdAddress.refused(label, "tls is 'true' or 'false'");
+      throw EtcdAddress.refused(label, "tls must be true or false");
     }
     if (settings.isEmpty() && !wanted.equals(Optional.of("true"))) {
       return Optional.empty();
     }
     if (wanted.equals(Optional.of("false"))) {
-      throw EtcdAddress.refused(label, "tls=false takes no " + settings.keySet());
+      throw EtcdAddress.refused(label, "tls=false cannot be combined with " + settings.keySet());
     }
     if (settings.containsKey("cert") != settings.containsKey("key")) {
-      throw EtcdAddress.refused(label, "cert and key go together");
+      throw EtcdAddress.refused(label, "cert and key must be given together");
     }
     EtcdTls tls = new EtcdTls(file(settings, "ca", label), identity(settings, label));
     try {
@@ -62,7 +62,7 @@ record EtcdTls(Optional<File> ca, Optional<Identity> own) {
         throw EtcdAddress.refused(label, "it has a setting that is unknown or has no value");
       }
       if (settings.put(parts[0], CoordinatorUri.decode(parts[1])) != null) {
-        throw EtcdAddress.refused(label, "it has " + parts[0] + " twice");
+        throw EtcdAddress.refused(label, "setting '" + parts[0] + "' is given twice");
       }
     }
     return settings;
@@ -76,7 +76,7 @@ record EtcdTls(Optional<File> ca, Optional<Identity> own) {
   private static Optional<File> file(Map<String, String> settings, String name, String label) {
     Optional<File> file = Optional.ofNullable(settings.get(name)).map(File::new);
     if (file.isPresent() && !(file.get().isFile() && file.get().canRead())) {
-      throw EtcdAddress.refused(label, name + " '" + file.get() + "' is no file that can be read");
+      throw EtcdAddress.refused(label, name + " '" + file.get() + "' is not a readable file");
     }
     return file;
   }
@@ -89,10 +89,10 @@ record EtcdTls(Optional<File> ca, Optional<Identity> own) {
     IllegalArgumentException refused =
         EtcdAddress.refused(
             label,
-            "not all of "
+            "one of "
                 + files.strip()
-                + " are PEM; a key is in PKCS #8 without a password (openssl pkcs8 -topk8 -nocrypt"
-                + " -in KEY -out NEW)");
+                + " is not valid PEM. A key must be unencrypted PKCS #8 (openssl pkcs8 -topk8"
+                + " -nocrypt -in KEY -out NEW)");
     refused.initCause(cause);
     return refused;
   }

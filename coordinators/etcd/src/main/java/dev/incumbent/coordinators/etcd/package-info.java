@@ -1,4 +1,4 @@
-/** Elections in an etcd cluster, one record each. */
+/** Elections in an etcd cluster, one record per election. */
 @NullMarked
 package dev.incumbent.coordinators.etcd;
 

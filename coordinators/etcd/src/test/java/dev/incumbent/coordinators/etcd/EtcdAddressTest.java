@@ -26,7 +26,7 @@ final class EtcdAddressTest {
         .as(uri)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why)
-        .hasMessageContaining("allowed etcd://")
+        .hasMessageContaining("expected etcd://")
         .hasMessageNotContaining("geheim");
   }
 
@@ -35,27 +35,27 @@ final class EtcdAddressTest {
       delimiter = '|',
       textBlock =
           """
-          etcd:geheim                              | names no host
-          etcd:/geheim                             | names no host
-          etcd://h:1,/x                            | '' is no HOST:PORT
-          etcd://h:1:2/x                           | 'h:***' is no HOST:PORT
-          etcd://http%3A%2F%2Fh:1/x                | is no HOST:PORT
-          etcd://h:70000/x                         | port 70000 is out of range: allowed 1 to 65535
+          etcd:geheim                              | the host is missing
+          etcd:/geheim                             | the host is missing
+          etcd://h:1,/x                            | '' is not a valid HOST:PORT
+          etcd://h:1:2/x                           | 'h:***' is not a valid HOST:PORT
+          etcd://http%3A%2F%2Fh:1/x                | is not a valid HOST:PORT
+          etcd://h:70000/x                         | port 70000 is out of range (1 to 65535)
           etcd://h:0/x                             | port 0 is out of range
-          etcd://h/a//b                            | prefix may have letters
-          etcd://h/a:b                             | prefix may have letters
-          etcd://h/a%0Ab                           | prefix may have letters
+          etcd://h/a//b                            | the prefix is invalid
+          etcd://h/a:b                             | the prefix is invalid
+          etcd://h/a%0Ab                           | the prefix is invalid
           etcd://anna@h/x                          | $INCUMBENT_ETCD_PASSWORD
           etcd://anna:@h/x                         | user 'anna' has no password
-          etcd://:geheim@h/x                       | a password and no user
-          etcd://h/x#geheim                        | written %23
+          etcd://:geheim@h/x                       | a password but no user
+          etcd://h/x#geheim                        | write %23
           etcd://h/x?password=geheim               | a setting that is unknown
           etcd://h/x?tls                           | a setting that is unknown or has no value
-          etcd://h/x?tls=maybe                     | tls is 'true' or 'false'
-          etcd://h/x?tls=true&tls=true             | has tls twice
-          etcd://h/x?tls=false&ca=/no/such/ca.pem  | tls=false takes no [ca]
-          etcd://h/x?cert=/no/such/cert.pem        | cert and key go together
-          etcd://h/x?ca=/no/such/ca.pem            | ca '/no/such/ca.pem' is no file that can be read
+          etcd://h/x?tls=maybe                     | tls must be true or false
+          etcd://h/x?tls=true&tls=true             | 'tls' is given twice
+          etcd://h/x?tls=false&ca=/no/such/ca.pem  | tls=false cannot be combined with [ca]
+          etcd://h/x?cert=/no/such/cert.pem        | cert and key must be given together
+          etcd://h/x?ca=/no/such/ca.pem            | ca '/no/such/ca.pem' is not a readable file
           """)
   void refusesWhatIsNoPlaceForElections(String uri, String why) {
     refuses(uri, why);
@@ -64,7 +64,7 @@ final class EtcdAddressTest {
   @Test
   void refusesFilesThatAreNoPem() throws Exception {
     Path text = Files.writeString(folder.resolve("text"), "geheim");
-    refuses("etcd://h/x?ca=" + text, "not all of ca '" + text + "' are PEM");
+    refuses("etcd://h/x?ca=" + text, "one of ca '" + text + "' is not valid PEM");
     refuses("etcd://h/x?cert=" + text + "&key=" + text, "openssl pkcs8 -topk8");
   }
 

@@ -124,7 +124,8 @@ final class EtcdLossTest {
       server.ctl("put", prefix(place) + "/election:orders", "mine");
       assertThatThrownBy(() -> store.read(ORDERS))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining(prefix(place) + "/election:orders is no election's record");
+          .hasMessageContaining(
+              prefix(place) + "/election:orders does not contain an election record");
     }
   }
 
@@ -145,7 +146,7 @@ final class EtcdLossTest {
               })
           .isInstanceOf(StoreDeniedException.class)
           .hasMessageContaining("was not changed")
-          .hasMessageContaining("compact and defragment it");
+          .hasMessageContaining("compact and defragment etcd");
       assertThat(store.read(new ElectionName("e0"))).isPresent();
     } finally {
       full.stop();

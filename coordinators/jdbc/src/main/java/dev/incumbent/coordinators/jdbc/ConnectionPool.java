@@ -12,15 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The store's own connections, so that no other work can keep them. As many are open as there are
- * callers at once, up to a bound; at most {@value #MAX_IDLE} wait for the next. A spare one that no
- * caller has needed for a minute is closed.
+ * The store's dedicated connections, which other work cannot occupy. One is open per concurrent
+ * caller, up to a limit, and at most {@value #MAX_IDLE} are kept idle. A spare connection is closed
+ * after a minute without use.
  *
- * <p>Those that come from the application's pool are kept as well: a renewal never waits until the
- * application gives one back, unless all of them were lost. So one that merely refused a statement
- * is used again, and one that the pool gave too late for its caller serves the next.
+ * <p>Connections from the application's pool are kept as well, so a renewal waits for that pool
+ * only if all of them were lost. For the same reason, a connection is reused after a rejected
+ * statement, and one that arrives too late for its caller serves the next.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ConnectionPool {
   /** As many as a client has threads for calls: a burst of calls must not open new ones. */
@@ -60,7 +60,7 @@ final class ConnectionPool {
   /** One that waited, or a new one; the taker gives it back or throws it away. */
   PooledConnection take() throws SQLException {
     if (!awaitFree()) {
-      throw new SQLException("all connections that it may have are in use", "08001");
+      throw new SQLException("all of the coordinator's connections are in use", "08001");
     }
     try {
       return takeFree();
@@ -93,7 +93,9 @@ final class ConnectionPool {
     Duration took = Duration.ofNanos(nanos.getAsLong() - begun);
     if (took.compareTo(timeouts.call()) > 0) {
       makeIdle(made);
-      throw new SQLException("a connection was had only after " + took.toMillis() + " ms", "08001");
+      throw new SQLException(
+          "obtaining a connection took " + took.toMillis() + " ms, which exceeds the timeout",
+          "08001");
     }
     return made;
   }

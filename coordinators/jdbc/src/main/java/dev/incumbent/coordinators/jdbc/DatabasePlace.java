@@ -1,11 +1,11 @@
 package dev.incumbent.coordinators.jdbc;
 
 /**
- * What a URL leads to, as far as this machine's system tells. A connection that was made when it
- * led elsewhere is not used any more.
+ * The identity of the database that a URL resolves to, as far as the operating system reports it. A
+ * connection that was opened to a different one is no longer used.
  *
- * @param server which database it is; empty where only the database itself can tell
- * @param log what belongs to it beside it
+ * @param server identifies the database; empty if only the database itself can do that
+ * @param log identifies its log file
  */
 record DatabasePlace(String server, String log) {
   static final DatabasePlace UNKNOWN = new DatabasePlace("", "");

@@ -16,8 +16,8 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * H2, as a server or inside one process: READ COMMITTED, where an update that waited for a row
- * looks at it anew. It tells nobody of changes: it is polled.
+ * H2, as a server or embedded. It runs at READ COMMITTED, where an update that waited for a row
+ * evaluates it again. H2 has no change notifications, so it is polled.
  *
  * <p>Source: H2's "Advanced" page (transaction isolation, durability problems), "Features"
  * (connection settings), and its {@code ErrorCode}.
@@ -132,7 +132,8 @@ final class H2StoreDialect implements StoreDialect {
   public BackendReport inspect(Connection connection) throws SQLException {
     if (connection.getMetaData().getURL().matches("jdbc:h2:((tcp|ssl)://[^/]+/)?mem:.*")) {
       return BackendReport.atRisk(
-          "the database is in memory, and is lost with its process", "Use a database in a file.");
+          "the database is in memory, and is lost when its process exits",
+          "Use a database in a file.");
     }
     try (Statement statement = connection.createStatement()) {
       statement.execute("CHECKPOINT SYNC");
@@ -153,13 +154,15 @@ final class H2StoreDialect implements StoreDialect {
       statement.execute("CHECKPOINT SYNC");
     } catch (SQLException e) {
       if (e.getErrorCode() != ADMIN_RIGHTS_REQUIRED) {
-        throw new SQLException("done, but not known to be on disk: " + e.getMessage(), "40003", e);
+        throw new SQLException(
+            "the write was committed, but may not be on disk: " + e.getMessage(), "40003", e);
       }
       if (warnedOfDurability.compareAndSet(false, true)) {
         LOG.log(
             Level.WARNING,
-            "A record could not be forced to H2's disk: CHECKPOINT SYNC needs ALTER USER … ADMIN"
-                + " TRUE. Until H2's own delayed write, a crash of the database can take it back.");
+            "A record could not be flushed to disk, so a crash of H2 before its next"
+                + " delayed write can lose it. To allow CHECKPOINT SYNC, run ALTER USER … ADMIN"
+                + " TRUE.");
       }
     }
   }
@@ -188,8 +191,8 @@ final class H2StoreDialect implements StoreDialect {
   public String hint(SQLException failure) {
     return switch (failure.getErrorCode()) {
       case ALREADY_OPEN ->
-          "another process has opened this file, and H2 without a server is for one process: start"
-              + " an H2 server and use jdbc:h2:tcp://…, or use jdbc:sqlite:FILE";
+          "another process has this file open, and embedded H2 supports only one process:"
+              + " start an H2 server and use jdbc:h2:tcp://…, or use jdbc:sqlite:FILE";
       case NOT_FOUND -> "create the database, or start the H2 server with -ifNotExists";
       default -> "";
     };

@@ -8,7 +8,7 @@ import java.util.Locale;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
-/** What an H2 URL may say. */
+/** Validates H2 URLs. */
 final class H2Url {
   private static final Pattern PLACE =
       Pattern.compile(
@@ -32,13 +32,14 @@ final class H2Url {
     if (!PLACE.matcher(label).matches()) {
       throw JdbcAddress.refused(
           label,
-          "it is no server, no database in memory, and no path that begins with /, ~/ or ./");
+          "it must name a server, an in-memory database, or a path that starts with /, ~/"
+              + " or ./");
     }
     if (SERVERS.matcher(label).matches()) {
       throw JdbcAddress.refused(
           label,
-          "of H2's servers each would go on alone and elect a leader of its own when they are cut"
-              + " off from each other; name one");
+          "in a network partition, each of these H2 servers would elect its own leader."
+              + " Name only one server");
     }
     for (String setting : url.substring(label(url).length()).split(";", -1)) {
       requireSetting(setting.strip().toUpperCase(Locale.ROOT), label);
@@ -69,23 +70,24 @@ final class H2Url {
     if (setting.startsWith("AUTO_SERVER=") && !setting.endsWith("=FALSE")) {
       throw JdbcAddress.refused(
           label,
-          "with AUTO_SERVER the first process serves the others, and all of them hang while it is"
-              + " paused; start an H2 server instead");
+          "with AUTO_SERVER, the first process serves the others, and all of them hang"
+              + " while it is paused. Start an H2 server instead");
     }
     if (setting.startsWith("AUTO_RECONNECT=") && !setting.endsWith("=FALSE")) {
       throw JdbcAddress.refused(
           label,
-          "with AUTO_RECONNECT the driver may repeat a write that was done, and take it for"
-              + " refused; leave the setting out");
+          "with AUTO_RECONNECT, the driver may repeat a successful write and report it as"
+              + " rejected. Remove the setting");
     }
     if (setting.startsWith("FILE_LOCK=")
         && !setting.endsWith("=FS")
         && !setting.endsWith("=FILE")) {
-      throw JdbcAddress.refused(label, "without H2's file lock two processes destroy the database");
+      throw JdbcAddress.refused(
+          label, "without H2's file lock, two processes can corrupt the database");
     }
     if (setting.startsWith("IGNORECASE=") || setting.startsWith("MODE=")) {
       throw JdbcAddress.refused(
-          label, "it changes how names are compared, and elections have exact names");
+          label, "a setting changes how names are compared, but election names must match exactly");
     }
   }
 }

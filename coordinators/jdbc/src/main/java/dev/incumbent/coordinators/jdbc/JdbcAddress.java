@@ -23,13 +23,12 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
- * Where the elections are: a JDBC URL that was looked at, and what of it people may see.
+ * A validated JDBC URL.
  *
- * @param url as the driver takes it; may hold a password
- * @param label what is shown: without settings and credentials
- * @param password if it is not in the URL
- * @param pool of the application's, from which connections are taken instead; empty if they are
- *     made here
+ * @param url the URL for the driver, which may contain a password
+ * @param label the address for messages, without settings and credentials
+ * @param password the password, if it is not in the URL
+ * @param pool the application's pool; empty if the store opens its own connections
  */
 record JdbcAddress(
     StoreDialect dialect,
@@ -38,8 +37,8 @@ record JdbcAddress(
     Optional<String> password,
     Optional<DataSource> pool) {
   static final String FORM =
-      "allowed jdbc:postgresql://HOST[:PORT]/DATABASE[?…], jdbc:mysql: or"
-          + " jdbc:mariadb://HOST[:PORT]/DATABASE[?…], jdbc:h2:tcp://HOST[:PORT]/DATABASE[;…],"
+      "expected jdbc:postgresql://HOST[:PORT]/DATABASE[?…], jdbc:mysql: or"
+          + " jdbc:mariadb://HOST[:PORT]/DATABASE[?…], jdbc:h2:tcp://HOST[:PORT]/DATABASE[;…] or"
           + " jdbc:sqlite:FILE";
 
   private static final List<StoreDialect> KNOWN =
@@ -121,7 +120,7 @@ record JdbcAddress(
             .filter(it -> url.startsWith("jdbc:" + it.name() + ":"))
             .findFirst()
             .map(it -> inSchema(it, url, schema))
-            .orElseThrow(() -> refused(label, "it is of a kind that is not known here"));
+            .orElseThrow(() -> refused(label, "this database is not supported"));
     if (dialect == H2StoreDialect.INSTANCE) {
       H2Url.require(url, label);
     } else if (dialect instanceof PostgresStoreDialect) {
@@ -146,9 +145,9 @@ record JdbcAddress(
       if (own.driverClass().getClassLoader() != pools.driverClass().getClassLoader()) {
         throw refused(
             label,
-            "the application's pool has a SQLite driver of its own, and the first of both to close"
-                + " the file would drop the other's locks; load the driver once, in a class loader"
-                + " that they share");
+            "the application's pool uses a separate copy of the SQLite driver, and the"
+                + " first copy to close the file would release the other's locks. Load the"
+                + " driver once, in a shared class loader");
       }
     } catch (SQLException e) {
       throw unavailable(e);
@@ -174,7 +173,7 @@ record JdbcAddress(
     return new UnavailableException(
         Failure.of(
             FailureCode.UNAVAILABLE,
-            "the application's data source gives no connection: "
+            "cannot get a connection from the application's data source: "
                 + why.lines().findFirst().orElse(first.getClass().getName())),
         e);
   }
@@ -187,8 +186,9 @@ record JdbcAddress(
     if (MysqlUrl.servers(url).size() > 1) {
       throw refused(
           label,
-          "the driver may repeat a write at another server, and take it for refused; connect by a"
-              + " URL of its own, which is given to the driver one server at a time");
+          "the driver may repeat a write on another server and report it as rejected."
+              + " Connect with a URL instead of the data source, so that the servers are tried"
+              + " one at a time");
     }
   }
 
@@ -198,7 +198,7 @@ record JdbcAddress(
         .filter(it -> uri.toString().startsWith("jdbc:" + it.name() + ":"))
         .findFirst()
         .map(it -> inSchema(it, uri.toString(), Optional.empty()))
-        .orElseThrow(() -> refused(product(uri), "it names no database that is known"));
+        .orElseThrow(() -> refused(product(uri), "this database is not supported"));
   }
 
   private static StoreDialect inSchema(StoreDialect dialect, String url, Optional<String> given) {
@@ -238,14 +238,14 @@ record JdbcAddress(
       String lower = setting.toLowerCase(Locale.ROOT);
       if (lower.startsWith("targetservertype=") && !lower.endsWith("=primary")) {
         throw refused(
-            label, "a standby can lag behind, and elections need targetServerType=primary");
+            label, "elections require targetServerType=primary, because a standby can lag behind");
       }
     }
   }
 
   static IllegalArgumentException refused(String label, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + label + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
   /** The driver that takes the URL. */
@@ -256,7 +256,8 @@ record JdbcAddress(
             () ->
                 refused(
                     label,
-                    "no JDBC driver on the class path takes it, or its form is not the driver's"));
+                    "no JDBC driver on the class path accepts it: the driver is missing,"
+                        + " or the URL is malformed"));
   }
 
   private static Stream<Driver> drivers(String url) {
@@ -330,7 +331,7 @@ record JdbcAddress(
     dialect.reach(server, connecting);
     Connection connection = dialect.connect(driver(), dialect.url(server, connecting), properties);
     if (connection == null) {
-      throw new SQLException("the driver does not take the URL", "08001");
+      throw new SQLException("the driver does not accept the URL", "08001");
     }
     try {
       dialect.prepare(connection, using);

@@ -27,32 +27,31 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Elections in a table, one row each: changed by one statement that commits itself and whose {@code
- * WHERE} names the version that it replaces.
+ * Stores elections in a table, one row each. A write is one autocommit statement whose {@code
+ * WHERE} clause names the version that it replaces.
  *
  * <pre>
  * incumbent_election     election  the key
- *                        version   chosen by the protocol, another for each write
- *                        token     the last one granted; a copy of what the body says, for people
+ *                        version   chosen by the protocol, different for each write
+ *                        token     the last one granted; copied from the body for readability
  *                        holder    the candidate that leads, or empty; likewise
  *                        body      the election's state, in the protocol's format
- * incumbent_coordinator  cluster_id  random, made with the tables: whose tokens these are
+ * incumbent_coordinator  cluster_id  random, created with the tables; identifies the token space
  * </pre>
  *
- * <p>The token is a counter in the body, which only the state machine raises: by one at each grant,
- * or above a floor. It never goes down, because each write replaces exactly the version from which
- * it was computed.
+ * <p>The token is a counter in the body, which only the state machine increases: by one for each
+ * grant, or above a floor. It never decreases, because each write replaces exactly the version from
+ * which it was computed.
  *
- * <p>Answers of the conditional write: one row changed, and durable: true. No row changed, or the
- * key is there already: false, and nothing changed. The database refused it (rights, locks,
- * serialization, read-only), or no connection was had: surely not done. Anything else, above all a
- * connection lost after the statement was sent: unknown; the protocol looks for the write's mark in
- * the record.
+ * <p>Write results: true if one row was changed durably; false if no row changed or the key already
+ * exists; not applied if the database rejected it (privileges, locks, serialization, read-only) or
+ * there was no connection. Anything else, in particular a connection lost after sending, is
+ * unknown, and the protocol then looks for the write's mark in the record.
  *
- * <p>Pause, restart, restore: {@code docs/coordinators/jdbc.md}, for each database. No clock of the
- * database's or of another process's is read or compared.
+ * <p>For pauses, restarts and restores of each database, see {@code docs/coordinators/jdbc.md}. No
+ * clock of the database or of another process is read.
  *
- * <p>Threads: called by several at once; a call blocks for as long as {@link StoreTimeouts} says.
+ * <p>Threads: thread-safe. A call blocks for at most its {@link StoreTimeouts}.
  */
 final class JdbcLeaseStore implements LeaseStore {
   /** One that hangs must not keep the next renewal waiting. */
@@ -165,7 +164,7 @@ final class JdbcLeaseStore implements LeaseStore {
     String server = file.isEmpty() ? rows.getString(1) : file;
     if (server == null) {
       throw new SQLException(
-          "the server is read-only by now, or a proxy has led to another one", "08000");
+          "the server has become read-only, or a proxy has switched to another server", "08000");
     }
     requireSame(Optional.of(rows.getString(6)));
     long version = rows.getLong(2);
@@ -221,7 +220,7 @@ final class JdbcLeaseStore implements LeaseStore {
       String message = what + " was not changed: " + address.explain(e);
       return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
     }
-    String message = "whether " + what + " was changed is not known: " + address.explain(e);
+    String message = "the outcome of the write to " + what + " is unknown: " + address.explain(e);
     return new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), e);
   }
 
@@ -372,8 +371,8 @@ final class JdbcLeaseStore implements LeaseStore {
         Failure.of(
             FailureCode.LEADERSHIP_LOST,
             address.label()
-                + " was deleted or replaced while it was in use: who leads by the old file has to"
-                + " stop"));
+                + " was deleted or replaced while in use, so leaders elected in the old file"
+                + " must stop"));
   }
 
   private StoreDeniedException denied(SQLException e) {
@@ -451,8 +450,8 @@ final class JdbcLeaseStore implements LeaseStore {
     return new LeadershipLostException(
         Failure.of(
             FailureCode.LEADERSHIP_LOST,
-            ("the election tables at %s were dropped or replaced: their cluster id is %s, and was"
-                    + " %s. Restore them, or restart this process to use new ones")
+            ("the election tables at %s were dropped or replaced: their cluster id is %s,"
+                    + " but was %s. Restore them, or restart this process to use the new ones")
                 .formatted(address.label(), found.orElse("missing"), cluster.orElseThrow())));
   }
 }

@@ -13,14 +13,14 @@ import java.util.stream.Stream;
 import javax.sql.DataSource;
 
 /**
- * Connects to elections in a database: {@code jdbc:postgresql:…}, {@code jdbc:mysql:…}, {@code
- * jdbc:mariadb:…}, {@code jdbc:h2:…} or {@code jdbc:sqlite:FILE}.
+ * Provides elections in a SQL database, for the URIs {@code jdbc:postgresql:…}, {@code
+ * jdbc:mysql:…}, {@code jdbc:mariadb:…}, {@code jdbc:h2:…} and {@code jdbc:sqlite:FILE}.
  *
- * <p>A password is in the URI, as the driver takes it, or in the environment variable {@value
- * #PASSWORD}; it is never shown. The tables are made when they are missing. On PostgreSQL, {@code
- * incumbentSchema=NAME} in the URI names their schema.
+ * <p>The password comes from the URI, in the driver's syntax, or from the environment variable
+ * {@value #PASSWORD}. It is never printed. The election tables are created if they do not exist. On
+ * PostgreSQL, {@code incumbentSchema=NAME} in the URI selects their schema.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class JdbcProvider implements CoordinatorProvider {
   /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */
@@ -38,14 +38,15 @@ public final class JdbcProvider implements CoordinatorProvider {
   }
 
   /**
-   * Connects to elections in the application's own database. It keeps up to two of the source's
-   * connections, and on PostgreSQL a third that listens, for as long as it is open: no renewal
-   * waits for a pool that the application has emptied. They go back closed. A file of SQLite's it
-   * opens by itself.
+   * Connects to elections in the application's own database.
    *
-   * @throws dev.incumbent.error.UnavailableException if the database cannot be reached now, or
-   *     refuses the user
-   * @throws IllegalArgumentException if the database can hold no elections; says why
+   * <p>While it is open, the coordinator keeps up to two connections from the data source, plus a
+   * listener connection on PostgreSQL, so that renewals never wait for an exhausted pool. These
+   * connections are closed before they are returned. A SQLite file is opened directly instead.
+   *
+   * @throws dev.incumbent.error.UnavailableException if the database is unreachable or rejects the
+   *     user
+   * @throws IllegalArgumentException if the database cannot hold elections; the message says why
    */
   public static Coordinator connect(DataSource database, ClientConfig config) {
     return connect(JdbcAddress.of(database, Optional.empty()), config);

@@ -8,8 +8,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Where the SQLite driver puts its library to load it: the temporary folder, or another one where
- * that is mounted so that nothing in it can be executed.
+ * Chooses the directory into which the SQLite driver extracts its native library: the temporary
+ * directory, or another one if that is mounted {@code noexec}.
  */
 final class LibraryFolder {
   /** The driver's own setting; whoever makes it has chosen. */
@@ -45,11 +45,12 @@ final class LibraryFolder {
       }
     }
     return Optional.of(
-        "the SQLite driver cannot load its library: nothing can be written and executed in "
+        "the SQLite driver cannot load its native library, because none of these"
+            + " directories is both writable and executable: "
             + String.join(", ", folders.stream().map(Path::toString).toList())
-            + "; name a folder where it can be with -D"
+            + ". Set one that is with -D"
             + SETTING
-            + "=FOLDER in JAVA_TOOL_OPTIONS");
+            + "=DIRECTORY in JAVA_TOOL_OPTIONS");
   }
 
   /** On a file system that is mounted noexec no file counts as executable, whatever its mode. */

@@ -7,10 +7,10 @@ import java.util.Optional;
 import java.util.function.Supplier;
 
 /**
- * Says once, when this process has not been let write for a while, who is in its way; and once more
- * that it is over.
+ * Logs once when a lock has blocked this process's writes for some time, naming the holder, and
+ * once more when writes resume.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class LockoutNotice {
   /** Longer than any commit takes on a disk that works. */
@@ -42,7 +42,7 @@ final class LockoutNotice {
     said = true;
     LOG.log(
         Level.WARNING,
-        "{0}: nothing could be written for {1} ms. {2}",
+        "{0}: writes have been blocked for {1} ms. {2}",
         place,
         Long.toString((nowNanos - since) / 1_000_000),
         cause.get());
@@ -51,7 +51,7 @@ final class LockoutNotice {
   /** A write was answered. */
   synchronized void over() {
     if (said) {
-      LOG.log(Level.INFO, "{0}: it can be written again", place);
+      LOG.log(Level.INFO, "{0}: writes are no longer blocked", place);
     }
     said = false;
     sinceNanos = Optional.empty();

@@ -21,14 +21,15 @@ import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
- * MySQL and MariaDB, by either driver: an update looks at the newest version of its row at every
- * isolation level, and waits for whoever writes it. They tell nobody of changes: they are polled.
+ * MySQL and MariaDB, with either driver. At every isolation level, an update waits for concurrent
+ * writers and evaluates the newest version of its row. There are no change notifications, so they
+ * are polled.
  *
- * <p>Each connection remembers, in a variable of its session, which server it was made with. A read
- * tells it, and a write names it: who was led to another server meanwhile, by a proxy for instance,
- * finds no variable there, reads nothing and changes nothing.
+ * <p>Each connection stores the identity of its server in a session variable. Reads return it and
+ * writes require it. If a proxy has moved the connection to another server, the variable is
+ * missing, so nothing is read or changed.
  *
- * <p>Keys are bytes: the collations of both compare without case, or without trailing spaces.
+ * <p>Keys are binary, because the collations of both ignore case or trailing spaces.
  *
  * <p>Source: MySQL's "InnoDB Locking Reads", "Server Error Message Reference" and "Packet Too
  * Large"; MariaDB's "Binary Log Group Commit and InnoDB Flushing Performance" and "Galera Cluster
@@ -205,9 +206,9 @@ final class MysqlStoreDialect implements StoreDialect {
     String single = settings.getOrDefault("group_replication_single_primary_mode", "ON");
     if (isOn(settings, "wsrep_on") || single.equals("OFF")) {
       return Optional.of(
-          "it is one of several servers that are written at once (Galera, or group replication with"
-              + " several primaries): each of them could grant the election; use one with a single"
-              + " primary");
+          "the server is part of a multi-primary cluster (Galera or multi-primary group"
+              + " replication), in which each primary could elect a leader. Use a cluster with a"
+              + " single primary");
     }
     String packet = settings.getOrDefault("max_allowed_packet", "");
     if (!packet.isEmpty() && Long.parseLong(packet) < LEAST_PACKET_BYTES) {
@@ -249,7 +250,8 @@ final class MysqlStoreDialect implements StoreDialect {
     if (!lossy.isEmpty() && warnedOfDurability.compareAndSet(false, true)) {
       LOG.log(
           Level.WARNING,
-          "The database runs with {0}: a crash of its machine takes back what it answered.",
+          "The database runs with {0}, so a crash of its host can lose committed writes."
+              + " Set it to 1.",
           lossy);
     }
   }

@@ -8,11 +8,11 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * What a URL of MySQL's or MariaDB's may say.
+ * Validates MySQL and MariaDB URLs.
  *
- * <p>Each server that it names is given to the driver alone: with several, both drivers connect
- * again by themselves and repeat what they had sent, so that a write could find its own first
- * attempt and be taken for refused.
+ * <p>Each server in the URL is passed to the driver separately. Given several, both drivers
+ * reconnect and resend statements on their own, so a write could conflict with its own first
+ * attempt and be reported as rejected.
  *
  * <p>Source: the drivers' lists of connection settings, {@code PropertyKey} and {@code
  * Configuration}.
@@ -50,9 +50,9 @@ final class MysqlUrl {
     if (!place.matches()) {
       throw JdbcAddress.refused(
           label,
-          "it names no database on servers of which the one that may be written is taken, as"
-              + " //HOST:PORT,HOST:PORT/DATABASE does; a driver that spreads its work would read"
-              + " from replicas");
+          "it must name servers and a database, as in //HOST:PORT,HOST:PORT/DATABASE. The"
+              + " writable server is used; load-balancing modes are not supported, because they"
+              + " read from replicas");
     }
     String settings = place.group(5) == null ? "" : place.group(5).substring(1);
     for (String setting : settings.split("&", -1)) {
@@ -65,7 +65,8 @@ final class MysqlUrl {
     String lower = name.toLowerCase(Locale.ROOT);
     String meant = value.toLowerCase(Locale.ROOT);
     if (lower.contains("%")) {
-      throw JdbcAddress.refused(label, "the name of a setting is encoded: write it out");
+      throw JdbcAddress.refused(
+          label, "the name of a setting is percent-encoded. Write it literally");
     }
     boolean off = meant.equals("false") || meant.isEmpty();
     if (REPEATING.matcher(lower).matches() && !off) {
@@ -73,16 +74,16 @@ final class MysqlUrl {
           label,
           "with "
               + name
-              + " the driver may repeat a write that was done, and take it for refused; leave the"
-              + " setting out");
+              + ", the driver may repeat a successful write and report it as rejected. Remove"
+              + " the setting");
     }
     if (OPENING.matcher(lower).matches() && !off) {
       throw JdbcAddress.refused(
-          label, "with " + name + " the server may read this machine's files; leave it out");
+          label, "with " + name + ", the server can read this machine's files. Remove the setting");
     }
     if (CHARACTERS.matcher(lower).matches() && !UTF_8.matcher(meant).matches()) {
       throw JdbcAddress.refused(
-          label, name + " would mix up the names of elections; leave it out, or say UTF-8");
+          label, name + " would corrupt election names. Remove the setting, or set it to UTF-8");
     }
   }
 

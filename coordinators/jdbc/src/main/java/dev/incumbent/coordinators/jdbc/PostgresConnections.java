@@ -7,7 +7,9 @@ import java.sql.Statement;
 import org.postgresql.PGConnection;
 import org.postgresql.jdbc.AutoSave;
 
-/** What the driver does beyond JDBC: apart, so that other databases need none of its classes. */
+/**
+ * Driver-specific calls, kept separate so that other databases do not need the driver's classes.
+ */
 final class PostgresConnections {
   private PostgresConnections() {}
 

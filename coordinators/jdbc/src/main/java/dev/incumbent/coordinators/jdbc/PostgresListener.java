@@ -17,15 +17,15 @@ import org.postgresql.PGConnection;
 import org.postgresql.PGNotification;
 
 /**
- * Hears of changes on a connection of its own, which listens again after it was lost. What was told
- * meanwhile is found by polling. Behind a pooler it does not listen: the server connection that
- * listens would be another program's at the next moment.
+ * Listens for changes on a dedicated connection, and reconnects if it is lost. Polling finds the
+ * notifications missed in the meantime. It does not listen behind a pooler, which would pass the
+ * listening server connection on to another program.
  *
  * <p>The same connection holds the client's liveness lock ({@link AdvisoryLocks}). Standbys wait
  * only briefly for a lost lock, so the first attempts to reconnect are immediate.
  *
- * <p>Threads: one of its own calls the consumer. It blocks on the network only; {@link #close} ends
- * that.
+ * <p>Threads: a dedicated thread calls the consumer. It blocks only on the network, and {@link
+ * #close} unblocks it.
  */
 final class PostgresListener {
   private static final Logger LOG = System.getLogger(PostgresListener.class.getName());
@@ -98,7 +98,8 @@ final class PostgresListener {
     if (closed.getCount() > 0) {
       LOG.log(
           heard ? Level.INFO : Level.DEBUG,
-          () -> "listens again soon, and polls until then: " + address.explain(e));
+          () ->
+              "the listener connection failed; polling until it reconnects: " + address.explain(e));
     }
     heard = false;
   }
@@ -109,8 +110,8 @@ final class PostgresListener {
     try (Statement statement = connection.createStatement()) {
       PGConnection postgres = connection.unwrap(PGConnection.class);
       if (PostgresConnections.isPooled(connection)) {
-        LOG.log(Level.INFO, "{0} is behind a pooler: changes are found by polling", address);
-        locks.unavailable("the connection leads through a pooler");
+        LOG.log(Level.INFO, "{0} is behind a pooler, so changes are detected by polling", address);
+        locks.unavailable("the connection goes through a pooler");
         closed.countDown();
         return;
       }
@@ -142,7 +143,7 @@ final class PostgresListener {
       try {
         changed.accept(new ElectionName(one.getParameter()));
       } catch (IllegalArgumentException e) {
-        LOG.log(Level.DEBUG, "somebody else's notification", e);
+        LOG.log(Level.DEBUG, "ignoring a notification that is not from Incumbent", e);
       }
     }
     return true;

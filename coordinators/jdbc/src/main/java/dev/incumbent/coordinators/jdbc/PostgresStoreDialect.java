@@ -21,13 +21,13 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * PostgreSQL: an update that waited for another's looks at the row anew, or is refused for it, so
- * that its condition on the version is the compare-and-set at every isolation level. Each change is
- * told with {@code pg_notify} in the statement that makes it.
+ * PostgreSQL. An update that waited for another either evaluates the row again or fails, so its
+ * condition on the version is a compare-and-set at every isolation level. The same statement
+ * announces the change with {@code pg_notify}.
  *
- * <p>Between the driver and the server there may be a pooler that gives each transaction another
- * server connection, which other programs use too. So nothing that is sent outlives its
- * transaction: statements have no names, and settings are those of the statement that makes them.
+ * <p>A pooler may give each transaction a different server connection, shared with other programs.
+ * Nothing therefore outlives its transaction: statements are unnamed, and settings are local to the
+ * statement that sets them.
  *
  * <p>Source: PostgreSQL's "Transaction Isolation", "INSERT" (ON CONFLICT), "NOTIFY", {@code
  * synchronous_commit} and {@code set_config}; PgBouncer's "Features" (transaction pooling).
@@ -203,8 +203,8 @@ final class PostgresStoreDialect implements StoreDialect {
       if (rows.getString(1).equals("off") && WARNED_OF_FSYNC.compareAndSet(false, true)) {
         LOG.log(
             Level.WARNING,
-            "PostgreSQL runs with fsync = off: a crash of its machine takes back what it"
-                + " answered.");
+            "PostgreSQL runs with fsync = off, so a crash of its host can lose committed"
+                + " writes. Set fsync = on.");
       }
     }
   }
@@ -303,7 +303,7 @@ final class PostgresStoreDialect implements StoreDialect {
   private static void requireReplicated(@Nullable SQLWarning first) throws SQLException {
     for (SQLWarning one = first; one != null; one = one.getNextWarning()) {
       if (SqlCodes.state(one).startsWith("01")) {
-        throw new SQLException("the commit came with a warning: " + one.getMessage(), "40003", one);
+        throw new SQLException("the commit returned a warning: " + one.getMessage(), "40003", one);
       }
     }
   }
@@ -339,6 +339,6 @@ final class PostgresStoreDialect implements StoreDialect {
     if (isNoPrimary(failure)) {
       return "it is a standby or read-only, and elections need the primary";
     }
-    return isReadOnly(failure) ? "elections need the primary, and transactions that may write" : "";
+    return isReadOnly(failure) ? "elections need the primary and read-write transactions" : "";
   }
 }

@@ -5,7 +5,7 @@ import java.util.Objects;
 import java.util.Set;
 
 /**
- * What SQL's own states tell, where a database keeps to them.
+ * Classifies standard SQL states, for databases that follow them.
  *
  * <p>Source: PostgreSQL's appendix "Error Codes"; H2's {@code ErrorCode}.
  */

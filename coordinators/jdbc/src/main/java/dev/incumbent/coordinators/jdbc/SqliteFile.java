@@ -8,8 +8,8 @@ import java.nio.file.Path;
 import java.nio.file.attribute.BasicFileAttributes;
 
 /**
- * The file of {@code jdbc:sqlite:FILE}, as its folder shows it. Nothing here opens it: only SQLite
- * may, because whoever closes it drops all locks that the process has on it.
+ * The file of {@code jdbc:sqlite:FILE}, inspected through its directory. Only SQLite may open it,
+ * because closing any descriptor releases all of the process's locks on the file.
  */
 final class SqliteFile {
   private static final String PREFIX = "jdbc:sqlite:";
@@ -30,10 +30,10 @@ final class SqliteFile {
     String file = place.substring(PREFIX.length());
     if (file.isEmpty() || file.startsWith(":") || file.startsWith("file:")) {
       throw JdbcAddress.refused(
-          place, "only a plain file is shared by processes (a database in memory is not)");
+          place, "it must be a plain file, because processes cannot share an in-memory database");
     }
     if (file.contains("?")) {
-      throw JdbcAddress.refused(place.split("\\?", 2)[0], "it takes no settings");
+      throw JdbcAddress.refused(place.split("\\?", 2)[0], "a SQLite URL cannot have settings");
     }
     requireFile(place, file);
     return place;
@@ -49,18 +49,20 @@ final class SqliteFile {
     try {
       path = Path.of(file).toAbsolutePath();
     } catch (InvalidPathException e) {
-      throw JdbcAddress.refused(place, "it is not a path in the character set of this locale");
+      throw JdbcAddress.refused(place, "the path cannot be encoded in this locale's character set");
     }
     Path folder = path.getParent();
     if (folder == null || !Files.isDirectory(folder)) {
-      throw JdbcAddress.refused(place, "there is no folder " + folder);
+      throw JdbcAddress.refused(place, "directory " + folder + " does not exist");
     }
     if (Files.isDirectory(path)) {
-      throw JdbcAddress.refused(place, "it is a folder");
+      throw JdbcAddress.refused(place, "it is a directory");
     }
     if (!Files.isWritable(folder) || (Files.exists(path) && !Files.isWritable(path))) {
       throw JdbcAddress.refused(
-          place, "this user may not write it, or not into its folder, where its log must be");
+          place,
+          "this user cannot write to the file or to its directory, where the write-ahead"
+              + " log is created");
     }
   }
 

@@ -5,16 +5,16 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Lets one copy of SQLite's library open a file in this process, and no second one.
+ * Ensures that only one copy of the SQLite library opens a file in this process.
  *
- * <p>POSIX locks are a process's: whoever in it closes the file drops them all. The library sees to
- * it that its connections do not do that to each other; but each class loader that has the driver
- * loads a library of its own, and these know nothing of each other. The process' properties are
- * what all class loaders share.
+ * <p>POSIX locks belong to the process, so closing the file anywhere releases all of them. The
+ * library protects its own connections from this, but each class loader with the driver loads a
+ * separate copy. The copies are coordinated through system properties, which all class loaders
+ * share.
  *
  * <p>Source: SQLite's "How To Corrupt An SQLite Database File", 2.2 and 2.2.1.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class SqliteLibraries {
   private static final String PREFIX = "incumbent.sqlite.";
@@ -38,9 +38,9 @@ final class SqliteLibraries {
     if (!now.toString().startsWith(library)) {
       throw JdbcAddress.refused(
           label,
-          "another class loader of this process has it open with a SQLite driver of its own, and"
-              + " the first to close it would drop the locks of both; load the driver once, in a"
-              + " class loader that they share");
+          "another class loader in this process has the file open with a separate copy of"
+              + " the SQLite driver, and the first copy to close it would release the locks of"
+              + " both. Load the driver once, in a shared class loader");
     }
     AtomicBoolean left = new AtomicBoolean();
     return () -> {

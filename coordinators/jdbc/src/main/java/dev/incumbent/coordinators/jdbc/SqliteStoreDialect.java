@@ -16,13 +16,12 @@ import java.util.Properties;
 import java.util.Set;
 
 /**
- * SQLite in a file: one writer at a time, and readers that wait for nobody (write-ahead log). A
- * commit is synced before it is answered. It tells nobody of changes: it is polled.
+ * SQLite in a file with a write-ahead log: one writer at a time, and readers that never wait.
+ * Commits are synced before they return. There are no change notifications, so it is polled.
  *
- * <p>A process that is stopped (SIGSTOP) within a statement keeps the file's write lock until it
- * goes on or ends: nobody is granted anything meanwhile, and whoever waits says so ({@link
- * LockoutNotice}). Each statement commits itself, so that it must be stopped in the milliseconds
- * that one takes.
+ * <p>A process that is paused (SIGSTOP) during a statement keeps the file's write lock until it
+ * resumes or exits. No leader is elected in the meantime, and waiting processes log that ({@link
+ * LockoutNotice}). Each statement commits itself, so this window is only milliseconds long.
  *
  * <p>Source: SQLite's "Write-Ahead Logging", "File Locking And Concurrency", "Result and Error
  * Codes", {@code PRAGMA synchronous}.
@@ -133,13 +132,13 @@ final class SqliteStoreDialect implements StoreDialect {
     } catch (SQLException | LinkageError e) {
       int code = e instanceof SQLException failure ? failure.getErrorCode() : 0;
       if (code == NOT_A_DATABASE) {
-        throw JdbcAddress.refused(address.label(), "the file is no SQLite database");
+        throw JdbcAddress.refused(address.label(), "the file is not a SQLite database");
       } else if (code == CANNOT_OPEN) {
         throw JdbcAddress.refused(address.label(), "it cannot be opened (" + e.getMessage() + ")");
       } else if (code == 0) {
         Throwable cause = e.getCause() == null ? e : e.getCause();
         throw JdbcAddress.refused(
-            address.label(), "the SQLite driver does not work here (" + cause + ")");
+            address.label(), "the SQLite driver does not work on this system (" + cause + ")");
       }
       // Somebody has locked it for a moment.
     }
@@ -172,7 +171,7 @@ final class SqliteStoreDialect implements StoreDialect {
         String mode = rows.next() ? rows.getString(1) : "none";
         if (!mode.equalsIgnoreCase("wal")) {
           throw new SQLException(
-              "the file cannot have a write-ahead log (journal mode " + mode + ")", "", ERROR);
+              "the file does not support a write-ahead log (journal mode " + mode + ")", "", ERROR);
         }
         return;
       } catch (SQLException e) {
@@ -231,15 +230,15 @@ final class SqliteStoreDialect implements StoreDialect {
   public String explainLockout(String url) {
     return "The file's lock is held by "
         + LOCK.holder(SqliteFile.path(url).toString())
-            .orElse("another process, which the system does not name")
-        + ": until that goes on or ends, nobody can lead anew";
+            .orElse("another process, which could not be identified")
+        + ". No new leader can be elected until it resumes or exits";
   }
 
   @Override
   public String hint(SQLException failure) {
     return isLockedOut(failure)
-        ? "another process holds the file's lock: one that was stopped keeps it until it goes on or"
-            + " ends"
+        ? "another process holds the file's lock. A paused process keeps it until it resumes"
+            + " or exits"
         : "";
   }
 }

@@ -8,8 +8,8 @@ import java.util.OptionalLong;
 import java.util.stream.Stream;
 
 /**
- * Who holds the write lock of a SQLite file, as Linux knows it. Nothing is guessed: where the
- * system does not tell of a lock on exactly this file and place, nobody is named.
+ * Finds the process that holds a SQLite file's write lock, on Linux. It does not guess: unless the
+ * kernel reports a lock on exactly this file and offset, no process is named.
  *
  * <p>The write-ahead log's write lock is a POSIX lock on byte 120 of {@code FILE-shm}; a recovery
  * holds it too.

@@ -13,8 +13,8 @@ import java.util.Properties;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What one database does in its own way. A record's change is one statement that commits itself, so
- * that no pause of the process can come between its lock and its commit.
+ * The SQL and behaviour that differ between databases. A record is changed by one autocommit
+ * statement, so the process cannot pause between taking the lock and committing.
  */
 interface StoreDialect {
   /** As in its URL: {@code postgresql}. */

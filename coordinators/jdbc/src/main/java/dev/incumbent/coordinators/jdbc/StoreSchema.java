@@ -8,7 +8,7 @@ import java.sql.Statement;
 import java.util.Optional;
 import java.util.UUID;
 
-/** Finds the tables, or makes them: several processes may do so at once. */
+/** Finds or creates the election tables. Several processes may do so concurrently. */
 final class StoreSchema {
   private static final int ATTEMPTS = 3;
   private static final String NO_SCHEMA = "3F000";
@@ -31,7 +31,9 @@ final class StoreSchema {
       }
       name(connection, dialect);
     }
-    throw new SQLException("the tables cannot be made: each time they are gone again", "42000");
+    throw new SQLException(
+        "the election tables cannot be created: they are dropped again after each attempt",
+        "42000");
   }
 
   /** The cluster id, without creating anything; empty if it or its table is missing. */
@@ -65,10 +67,10 @@ final class StoreSchema {
     } catch (SQLException e) {
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new SQLException(
-          "its tables are missing, and this user cannot make them ("
+          "the election tables do not exist, and this database user cannot create them ("
               + why
-              + "): run the migration that is in the jar, under incumbent/election, or the SQL"
-              + " that `incumbent schema` prints",
+              + "). Run the SQL that `incumbent schema` prints, or the migration under"
+              + " incumbent/election in the jar",
           e.getSQLState(),
           e.getErrorCode(),
           e);

@@ -1,6 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
-/** The statements that all databases take as they are. */
+/** The statements that are the same in all databases. */
 final class StoreStatements {
   static final String COORDINATOR =
       """

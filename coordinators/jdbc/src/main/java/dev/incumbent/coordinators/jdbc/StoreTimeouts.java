@@ -3,8 +3,8 @@ package dev.incumbent.coordinators.jdbc;
 import java.time.Duration;
 
 /**
- * How long a database may keep a call waiting: shorter than {@code call}, after which the host
- * gives it up, so that its thread is free again by then.
+ * The database timeouts. All are shorter than {@code call}, after which the host abandons a call,
+ * so that the call's thread is free again by then.
  */
 record StoreTimeouts(Duration call) {
   /** Silence of the network. What was sent then may have been done. */

@@ -1,5 +1,5 @@
 /**
- * Elections in a SQL database: one row each, changed by compare-and-set. All that counts leases is
+ * Elections in a SQL database: one row per election, updated by compare-and-set. The lease logic is
  * in {@code dev.incumbent.core.records}.
  */
 @NullMarked

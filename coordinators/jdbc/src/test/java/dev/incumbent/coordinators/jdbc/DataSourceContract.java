@@ -123,7 +123,7 @@ abstract class DataSourceContract {
     try (HikariDataSource pool = pool(nowhere)) {
       assertThatThrownBy(() -> connect(pool, "a"))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("the application's data source gives no connection: ")
+          .hasMessageContaining("cannot get a connection from the application's data source: ")
           .hasMessageContaining("onnection refused")
           .hasMessageNotContaining("not-to-be-shown");
     }

@@ -25,34 +25,34 @@ final class JdbcAddressTest {
         .as(uri)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why)
-        .hasMessageContaining("allowed jdbc:postgresql:")
+        .hasMessageContaining("expected jdbc:postgresql:")
         .hasMessageNotContaining("geheim");
   }
 
   @ParameterizedTest
   @CsvSource({
-    "jdbc:oracle://anna:geheim@h/db?password=geheim, names no database",
-    "jdbc:mysql://anna:geheim@h?password=geheim, names no database",
+    "jdbc:oracle://anna:geheim@h/db?password=geheim, database is not supported",
+    "jdbc:mysql://anna:geheim@h?password=geheim, must name servers and a database",
     "jdbc:mysql:loadbalance://anna:geheim@h/db, read from replicas",
     "jdbc:mysql://address=(host=h)(password=geheim)/db, read from replicas",
     "jdbc:mariadb:replication://h/db?password=geheim, read from replicas",
-    "jdbc:mysql://h/db?autoReconnect=true&password=geheim, may repeat a write",
-    "jdbc:mariadb://h/db?transactionReplay=true, may repeat a write",
+    "jdbc:mysql://h/db?autoReconnect=true&password=geheim, may repeat a successful write",
+    "jdbc:mariadb://h/db?transactionReplay=true, may repeat a successful write",
     "jdbc:mysql://h/db?allowLoadLocalInfile=true, read this machine's files",
-    "jdbc:mysql://h/db?allow%4CoadLocalInfile=true, write it out",
-    "jdbc:mysql://h/db?characterEncoding=latin1, mix up the names",
+    "jdbc:mysql://h/db?allow%4CoadLocalInfile=true, Write it literally",
+    "jdbc:mysql://h/db?characterEncoding=latin1, would corrupt election names",
     "jdbc:postgresql://h/db?password=geheim&targetServerType=any, a standby can lag",
     "jdbc:h2:/tmp/x;AUTO_SERVER=TRUE;PASSWORD=geheim, all of them hang while it is paused",
-    "jdbc:h2:/tmp/x;auto_server=true, start an H2 server",
-    "jdbc:h2:tcp://h/x;PASSWORD=geheim;Auto_Reconnect=TRUE, may repeat a write",
-    "'jdbc:h2:tcp://h,i/x;PASSWORD=geheim', a leader of its own",
-    "jdbc:h2:/tmp/x;FILE_LOCK=NO, destroy the database",
-    "jdbc:h2:mem:x;IGNORECASE=TRUE, exact names",
-    "jdbc:h2:x, begins with /",
-    "jdbc:sqlite::memory:, only a plain file",
-    "jdbc:sqlite:file:x?mode=memory, only a plain file",
-    "jdbc:sqlite:x.db?journal_mode=OFF, takes no settings",
-    "jdbc:sqlite:/no-such-folder/x.db, there is no folder /no-such-folder",
+    "jdbc:h2:/tmp/x;auto_server=true, Start an H2 server",
+    "jdbc:h2:tcp://h/x;PASSWORD=geheim;Auto_Reconnect=TRUE, may repeat a successful write",
+    "'jdbc:h2:tcp://h,i/x;PASSWORD=geheim', elect its own leader",
+    "jdbc:h2:/tmp/x;FILE_LOCK=NO, corrupt the database",
+    "jdbc:h2:mem:x;IGNORECASE=TRUE, must match exactly",
+    "jdbc:h2:x, starts with /",
+    "jdbc:sqlite::memory:, must be a plain file",
+    "jdbc:sqlite:file:x?mode=memory, must be a plain file",
+    "jdbc:sqlite:x.db?journal_mode=OFF, cannot have settings",
+    "jdbc:sqlite:/no-such-folder/x.db, directory /no-such-folder does not exist",
   })
   void refusesWhatCannotHoldElections(String uri, String why) {
     refuses(uri, why);
@@ -61,8 +61,8 @@ final class JdbcAddressTest {
   @Test
   void refusesAFileThatIsNoDatabase() throws Exception {
     Path text = Files.writeString(folder.resolve("text"), "these are not the elections");
-    refuses("jdbc:sqlite:" + text, "is no SQLite database");
-    refuses("jdbc:sqlite:" + folder, "it is a folder");
+    refuses("jdbc:sqlite:" + text, "is not a SQLite database");
+    refuses("jdbc:sqlite:" + folder, "it is a directory");
   }
 
   @Test

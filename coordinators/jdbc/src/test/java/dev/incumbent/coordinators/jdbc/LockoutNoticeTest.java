@@ -79,13 +79,16 @@ final class LockoutNoticeTest {
         assertThat(said)
             .singleElement()
             .asString()
-            .startsWith("WARNING " + url + ": nothing could be written for ")
-            .contains("held by process " + holder.pid() + ", which is stopped: until that goes on");
+            .startsWith("WARNING " + url + ": writes have been blocked for ")
+            .contains(
+                "held by process "
+                    + holder.pid()
+                    + ", which is stopped. No new leader can be elected");
         holder.goOn();
       }
       Stores.connect(store);
       assertThat(store.compareAndSet(ORDERS, 1, Stores.record(2, "second"))).isTrue();
-      assertThat(said).last().isEqualTo("INFO " + url + ": it can be written again");
+      assertThat(said).last().isEqualTo("INFO " + url + ": writes are no longer blocked");
     }
   }
 
@@ -122,10 +125,7 @@ final class LockoutNoticeTest {
   @Test
   void saysNothingBeforeItsPatienceIsOverAndNothingOfShortWaits() {
     LockoutNotice lockedOut =
-        new LockoutNotice(
-            "file",
-            () ->
-                "The file's lock is held by process 7: until that goes on or ends, nobody can lead anew");
+        new LockoutNotice("file", () -> "The file's lock is held by process 7");
     lockedOut.refused(0, SECOND);
     lockedOut.refused(SECOND, 2 * SECOND - 1);
     lockedOut.over();
@@ -135,8 +135,8 @@ final class LockoutNoticeTest {
     lockedOut.refused(4 * SECOND, 5 * SECOND);
     assertThat(said)
         .containsExactly(
-            "WARNING file: nothing could be written for 2000 ms. The file's lock is held by process"
-                + " 7: until that goes on or ends, nobody can lead anew");
+            "WARNING file: writes have been blocked for 2000 ms. The file's lock is held by "
+                + "process 7");
   }
 
   @Test
@@ -149,7 +149,7 @@ final class LockoutNoticeTest {
     assertThat(said)
         .singleElement()
         .asString()
-        .contains("held by another process, which the system does not name");
+        .contains("held by another process, which could not be identified");
   }
 
   /** Another file's lock, another place of this file, a reader, a waiter, this process, nobody. */

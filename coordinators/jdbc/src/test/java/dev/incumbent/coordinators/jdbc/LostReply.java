@@ -33,7 +33,7 @@ final class LostReply {
       wire.swallowRepliesTo(said);
       assertThatThrownBy(() -> store.compareAndSet(election, 1, Stores.record(2, "second")))
           .isInstanceOf(OutcomeUnknownException.class)
-          .hasMessageContaining("is not known")
+          .hasMessageContaining("is unknown")
           .hasMessageNotContaining("not-to-be-shown");
       // A busy server may commit it only after it was given up.
       Patience patience = new Patience(Duration.ofSeconds(30));

@@ -63,7 +63,7 @@ abstract class MysqlContract extends StoreContract {
       try {
         assertThatThrownBy(() -> store.read(ORDERS))
             .isInstanceOf(UnavailableException.class)
-            .hasMessageContaining("read-only by now");
+            .hasMessageContaining("has become read-only");
         assertThatThrownBy(() -> store.read(ORDERS))
             .isInstanceOf(UnavailableException.class)
             .hasMessageContaining("elections need the primary");

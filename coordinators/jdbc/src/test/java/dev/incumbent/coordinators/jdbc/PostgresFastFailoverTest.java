@@ -195,7 +195,7 @@ final class PostgresFastFailoverTest {
     Leading.within(standby.led);
     assertThat(firstEnd()).contains(EndReason.EXPIRED);
     assertThat(log)
-        .contains("Fast failover is not available: the connection leads through a pooler");
+        .contains("Fast failover is not available: the connection goes through a pooler");
   }
 
   @Test

@@ -70,8 +70,8 @@ final class PostgresStoreTest extends StoreContract {
     Stores.execute(url, "CREATE ROLE " + clerk + " LOGIN PASSWORD 'clerk'");
     try (JdbcLeaseStore store = Stores.open(restricted)) {
       assertThatThrownBy(() -> store.read(ORDERS))
-          .hasMessageContaining("its tables are missing, and this user cannot make them")
-          .hasMessageContaining("run the migration");
+          .hasMessageContaining("do not exist, and this database user cannot create them")
+          .hasMessageContaining("or the migration");
     }
     Stores.execute(url, PostgresStoreDialect.INSTANCE.schema().toArray(String[]::new));
     Stores.execute(

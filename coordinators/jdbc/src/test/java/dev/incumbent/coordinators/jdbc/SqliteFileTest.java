@@ -169,7 +169,7 @@ final class SqliteFileTest {
         assertThatThrownBy(() -> openBy(other))
             .isInstanceOf(InvocationTargetException.class)
             .cause()
-            .hasMessageContaining("another class loader of this process has it open");
+            .hasMessageContaining("another class loader in this process has the file open");
       }
       openBy(other);
     }

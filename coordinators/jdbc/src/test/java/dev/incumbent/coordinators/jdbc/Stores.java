@@ -50,7 +50,7 @@ final class Stores {
     try {
       List<ElectionName> unused = store.list("", "", 1);
     } catch (UnavailableException e) {
-      assertThat(e).hasStackTraceContaining("a connection was had only after");
+      assertThat(e).hasStackTraceContaining("obtaining a connection took");
     }
   }
 

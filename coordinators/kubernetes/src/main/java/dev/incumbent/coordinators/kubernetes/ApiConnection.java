@@ -27,12 +27,13 @@ import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The library's client, with credentials that are read again beside the calls.
+ * The library's client, with credentials that are refreshed in the background.
  *
- * <p>The library reads a certificate once, and a token within a call, once a minute: where a
- * kubeconfig names a program for it, no renewal would leave before that has ended.
+ * <p>The library reads a certificate only once, and refreshes a token inside a call once a minute.
+ * If a kubeconfig obtains the token from a program, that would block renewals until the program
+ * exits.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ApiConnection {
   private static final Logger LOG = System.getLogger(ApiConnection.class.getName());
@@ -147,7 +148,7 @@ final class ApiConnection {
       }
     } catch (RuntimeException e) {
       // They may be being written just now; that the old ones do not serve is told by the calls.
-      LOG.log(Level.DEBUG, "the credentials cannot be read again now", e);
+      LOG.log(Level.DEBUG, "could not reload the credentials", e);
     }
   }
 

@@ -17,7 +17,7 @@ import java.util.Optional;
 import java.util.regex.Pattern;
 import javax.net.ssl.SSLHandshakeException;
 
-/** What an error of the API server, or on the way there, means for what was asked. */
+/** Classifies errors from the API server or the network by their effect on the request. */
 final class ApiErrors {
   static final int CONFLICT = HttpURLConnection.HTTP_CONFLICT;
   static final int FORBIDDEN = HttpURLConnection.HTTP_FORBIDDEN;
@@ -63,7 +63,8 @@ final class ApiErrors {
       case HttpURLConnection.HTTP_UNAUTHORIZED ->
           ". Check the service account's token, or the credentials in the kubeconfig";
       case FORBIDDEN ->
-          ". The Role needs create on Leases, and get and patch on the election's and on "
+          ". The Role needs create on Leases, and get and patch on the election's Lease"
+              + " and on "
               + LeaseNames.COORDINATOR;
       default -> "";
     };
@@ -96,7 +97,7 @@ final class ApiErrors {
   }
 
   static OutcomeUnknownException unknown(String what, KubernetesClientException e) {
-    String message = "whether " + what + " was changed is not known: " + explain(e);
+    String message = "the outcome of the write to " + what + " is unknown: " + explain(e);
     return new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), e);
   }
 

@@ -15,11 +15,12 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * Whose tokens these are: random, and kept in a Lease of its own. If that was deleted it is made
- * again, with the id that the elections' records have, or that this client knew. While the store is
- * in use the Lease is checked in the background, so that no call waits for a second request.
+ * The coordinator id, which identifies the token space. It is random, and stored in a dedicated
+ * Lease. If that Lease is deleted, it is recreated with the id from the election records or the one
+ * this client knows. While the store is in use, the Lease is checked in the background, so that no
+ * call waits for a second request.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class CoordinatorId {
   private static final int ATTEMPTS = 3;
@@ -85,8 +86,7 @@ final class CoordinatorId {
         return require(id, LeaseNames.COORDINATOR);
       }
     }
-    throw ApiErrors.unavailable(
-        "the Lease " + LeaseNames.COORDINATOR + " has no id of a coordinator");
+    throw ApiErrors.unavailable("the Lease " + LeaseNames.COORDINATOR + " has no coordinator id");
   }
 
   private static Optional<String> of(Lease lease) {

@@ -12,17 +12,16 @@ import java.util.regex.Pattern;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Where the elections are: a cluster, as the pod's service account or a kubeconfig tells it, and a
- * namespace.
+ * A cluster, from the pod's service account or a kubeconfig, and a namespace.
  *
- * @param config holds credentials: never shown
- * @param pod the pod that is labelled while it leads; empty if none is
+ * @param config contains credentials; never printed
+ * @param pod the pod to label while it leads; empty for none
  */
 record KubernetesAddress(Config config, String namespace, Optional<String> pod) {
   static final String FORM =
-      "allowed kubernetes:/ (the namespace of the pod, or of the kubeconfig's context) or"
-          + " kubernetes://NAMESPACE, each with ?context=NAME, kubeconfig=FILE or pod=NAME, joined"
-          + " by &";
+      "expected kubernetes:/ (the namespace of the pod or of the kubeconfig's context) or"
+          + " kubernetes://NAMESPACE, optionally with ?context=NAME, kubeconfig=FILE or"
+          + " pod=NAME, joined by &";
 
   private static final Pattern URI_FORM =
       Pattern.compile("kubernetes:(?://(?<namespace>[^/?#@]*))?/?(?:\\?(?<settings>[^#]*))?");
@@ -43,7 +42,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     String label = CoordinatorUri.of(uri.toString()).toString();
     Matcher parts = URI_FORM.matcher(uri.toString());
     if (!parts.matches()) {
-      throw refused(label, "it has another form");
+      throw refused(label, "it is malformed");
     }
     TreeMap<String, String> settings = settings(label, parts.group("settings"));
     Config config = config(label, settings);
@@ -60,11 +59,11 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     for (String one : text == null || text.isEmpty() ? new String[0] : text.split("&", -1)) {
       String[] pair = one.split("=", 2);
       if (pair.length < 2 || pair[1].isEmpty() || !SETTINGS.contains(pair[0])) {
-        throw refused(label, "'" + pair[0] + "' is no setting with a value");
+        throw refused(label, "setting '" + pair[0] + "' is unknown or has no value");
       }
       String value = CoordinatorUri.decode(pair[1]);
       if (settings.put(pair[0], value) != null) {
-        throw refused(label, "the setting '" + pair[0] + "' is there twice");
+        throw refused(label, "setting '" + pair[0] + "' is given twice");
       }
     }
     return settings;
@@ -74,7 +73,7 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     String context = settings.get(CONTEXT);
     String file = settings.get(KUBECONFIG);
     if (file != null && !new File(file).isFile()) {
-      throw refused(label, "there is no kubeconfig " + file);
+      throw refused(label, "kubeconfig " + file + " does not exist");
     }
     Config config = requireCluster(label, read(label, file, context));
     // The library takes the current one for one that is not there.
@@ -104,8 +103,8 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
     if (config.getMasterUrl().startsWith(Config.DEFAULT_MASTER_URL)) {
       throw refused(
           label,
-          "no cluster is known. Run it in a pod with a service account, or name a kubeconfig that"
-              + " has that context in $KUBECONFIG");
+          "no cluster is configured. Run in a pod with a service account, or set"
+              + " $KUBECONFIG to a kubeconfig that has the context");
     }
     return config;
   }
@@ -117,16 +116,16 @@ record KubernetesAddress(Config config, String namespace, Optional<String> pod) 
           what
               + " '"
               + value
-              + "' is no name that Kubernetes has (lower-case letters, digits and -, at most "
+              + "' is not a valid Kubernetes name (at most "
               + (form == NAMESPACE ? 63 : 253)
-              + ")");
+              + " lower-case letters, digits and -)");
     }
     return value;
   }
 
   static IllegalArgumentException refused(String label, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + label + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
   /** The namespace only: the rest may be secret. */

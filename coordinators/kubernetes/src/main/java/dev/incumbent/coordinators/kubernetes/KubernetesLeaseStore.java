@@ -27,25 +27,25 @@ import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 
 /**
- * Elections in Leases, one each: a record in the annotations, changed by a patch that tests which
- * Lease, and which version of it, it replaces.
+ * Stores elections in Leases, one each. The record is in the annotations, and is changed by a patch
+ * that tests the identity and version of the Lease.
  *
- * <p>The token is a counter in the body, which only the state machine raises. It never goes down,
- * because each write replaces exactly the version from which it was computed.
+ * <p>The token is a counter in the body, which only the state machine increases. It never
+ * decreases, because each write replaces exactly the version from which it was computed.
  *
- * <p>Other electors: a Lease that client-go's or fabric8's leads is left to them for as long as it
- * is renewed. It has no record meanwhile: nothing is read, and nothing is set. Whoever led by the
- * record that they took over is told so at once (S-2).
+ * <p>A Lease that another elector (client-go or fabric8) holds is left alone while it is renewed.
+ * It has no record in the meantime, so nothing is read or written. A leader whose record was taken
+ * over is notified immediately (S-2).
  *
- * <p>Answers of a write: changed, or made: true. A test of the patch fails, or there is one
- * already: false, and nothing changed. The API server refuses it (rights, size), or no connection
- * was had: surely not done. Anything else: unknown. The library tries nothing again but what was
- * refused for an expired credential.
+ * <p>Write results: true if the Lease was changed or created; false if a test of the patch failed
+ * or the Lease already exists; not applied if the API server rejected it (permissions, size) or
+ * there was no connection. Anything else is unknown. The library retries only requests that were
+ * rejected for an expired credential.
  *
- * <p>Pause, restart, restore: {@code docs/coordinators/kubernetes.md}. No clock of the server's or
- * of another process's is read or compared.
+ * <p>For pauses, restarts and restores, see {@code docs/coordinators/kubernetes.md}. No clock of
+ * the server or of another process is read.
  *
- * <p>Threads: called by several at once; a call blocks for at most its time-out.
+ * <p>Threads: thread-safe. A call blocks for at most its timeout.
  */
 final class KubernetesLeaseStore implements LeaseStore {
   /** Kubernetes promises that of a hundred changes 99 take less than a second: a quarter of it. */
@@ -132,7 +132,7 @@ final class KubernetesLeaseStore implements LeaseStore {
     Optional<String> of = lease.flatMap(it -> LeaseFormat.annotation(it, LeaseFormat.ELECTION));
     if (of.filter(it -> !it.equals(election.value())).isPresent()) {
       throw ApiErrors.unavailable(
-          "the Lease of election '" + election + "' has the record of '" + of.get() + "'");
+          "the Lease of election '" + election + "' contains the record of '" + of.get() + "'");
     }
     lease
         .flatMap(it -> LeaseFormat.annotation(it, LeaseFormat.CLUSTER))

@@ -11,13 +11,13 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Connects to elections in the Leases of a Kubernetes cluster: {@code kubernetes:/} or {@code
+ * Provides elections in Kubernetes Leases, for the URIs {@code kubernetes:/} and {@code
  * kubernetes://NAMESPACE}.
  *
- * <p>Credentials are those of the pod's service account or of the kubeconfig; neither is ever
- * shown.
+ * <p>Credentials come from the pod's service account or from the kubeconfig. They are never
+ * printed.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class KubernetesProvider implements CoordinatorProvider {
   @Override
@@ -25,7 +25,10 @@ public final class KubernetesProvider implements CoordinatorProvider {
     return "kubernetes";
   }
 
-  /** As client-go's lease: a call may take a quarter of it, which leaves room for a 2 s answer. */
+  /**
+   * Returns the lease duration that client-go uses. A call may take a quarter of it, which allows
+   * for responses that take 2 s.
+   */
   @Override
   public Duration defaultTtl() {
     return Duration.ofSeconds(15);

@@ -20,14 +20,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * Labels this process's pod for each election that it leads, and takes the label from every other
- * pod, so that a Service can route by it. It looks again every few seconds while it leads, in case
- * a leader of before has woken up within its own look.
+ * Labels this process's pod for each election that it leads, and removes the label from all other
+ * pods, so that a Service can route to the leader. It repeats this every few seconds while it
+ * leads, in case a former leader resumes in the middle of its own update.
  *
- * <p>NOT guaranteed: that one pod has the label at any time, or none but the leader's. It follows
- * the leadership, and decides nothing.
+ * <p>Not guaranteed: that exactly one pod, or only the leader's, has the label at any time. The
+ * label follows the leadership and does not affect it.
  *
- * <p>Threads: safe for use by any thread; one of its own makes the calls.
+ * <p>Threads: thread-safe; a dedicated thread makes the calls.
  */
 final class LeaderPod {
   /** The label's name is the Lease's. */
@@ -127,7 +127,7 @@ final class LeaderPod {
     } catch (KubernetesClientException e) {
       LOG.log(
           failed || thread.isShutdown() ? Level.DEBUG : Level.WARNING,
-          () -> "pod " + own + " is not labelled as it leads: " + ApiErrors.explain(e));
+          () -> "cannot update the leader label of pod " + own + ": " + ApiErrors.explain(e));
       failed = true;
     }
   }

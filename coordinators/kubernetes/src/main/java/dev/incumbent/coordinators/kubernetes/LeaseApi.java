@@ -100,7 +100,7 @@ final class LeaseApi {
         .map(
             wait ->
                 new StoreThrottledException(
-                    "the API server is overloaded (%d), and asks to wait %d s"
+                    "the API server is overloaded (%d) and asks clients to wait %d s"
                         .formatted(e.getCode(), wait.toSeconds()),
                     wait));
   }
@@ -168,7 +168,9 @@ final class LeaseApi {
     } catch (KubernetesClientException e) {
       if (e.getCode() == ApiErrors.FORBIDDEN) {
         throw new StoreDeniedException(
-            ApiErrors.explain(e) + ". Listing elections needs list on all Leases of the namespace",
+            ApiErrors.explain(e)
+                + ". Listing elections requires the list permission on all Leases in the"
+                + " namespace",
             e);
       }
       throw unreadable("the elections", e);

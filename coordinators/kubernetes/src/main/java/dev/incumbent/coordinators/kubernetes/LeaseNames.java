@@ -9,9 +9,9 @@ import java.util.Locale;
 import java.util.regex.Pattern;
 
 /**
- * What an election's Lease is called: as the election, where Kubernetes takes that for a name; so
- * it is the Lease that another elector of that name uses. Any other name becomes {@code
- * 0-incumbent-READABLE-HASH}, where the hash tells it from every other.
+ * Maps election names to Lease names. A valid Kubernetes name is used unchanged, so other electors
+ * with that name use the same Lease. Any other name becomes {@code 0-incumbent-READABLE-HASH},
+ * where the hash makes it unique.
  */
 final class LeaseNames {
   /** Sorts before nearly all other names; none of those that are taken as they are begins so. */

@@ -14,8 +14,8 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * The spec that goes with a record, so that {@code kubectl get lease} and other electors read who
- * leads. Nothing of ours reads the times in it.
+ * Builds the spec that accompanies a record, so that {@code kubectl get lease} and other electors
+ * see the leader. Incumbent never reads the times in it.
  */
 final class LeaseSpecs {
   /**

@@ -17,11 +17,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Hears of changes by a watch, which is begun anew when it ends, and once a minute in case nobody
- * has told that it ended. Each begins with every Lease as it is, so that none is missed. Where
- * watches are refused they are asked for more and more rarely.
+ * Watches for changes. The watch is restarted when it ends, and once a minute in case it ended
+ * silently. Each watch starts with the current state of every Lease, so no change is missed. If
+ * watches are denied, retries back off.
  *
- * <p>Threads: the library's call the consumer; one of its own begins watches.
+ * <p>Threads: the library's threads call the consumer; a dedicated thread starts watches.
  */
 final class LeaseWatch {
   private static final Logger LOG = System.getLogger(LeaseWatch.class.getName());
@@ -76,7 +76,7 @@ final class LeaseWatch {
       said = "";
       try {
         boolean hasEnded = closed.getCount() == 0 || end.await(LONGEST_SECONDS, TimeUnit.SECONDS);
-        LOG.log(Level.DEBUG, hasEnded ? "the watch has ended" : "the watch is begun anew");
+        LOG.log(Level.DEBUG, hasEnded ? "the watch has ended" : "restarting the watch");
       } finally {
         watch.close();
       }
@@ -96,7 +96,8 @@ final class LeaseWatch {
     if (e.getCode() == ApiErrors.FORBIDDEN && !why.equals(said)) {
       LOG.log(
           Level.WARNING,
-          "the Role does not allow watch on all Leases ({0}), so changes are found by polling",
+          "the Role does not allow watch on all Leases ({0}), so changes are detected by"
+              + " polling",
           why);
     }
     said = why;

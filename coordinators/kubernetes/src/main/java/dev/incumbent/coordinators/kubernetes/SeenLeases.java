@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The Leases as this client saw them last; of the {@value #MAX} that it looked at last. One that is
- * forgotten is watched anew.
+ * The last observed state of the {@value #MAX} most recently used Leases. Observation of an evicted
+ * Lease starts over.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class SeenLeases {
   private static final int MAX = 20_000;

@@ -1,4 +1,4 @@
-/** Elections in the Leases of a Kubernetes cluster, one record each. */
+/** Elections in Kubernetes Leases, one record per election. */
 @NullMarked
 package dev.incumbent.coordinators.kubernetes;
 

@@ -62,24 +62,24 @@ final class KubernetesAddressTest {
 
   @ParameterizedTest
   @CsvSource({
-    "kubernetes://Billing?FILE, 'namespace ''Billing'' is no name'",
-    "kubernetes://a.b?FILE, 'namespace ''a.b'' is no name'",
-    "kubernetes://anna:geheim@h?FILE, it has another form",
-    "kubernetes://a/orders?FILE, it has another form",
-    "kubernetes:orders, it has another form",
-    "kubernetes:/?FILE&password=geheim, 'password' is no setting",
-    "kubernetes:/?FILE&pod, 'pod' is no setting with a value",
-    "kubernetes:/?FILE&pod=, 'pod' is no setting with a value",
-    "kubernetes:/?FILE&pod=a&pod=b, 'pod' is there twice",
-    "kubernetes:/?FILE&pod=$(POD_NAME), is no name",
-    "kubernetes:/?kubeconfig=/no/such, there is no kubeconfig /no/such",
+    "kubernetes://Billing?FILE, 'namespace ''Billing'' is not a valid Kubernetes name'",
+    "kubernetes://a.b?FILE, 'namespace ''a.b'' is not a valid Kubernetes name'",
+    "kubernetes://anna:geheim@h?FILE, it is malformed",
+    "kubernetes://a/orders?FILE, it is malformed",
+    "kubernetes:orders, it is malformed",
+    "kubernetes:/?FILE&password=geheim, 'password' is unknown",
+    "kubernetes:/?FILE&pod, 'pod' is unknown or has no value",
+    "kubernetes:/?FILE&pod=, 'pod' is unknown or has no value",
+    "kubernetes:/?FILE&pod=a&pod=b, 'pod' is given twice",
+    "kubernetes:/?FILE&pod=$(POD_NAME), is not a valid Kubernetes name",
+    "kubernetes:/?kubeconfig=/no/such, kubeconfig /no/such does not exist",
     "kubernetes:/?FILE&context=three, the kubeconfig has no context",
   })
   void refusesWhatLeadsNowhere(String uri, String why) {
     assertThatThrownBy(() -> of(uri))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why)
-        .hasMessageContaining("allowed kubernetes:/")
+        .hasMessageContaining("expected kubernetes:/")
         .hasMessageNotContaining("geheim");
   }
 

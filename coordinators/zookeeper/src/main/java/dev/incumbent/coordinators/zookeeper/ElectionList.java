@@ -7,10 +7,10 @@ import java.util.concurrent.CompletableFuture;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * The names of all elections, in order: ZooKeeper tells them all at once and in no order, so they
- * are asked for only when one was made or deleted since.
+ * The sorted names of all elections. ZooKeeper returns them unsorted and all at once, so they are
+ * fetched only after an election was created or deleted.
  *
- * <p>Threads: safe for use by any thread; nothing blocks.
+ * <p>Threads: thread-safe; nothing blocks.
  */
 final class ElectionList {
   /**

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What an election's node is called: as the election, but for what ZooKeeper does not allow in a
- * node's name, which is written as a URI has it ({@code %2F}).
+ * Maps election names to node names. Characters that ZooKeeper does not allow are percent-encoded
+ * ({@code %2F}).
  *
  * <p>Source: ZooKeeper's {@code PathUtils.validatePath}.
  */

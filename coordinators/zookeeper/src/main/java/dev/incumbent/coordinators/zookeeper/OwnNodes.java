@@ -9,7 +9,7 @@ import java.util.Map;
  * Ours holds {@link #MARK}. Earlier versions left it empty: such a node counts as ours only if this
  * process has read a record in it.
  *
- * <p>Bound: the {@value #MAX} nodes that were read last. Threads: safe for use by any thread.
+ * <p>Bound: the {@value #MAX} nodes that were read last. Threads: thread-safe.
  */
 final class OwnNodes {
   /** The data of an election's node. */

@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 
 /**
- * A record as its node keeps it: the version is the node's name; the data are a line for people,
- * {@code TOKEN HOLDER}, and the body.
+ * The encoding of a record in a node. The node's name is the version, and its data is a readable
+ * line, {@code TOKEN HOLDER}, followed by the body.
  */
 final class RecordNode {
   private RecordNode() {}
@@ -33,7 +33,7 @@ final class RecordNode {
     }
     String[] line = new String(data, 0, end, StandardCharsets.UTF_8).split(" ", 2);
     if (end == data.length || line.length < 2) {
-      throw new IllegalArgumentException("node '" + name + "' holds no record");
+      throw new IllegalArgumentException("node '" + name + "' does not contain a record");
     }
     return new StoredRecord(
         Long.parseLong(name),

@@ -14,11 +14,11 @@ import org.apache.zookeeper.Watcher.Event.EventType;
 import org.apache.zookeeper.ZooKeeper;
 
 /**
- * Hears of each record that is written, by one watch of all that is below the root. It is set with
- * each connection; as nobody tells what was written in between, every election then counts as
+ * Detects written records with one recursive watch on the root. The watch is set on each
+ * connection. Changes while disconnected are not reported, so every election then counts as
  * changed.
  *
- * <p>Threads: the session's own, which must not block, calls the consumer.
+ * <p>Threads: the session's thread calls the consumer, which must not block.
  */
 final class RecordWatch implements Watcher {
   private static final Logger LOG = System.getLogger(RecordWatch.class.getName());
@@ -49,7 +49,7 @@ final class RecordWatch implements Watcher {
 
   private void watching(SessionRequests requests, int code) {
     if (code != Code.OK.intValue()) {
-      LOG.log(Level.DEBUG, "changes are found by polling alone: ZooKeeper answered {0}", code);
+      LOG.log(Level.DEBUG, "changes are detected only by polling: ZooKeeper returned {0}", code);
       return;
     }
     CompletableFuture<Void> unused =

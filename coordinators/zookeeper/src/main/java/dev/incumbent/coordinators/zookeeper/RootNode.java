@@ -18,10 +18,10 @@ import org.apache.zookeeper.Op;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * The node below which the elections are. Its data are the cluster's id, random, given by whoever
- * finds none there. Who knows an id gives that one again when the node was deleted.
+ * The parent node of all elections. Its data is the random cluster id, set by the first client. If
+ * the node is deleted, a client that knows the id recreates it with that id.
  *
- * <p>Threads: safe for use by any thread; nothing blocks.
+ * <p>Threads: thread-safe; nothing blocks.
  */
 final class RootNode {
   private static final Pattern ID =
@@ -53,7 +53,10 @@ final class RootNode {
   private CompletableFuture<String> make(SessionRequests requests, int attempts) {
     if (attempts == 0) {
       return CompletableFuture.failedFuture(
-          unavailable("node " + address.root() + " cannot be made: each time it is gone again"));
+          unavailable(
+              "node "
+                  + address.root()
+                  + " cannot be created: it is deleted again after each attempt"));
     }
     CompletableFuture<Boolean> synced = requests.sync(address.root());
     return requests
@@ -123,16 +126,16 @@ final class RootNode {
     String id = node.data().toUtf8();
     if (known.isEmpty() && !ID.matcher(id).matches()) {
       throw new StoreDeniedException(
-          "node " + address.root() + " holds something else than elections: choose another path");
+          "node " + address.root() + " contains data other than elections: choose another path");
     }
     if (known.filter(it -> !it.equals(id)).isPresent()) {
       throw new LeadershipLostException(
           Failure.of(
               FailureCode.LEADERSHIP_LOST,
               address.label()
-                  + " was deleted and made anew: it is of cluster "
+                  + " was deleted and created again: its cluster id is "
                   + (ID.matcher(id).matches() ? id : "none")
-                  + ", not of "
+                  + ", not "
                   + known.get()));
     }
     known = Optional.of(id);

@@ -13,10 +13,10 @@ import org.apache.zookeeper.ZooKeeper;
 import org.apache.zookeeper.data.Stat;
 
 /**
- * SessionRequests of one session, which the servers answer in their order. What is read after
- * {@link #sync} so holds all that was answered to anybody before.
+ * The requests of one session, which the servers answer in order. A read after {@link #sync}
+ * therefore reflects every write that was acknowledged to any client before it.
  *
- * <p>Threads: none blocks; the answers come on the session's own thread, which must not block
+ * <p>Threads: nothing blocks. Responses arrive on the session's thread, which must not block
  * either.
  */
 record SessionRequests(ZooKeeper session) {

@@ -13,16 +13,16 @@ import org.apache.zookeeper.common.PathUtils;
 import org.apache.zookeeper.data.ACL;
 
 /**
- * Where the elections are: an ensemble's servers and a node, below which all records are.
+ * A parsed ZooKeeper URI: the ensemble's servers and the root node of all records.
  *
- * @param servers as ZooKeeper's client takes them: {@code HOST:PORT,…}
- * @param root the node's path
+ * @param servers the connect string, {@code HOST:PORT,…}
+ * @param root the path of the root node
  * @param login {@code USER:PASSWORD}, if there is a user
- * @param encrypted whether the connections are TLS
+ * @param encrypted whether connections use TLS
  */
 record ZooKeeperAddress(String servers, String root, Optional<String> login, boolean encrypted) {
   static final String FORM =
-      "allowed zookeeper://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]…]/PATH[?tls=true]";
+      "expected zookeeper://[USER[:PASSWORD]@]HOST[:PORT][,HOST[:PORT]…]/PATH[?tls=true]";
 
   private static final String SCHEME = "zookeeper";
   private static final int DEFAULT_PORT = 2181;
@@ -43,14 +43,15 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
     CoordinatorUri typed = CoordinatorUri.of(uri.toString());
     String label = typed.toString();
     if (typed.hasUnclearLogin()) {
-      throw refused(label, "in a login, '/', '?', '#' and '@' are written %2F, %3F, %23 and %40");
+      throw refused(
+          label, "in a user or password, write '/', '?', '#' and '@' as %2F, %3F, %23 and %40");
     }
     String authority = uri.getRawAuthority() == null ? "" : uri.getRawAuthority();
     int at = authority.lastIndexOf('@');
     String hosts = authority.substring(at + 1);
     String root = uri.getPath() == null ? "" : uri.getPath();
     if (hosts.isEmpty()) {
-      throw refused(label, "it names no server");
+      throw refused(label, "the host is missing");
     }
     List<String> servers = new ArrayList<>();
     for (String server : hosts.split(",", -1)) {
@@ -58,7 +59,7 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
     }
     requireRoot(root, label);
     if (uri.getFragment() != null) {
-      throw refused(label, "no part of it begins with '#', which is written %23 in a path");
+      throw refused(label, "it contains '#' (in a path, write %23)");
     }
     Optional<String> login =
         at < 0 ? Optional.empty() : Optional.of(login(authority.substring(0, at), password, label));
@@ -69,21 +70,21 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
   private static String server(String given, String label) {
     Matcher parts = SERVER.matcher(given);
     if (!parts.matches()) {
-      throw refused(label, "'" + given + "' is no HOST:PORT");
+      throw refused(label, "'" + given + "' is not a valid HOST:PORT");
     }
     int port = parts.group(2) == null ? DEFAULT_PORT : Integer.parseInt(parts.group(2));
     if (port < 1 || port > MAX_PORT) {
-      throw refused(label, "port " + port + " is out of range: allowed 1 to " + MAX_PORT);
+      throw refused(label, "port " + port + " is out of range (1 to " + MAX_PORT + ")");
     }
     return parts.group(1) + ":" + port;
   }
 
   private static void requireRoot(String root, String label) {
     if (root.length() < 2) {
-      throw refused(label, "it names no node for the elections, such as /incumbent");
+      throw refused(label, "the path is missing (for example, /incumbent)");
     }
     if (root.equals("/zookeeper") || root.startsWith("/zookeeper/")) {
-      throw refused(label, "/zookeeper is ZooKeeper's own: choose another path");
+      throw refused(label, "the path /zookeeper is reserved by ZooKeeper");
     }
     if (root.getBytes(StandardCharsets.UTF_8).length > MAX_ROOT_BYTES) {
       throw refused(label, "its path is longer than " + MAX_ROOT_BYTES + " bytes");
@@ -91,7 +92,7 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
     try {
       PathUtils.validatePath(root);
     } catch (IllegalArgumentException e) {
-      throw refused(label, "its path is none of ZooKeeper's: " + e.getMessage());
+      throw refused(label, "the path is invalid: " + e.getMessage());
     }
   }
 
@@ -99,12 +100,16 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
     int colon = given.indexOf(':');
     String user = CoordinatorUri.decode(colon < 0 ? given : given.substring(0, colon));
     if (user.isEmpty() || user.contains(":")) {
-      throw refused(label, "its user is empty or has a colon");
+      throw refused(label, "the user is empty or contains a colon");
     }
     if (colon < 0 && password.isEmpty()) {
       throw refused(
           label,
-          "user '" + user + "' has no password, in the URI or in $" + ZooKeeperProvider.PASSWORD);
+          "user '"
+              + user
+              + "' has no password (set it in the URI or in $"
+              + ZooKeeperProvider.PASSWORD
+              + ")");
     }
     return user
         + ":"
@@ -117,14 +122,14 @@ record ZooKeeperAddress(String servers, String root, Optional<String> login, boo
     }
     if (!query.equals("tls=true")) {
       // Whatever it is: it may be a secret at the wrong place.
-      throw refused(label, "its only setting is tls=true or tls=false");
+      throw refused(label, "the only supported setting is tls=true or tls=false");
     }
     return true;
   }
 
   private static IllegalArgumentException refused(String label, String why) {
     return new IllegalArgumentException(
-        "coordinator '" + label + "' is refused: " + why + ": " + FORM);
+        "coordinator '" + label + "' is rejected: " + why + "; " + FORM);
   }
 
   /** Who may use the nodes that are made: the user alone, or everybody if there is none. */

@@ -18,16 +18,16 @@ import org.apache.zookeeper.client.ZKClientConfig;
 import org.apache.zookeeper.common.ZKConfig;
 
 /**
- * The way to the ensemble: Curator's client, which opens a new session when the old one expired. No
- * session holds anything here, so that none is missed.
+ * The connection to the ensemble: Curator's client, which opens a new session when the old one
+ * expires. Nothing is tied to a session, so losing one loses no state.
  *
- * <p>It sends nothing twice: what fails with a lost connection is told so.
+ * <p>Nothing is sent twice: a request that fails with a lost connection is reported as such.
  *
- * <p>A client that has seen more than the servers have is refused by them, for as long as its
- * session lives. So a session that found no server for long is given up: after an older backup was
- * restored the next one is let in.
+ * <p>Servers reject a client that has seen newer state than theirs for as long as its session
+ * lives. A session that finds no server for a long time is therefore abandoned, so that a new one
+ * can connect after an older backup was restored.
  *
- * <p>Threads: safe for use by any thread; nothing blocks. All are daemons.
+ * <p>Threads: thread-safe; nothing blocks, and all threads are daemons.
  */
 final class ZooKeeperClient implements AutoCloseable {
   private static final Logger LOG = System.getLogger(ZooKeeperClient.class.getName());
@@ -79,7 +79,7 @@ final class ZooKeeperClient implements AutoCloseable {
     try {
       curator.start();
     } catch (Exception e) {
-      throw new IllegalStateException("ZooKeeper's client does not start", e);
+      throw new IllegalStateException("cannot start the ZooKeeper client", e);
     }
   }
 
@@ -108,7 +108,7 @@ final class ZooKeeperClient implements AutoCloseable {
       try {
         connected.accept(curator.getZooKeeper());
       } catch (Exception e) {
-        LOG.log(Level.DEBUG, "the connection is gone again", e);
+        LOG.log(Level.DEBUG, "the connection was lost again", e);
       }
     } else if (event.getState() == KeeperState.Disconnected) {
       lostNanos = System.nanoTime();
@@ -141,7 +141,7 @@ final class ZooKeeperClient implements AutoCloseable {
                 try {
                   curator.reset();
                 } catch (Exception e) {
-                  LOG.log(Level.DEBUG, "a new session is tried again soon", e);
+                  LOG.log(Level.DEBUG, "could not open a new session; retrying", e);
                 } finally {
                   lostNanos = System.nanoTime();
                   renewing.set(false);

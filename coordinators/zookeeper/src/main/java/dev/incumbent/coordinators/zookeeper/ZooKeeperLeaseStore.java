@@ -30,30 +30,29 @@ import org.apache.zookeeper.KeeperException.Code;
 import org.apache.zookeeper.Op;
 
 /**
- * Elections in ZooKeeper, one node each, with one child: the record, whose name is its version.
+ * Stores elections in ZooKeeper, one node each. The node's only child is the record, and is named
+ * after its version.
  *
  * <pre>
- * ROOT                    the cluster's id: random, made with the node
- * ROOT/ELECTION           a mark that it is ours: see {@link OwnNodes}
+ * ROOT                    the random cluster id, created with the node
+ * ROOT/ELECTION           marks the node as an election: see {@link OwnNodes}
  * ROOT/ELECTION/VERSION   the record: see {@link RecordNode}
  * </pre>
  *
- * <p>A write deletes the child of the version that it replaces, and makes the next, in one
- * transaction. So it can replace no other record: ZooKeeper's own count of a node's changes begins
- * anew when the node was deleted, and repeats itself after a restore, but the protocol draws each
- * version at random. All nodes are persistent: a session that is lost takes nothing along.
+ * <p>A write deletes the child of the version that it replaces and creates the next one in a single
+ * transaction, so it cannot replace any other record. ZooKeeper's own node versions would not do:
+ * they restart when a node is deleted and repeat after a restore, whereas the protocol's versions
+ * are random. All nodes are persistent, so losing a session deletes nothing.
  *
- * <p>Answers of the transaction: done: true. The child to be deleted is not there, or another one
- * is: false, and nothing changed. ZooKeeper refused it, or there was no connection to send it by:
- * surely not done. Anything else, above all a connection lost meanwhile: unknown. It is never sent
- * twice.
+ * <p>Write results: true if the transaction succeeded; false if the child to delete is missing or
+ * another one exists; not applied if ZooKeeper rejected it or there was no connection. Anything
+ * else, in particular a connection lost in the meantime, is unknown. A write is never sent twice.
  *
- * <p>Reads begin with a {@code sync}. The server that a sighting names is the session: a new one
- * may meet a restored backup. So may an old one, if the restore took only some seconds: the docs
- * say what that costs.
+ * <p>Reads start with a {@code sync}. A sighting names the session as its server, because a new
+ * session may reach a restored backup. So may an old one if the restore took only seconds; the
+ * manual describes the consequences.
  *
- * <p>Threads: called by several at once. What answers later blocks none; its answers come on the
- * session's own thread.
+ * <p>Threads: thread-safe. Asynchronous methods do not block, and complete on the session's thread.
  */
 final class ZooKeeperLeaseStore implements LeaseStore {
   /**
@@ -117,7 +116,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
 
   @Override
   public String clusterId() {
-    String what = "the cluster's id";
+    String what = "the cluster id";
     return await(ask(what, root::identify), what, false);
   }
 
@@ -154,7 +153,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   private CompletableFuture<Optional<StoredRecord>> record(
       SessionRequests requests, String election, int attempts) {
     if (attempts == 0) {
-      throw new IllegalStateException("it changes faster than it can be read");
+      throw new IllegalStateException("the record changes faster than it can be read");
     }
     return requests
         .children(election)
@@ -164,11 +163,14 @@ final class ZooKeeperLeaseStore implements LeaseStore {
               if (!versions.stream().allMatch(it -> it.matches("-?[0-9]+"))) {
                 // Whoever deleted them as records could end somebody else's lock.
                 throw new IllegalStateException(
-                    election + " holds something else than a record: choose another path");
+                    election + " contains data other than an election record: choose another path");
               }
               if (versions.size() > 1) {
                 throw new IllegalStateException(
-                    election + " has " + versions.size() + " records: delete it, or all but one");
+                    election
+                        + " has "
+                        + versions.size()
+                        + " records: delete the node, or all records but one");
               }
               return versions.isEmpty()
                   ? CompletableFuture.completedFuture(Optional.empty())
@@ -367,11 +369,11 @@ final class ZooKeeperLeaseStore implements LeaseStore {
 
   private static String explain(Code code) {
     return switch (code) {
-      case CONNECTIONLOSS, SESSIONEXPIRED -> "the connection was lost, or there is none";
+      case CONNECTIONLOSS, SESSIONEXPIRED -> "the connection was lost or could not be established";
       case NOAUTH -> "permission denied by the node's ACL";
       case AUTHFAILED -> "ZooKeeper rejected the login";
-      case QUOTAEXCEEDED -> "a ZooKeeper quota is used up";
-      default -> "ZooKeeper answered " + code;
+      case QUOTAEXCEEDED -> "a ZooKeeper quota is exceeded";
+      default -> "ZooKeeper returned " + code;
     };
   }
 
@@ -388,7 +390,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
     } catch (ExecutionException e) {
       throw explained(what, e);
     } catch (TimeoutException e) {
-      why = address.label() + " did not answer in time";
+      why = address.label() + " did not respond in time";
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       why = "the wait for " + address.label() + " was interrupted";
@@ -403,6 +405,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   private static OutcomeUnknownException unknown(String what, String why) {
     return new OutcomeUnknownException(
         Failure.of(
-            FailureCode.OUTCOME_UNKNOWN, "whether " + what + " was changed is not known: " + why));
+            FailureCode.OUTCOME_UNKNOWN,
+            "the outcome of the write to " + what + " is unknown: " + why));
   }
 }

@@ -9,12 +9,13 @@ import java.net.URI;
 import java.util.Optional;
 
 /**
- * Connects to elections in a ZooKeeper ensemble: {@code zookeeper://HOST:PORT,HOST:PORT/PATH}.
+ * Provides elections in a ZooKeeper ensemble, for the URI {@code
+ * zookeeper://HOST:PORT,HOST:PORT/PATH}.
  *
- * <p>A user's password is in the URI, or in the environment variable {@value #PASSWORD}; it is
- * never shown. The nodes are made when they are missing.
+ * <p>The password comes from the URI or from the environment variable {@value #PASSWORD}. It is
+ * never printed. Missing nodes are created.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class ZooKeeperProvider implements CoordinatorProvider {
   /** Holds a password that is not in the URI; with {@code _FILE} appended, it names a file. */

@@ -1,4 +1,4 @@
-/** Elections in a ZooKeeper ensemble, one record each. */
+/** Elections in a ZooKeeper ensemble, one record per election. */
 @NullMarked
 package dev.incumbent.coordinators.zookeeper;
 

@@ -21,34 +21,34 @@ final class ZooKeeperAddressTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "zookeeper:h:1/x | names no server",
-        "zookeeper:///x | names no server",
-        "zookeeper://anna:geheim@/x | names no server",
-        "zookeeper://anna:geheim@h:1 | names no node",
-        "zookeeper://anna:geheim@h:1/ | names no node",
-        "zookeeper://h:0/x | port 0 is out of range: allowed 1 to 65535",
+        "zookeeper:h:1/x | the host is missing",
+        "zookeeper:///x | the host is missing",
+        "zookeeper://anna:geheim@/x | the host is missing",
+        "zookeeper://anna:geheim@h:1 | the path is missing",
+        "zookeeper://anna:geheim@h:1/ | the path is missing",
+        "zookeeper://h:0/x | port 0 is out of range (1 to 65535)",
         "zookeeper://h:65536/x | port 65536 is out of range",
-        "zookeeper://h:,i:2/x | 'h:' is no HOST:PORT",
-        "zookeeper://h:1,,i:2/x | '' is no HOST:PORT",
+        "zookeeper://h:,i:2/x | 'h:' is not a valid HOST:PORT",
+        "zookeeper://h:1,,i:2/x | '' is not a valid HOST:PORT",
         "zookeeper://h:1/x/ | must not end with / character",
         "zookeeper://h:1/x//y | empty node name",
         "zookeeper://h:1/x/../y | relative paths not allowed",
         "zookeeper://h:1/x%00y | null character not allowed",
-        "zookeeper://h:1/zookeeper/x | /zookeeper is ZooKeeper's own",
-        "zookeeper://anna:geheim@h:1/x?password=geheim | its only setting is tls=true",
-        "zookeeper://anna:geheim@h:1/x#geheim | no part of it begins with '#'",
-        "zookeeper://anna:ge/heim@h:1/x | written %2F",
-        "zookeeper://anna:ge#heim@h:1/x | written %2F",
-        "zookeeper://anna:ge?heim@h:1/x | written %2F",
-        "zookeeper://:geheim@h:1/x | its user is empty",
-        "zookeeper://anna@h:1/x | no password, in the URI or in $INCUMBENT_ZOOKEEPER_PASSWORD",
+        "zookeeper://h:1/zookeeper/x | /zookeeper is reserved",
+        "zookeeper://anna:geheim@h:1/x?password=geheim | the only supported setting is tls=true",
+        "zookeeper://anna:geheim@h:1/x#geheim | it contains '#'",
+        "zookeeper://anna:ge/heim@h:1/x | as %2F",
+        "zookeeper://anna:ge#heim@h:1/x | as %2F",
+        "zookeeper://anna:ge?heim@h:1/x | as %2F",
+        "zookeeper://:geheim@h:1/x | the user is empty",
+        "zookeeper://anna@h:1/x | no password (set it in the URI or in $INCUMBENT_ZOOKEEPER_PASSWORD",
       })
   void refusesWhatNamesNoPlaceForElections(String uri, String why) {
     assertThatThrownBy(() -> of(uri))
         .as(uri)
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(why)
-        .hasMessageContaining("allowed zookeeper://")
+        .hasMessageContaining("expected zookeeper://")
         .hasMessageNotContaining("heim");
   }
 
@@ -83,6 +83,6 @@ final class ZooKeeperAddressTest {
   void isFoundByItsScheme() {
     assertThatThrownBy(() -> Coordinators.connect("zookeeper://h", ClientConfig.of("test")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("names no node");
+        .hasMessageContaining("the path is missing");
   }
 }

@@ -211,7 +211,8 @@ final class ZooKeeperRecordsTest {
       nodes.make("/incumbent/orders/2", "20 anna\n");
       assertThatThrownBy(() -> store.read(ORDERS))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("/incumbent/orders has 2 records: delete it, or all but one");
+          .hasMessageContaining(
+              "/incumbent/orders has 2 records: delete the node, or all records but one");
       nodes.delete("/incumbent/orders/2");
       assertThat(store.read(ORDERS)).contains(record(1));
     }
@@ -224,7 +225,7 @@ final class ZooKeeperRecordsTest {
       nodes.make("/incumbent/orders/_c_5f-lock-0000000002", "10.0.0.1");
       assertThatThrownBy(() -> store.read(ORDERS))
           .isInstanceOf(UnavailableException.class)
-          .hasMessageContaining("holds something else than a record: choose another path");
+          .hasMessageContaining("contains data other than an election record: choose another path");
     }
   }
 
@@ -251,7 +252,7 @@ final class ZooKeeperRecordsTest {
       assertThat(other.clusterId()).isNotEqualTo(store.clusterId());
       assertThatThrownBy(() -> store.read(ORDERS))
           .isInstanceOf(LeadershipLostException.class)
-          .hasMessageContaining("was deleted and made anew");
+          .hasMessageContaining("was deleted and created again");
     }
   }
 
