@@ -141,7 +141,7 @@ final class StoreCoordinatorTest {
   void s10_saysWhatHindersAStoreThatServedBefore() throws Exception {
     within(lead(coordinator, "a"));
     way.cut();
-    while (!coordinator.health().why().contains("the records cannot be reached")) {
+    while (!coordinator.health().why().contains("the records are unreachable")) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
     assertThat(coordinator.health().state()).isEqualTo(CoordinatorHealth.State.DEGRADED);

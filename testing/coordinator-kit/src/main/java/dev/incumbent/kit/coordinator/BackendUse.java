@@ -11,13 +11,14 @@ import org.junit.jupiter.api.parallel.ResourceAccessMode;
 import org.junit.jupiter.api.parallel.ResourceLocksProvider;
 
 /**
- * Lets the checks of one test class run side by side, but for those that disturb others or that
- * others disturb: each of these has the backend alone.
+ * Runs the checks of one test class concurrently, except for those marked {@link Alone}, which get
+ * exclusive use of the backend.
  */
 public final class BackendUse implements ResourceLocksProvider {
   /**
-   * A check that stops or restarts what all clients use, or one in which a single client falls
-   * silent: a coordinator that suspects one may suspect itself where several do.
+   * Marks a check that needs exclusive use of the backend. Such a check either stops or restarts
+   * something that all clients use, or makes one client go silent: if several do so at once, a
+   * coordinator may suspect itself instead.
    */
   @Retention(RetentionPolicy.RUNTIME)
   @Target(ElementType.METHOD)

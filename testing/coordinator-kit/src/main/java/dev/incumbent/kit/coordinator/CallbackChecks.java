@@ -79,10 +79,10 @@ abstract class CallbackChecks extends EndChecks {
           }
         };
     Observation observation = client.elections().observe(List.of(election()), observer);
-    answer("what was there before", began);
+    answer("the initial state", began);
     lead(client("two"), contender("observed"));
     answer("the probe", probed);
-    answer("the end of the observation", begin(observation::close));
+    answer("closing the observation", begin(observation::close));
   }
 
   @Test
@@ -91,7 +91,7 @@ abstract class CallbackChecks extends EndChecks {
     CompletableFuture<Candidacy> own = new CompletableFuture<>();
     Contender who = contender("closing itself", l -> own.get(30, TimeUnit.SECONDS).close());
     own.complete(campaign(client, who));
-    assertThat(answer("its candidacy", own.join().finished())).isPresent();
+    assertThat(answer("the candidacy", own.join().finished())).isPresent();
     assertThat(awaitEnd(who, 1).reason().clean()).isTrue();
   }
 
@@ -106,12 +106,12 @@ abstract class CallbackChecks extends EndChecks {
     Candidacy second = campaign(client, elsewhere("other"), other, config -> {});
     Leadership held = awaitLead(other, 1);
     CompletableFuture<Boolean> closing = begin(first::close);
-    until("its callback is stuck", stuck::isReached);
+    until("the callback is blocked", stuck::isReached);
     CompletableFuture<Boolean> closingOther = begin(second::close);
-    until("the other is told to stop", () -> held.stopSignal().cause().isPresent());
-    answer("the closing of the other", closingOther);
+    until("the other leader receives its stop signal", () -> held.stopSignal().cause().isPresent());
+    answer("closing the other candidacy", closingOther);
     stuck.open();
-    answer("the closing", closing);
+    answer("the call to close()", closing);
   }
 
   @Test
@@ -122,7 +122,7 @@ abstract class CallbackChecks extends EndChecks {
     Contender other = contender("other");
     Candidacy candidacy = campaign(client, elsewhere("other"), other, config -> {});
     awaitLead(other, 1);
-    answer("the closing of the other", begin(candidacy::close));
+    answer("closing the other candidacy", begin(candidacy::close));
     assertThat(awaitEnd(other, 1).reason().clean()).isTrue();
   }
 
@@ -160,7 +160,7 @@ abstract class CallbackChecks extends EndChecks {
           }
         };
     campaign(client, configOf("a"), task);
-    until("its end is stuck", stuck::isReached);
+    until("the ended() callback is blocked", stuck::isReached);
     lead(client, contender("next"));
   }
 
@@ -181,7 +181,7 @@ abstract class CallbackChecks extends EndChecks {
             });
     Candidacy candidacy = campaign(client("one"), who, config -> config.drainBound(SHORT_DRAIN));
     awaitLead(who, 1);
-    answer("the closing of work that overruns its bound", begin(candidacy::close));
+    answer("closing a candidacy whose work overruns its drain bound", begin(candidacy::close));
     giveTheChance(interrupted::isDone);
     stuck.open();
     assertThat(answer("the work", interrupted)).as("interrupted").isFalse();
@@ -211,7 +211,8 @@ abstract class CallbackChecks extends EndChecks {
     if (comesTrue(under().patience().dividedBy(2), through::isDone)) {
       CompletableFuture<Boolean> unused = through.whenComplete((done, t) -> tell(probed, t));
     } else {
-      probed.completeExceptionally(new AssertionError("another thread did not get through"));
+      probed.completeExceptionally(
+          new AssertionError("another thread was blocked during the callback"));
     }
   }
 

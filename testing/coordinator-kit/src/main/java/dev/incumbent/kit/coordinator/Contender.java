@@ -8,9 +8,9 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A candidate that writes down what happens to it.
+ * A candidate that records what happens to it.
  *
- * <p>Threads: called by the coordinator's threads, read by the check's.
+ * <p>Threads: called by the coordinator's threads, read by the check's thread.
  */
 final class Contender implements LeaderTask {
   /** What it does while it leads. */

@@ -22,7 +22,7 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.opentest4j.TestAbortedException;
 
 /**
- * The checks that every coordinator must pass: extend it, return the backend from {@link
+ * The conformance tests for a coordinator. Extend this class, return your backend from {@link
  * #backend()}, and run it with JUnit 5.
  *
  * <pre>
@@ -34,20 +34,22 @@ import org.opentest4j.TestAbortedException;
  * }
  * </pre>
  *
- * <p>Shows: S-1, S-2, S-4 … S-7, S-3, S-9 and S-10 where declared, C-1 … C-4, L-1 (with what {@code
- * ON_SUSPICION} may end, where the capabilities say so) and L-4, what candidates are promised
- * (priority, preference, health, tenure, metadata, lock delay) and what operators may do, as far as
- * the public port shows it. A check's name begins with the rule, or else the subject, that it is
- * about. The checks are final: what cannot be done to a backend is left out of its {@link
- * CoordinatorUnderTest}, and a check that needs it is reported as skipped.
+ * <p>The checks use only the public API. They cover S-1, S-2 and S-4 to S-7; S-3, S-9 and S-10
+ * where declared; C-1 to C-4; L-1 (including {@code ON_SUSPICION}, where the capabilities declare
+ * it) and L-4; the candidate options (priority, preference, health, tenure, metadata, lock delay);
+ * and operator actions. Each check's name starts with its rule or subject. Checks cannot be
+ * overridden. If the backend does not support a fault, omit it from the {@link
+ * CoordinatorUnderTest}, and the checks that need it are reported as skipped.
  *
- * <p>NOT shown: durability (S-8), clocks that drift (S-2's bound is arithmetic, which core's own
- * tests show), and the interleavings that only a simulation reaches.
+ * <p>Not covered: durability (S-8), clock drift (the bound in S-2 is arithmetic, which the core
+ * module's tests cover), and interleavings that only a simulation reaches.
  *
- * <p>Threads and time: nothing sleeps. What must happen is waited for within {@link
- * CoordinatorUnderTest#patience}; what must not gets 300 ms to happen. Only the checks that cut a
- * client off, or let a drain overrun, wait for the short lease, at most three of them. With {@link
- * SideBySide} they run side by side, but for those that need the backend alone.
+ * <p>Timing: the checks do not sleep. They wait up to {@link CoordinatorUnderTest#patience} for
+ * expected events, and watch for forbidden ones for 300 ms. Only checks that cut off a client or
+ * overrun a drain wait for the short lease to expire, at most three times.
+ *
+ * <p>Threads: with {@link SideBySide}, checks run concurrently unless they need the backend
+ * exclusively.
  */
 @ResourceLock(providers = BackendUse.class)
 public abstract class CoordinatorKit extends RevocationChecks {
@@ -76,10 +78,14 @@ public abstract class CoordinatorKit extends RevocationChecks {
     Candidacy candidacy = campaign(client, first);
     Writer former = Writer.of(awaitLead(first, 1));
     ask("a write of the leader", () -> put(client, former, "its own"));
-    answer("the closing", begin(candidacy::close));
-    assertThat(failure(put(client, former, "after its end"))).as("when nobody leads").isPresent();
+    answer("the call to close()", begin(candidacy::close));
+    assertThat(failure(put(client, former, "after its end")))
+        .as("a write while there is no leader")
+        .isPresent();
     lead(client, contender("second"));
-    assertThat(failure(put(client, former, "late"))).as("when another leads").isPresent();
+    assertThat(failure(put(client, former, "late")))
+        .as("a write while another candidate leads")
+        .isPresent();
     assertThat(stored(client).orElseThrow().value()).isEqualTo(Bytes.utf8("its own"));
   }
 
@@ -160,7 +166,7 @@ public abstract class CoordinatorKit extends RevocationChecks {
   private Coordinator clientWithValues() throws Exception {
     Coordinator client = client("one");
     if (!client.capabilities().keepsValues()) {
-      throw new TestAbortedException("not for a coordinator without a key-value storage");
+      throw new TestAbortedException("skipped for a coordinator without a key-value store");
     }
     return client;
   }

@@ -26,7 +26,7 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
-/** What the checks share: one election a check, clients, and the words that speak of them. */
+/** The fixture of the checks: one election per check, its clients, and helper methods. */
 abstract class CoordinatorScene extends KitWaits {
   /** So long that nothing in a check can have waited for its end. */
   private static final Duration LONG_LEASE = Duration.ofSeconds(30);
@@ -38,7 +38,7 @@ abstract class CoordinatorScene extends KitWaits {
 
   private CoordinatorUnderTest backend;
 
-  /** The backend, possibly one for all checks; called once a check. */
+  /** Returns the backend to test. Called once per check; all checks may share one backend. */
   protected abstract CoordinatorUnderTest backend() throws Exception;
 
   @BeforeEach
@@ -55,7 +55,7 @@ abstract class CoordinatorScene extends KitWaits {
     List<CompletableFuture<Boolean>> closing = new ArrayList<>();
     clients.forEach(client -> closing.add(begin(client::close)));
     for (CompletableFuture<Boolean> one : closing) {
-      answer("the closing of a client", one);
+      answer("closing a client", one);
     }
     backend.close();
   }
@@ -100,7 +100,7 @@ abstract class CoordinatorScene extends KitWaits {
   /** Closes it now, and not at the end. */
   final void close(Coordinator client) throws Exception {
     clients.remove(client);
-    answer("the closing of a client", begin(client::close));
+    answer("closing a client", begin(client::close));
   }
 
   final Step cut(Coordinator client) throws Exception {
@@ -207,18 +207,20 @@ abstract class CoordinatorScene extends KitWaits {
   }
 
   final Leadership awaitLead(Contender who, int times) {
-    until(who.name() + " leads for time " + times, () -> who.led().size() >= times);
+    until(who.name() + " has been elected " + times + " time(s)", () -> who.led().size() >= times);
     return who.led().get(times - 1);
   }
 
   final Contender.End awaitEnd(Contender who, int times) {
-    until(who.name() + " was told end " + times, () -> who.ends().size() >= times);
+    until(
+        who.name() + " has been notified of " + times + " end(s)",
+        () -> who.ends().size() >= times);
     return who.ends().get(times - 1);
   }
 
   /** Waits until it stands in the queue. */
   final void awaitQueued(Coordinator client, Contender who) {
-    until(who.name() + " waits", () -> isQueued(client, who));
+    until(who.name() + " is in the queue", () -> isQueued(client, who));
   }
 
   final boolean isQueued(Coordinator client, Contender who) {

@@ -7,39 +7,37 @@ import java.util.Optional;
 import java.util.function.LongSupplier;
 
 /**
- * A backend that holds elections, and how to reach it: what an adapter hands to the {@link
- * CoordinatorKit}. What cannot be done to the backend is left out, and the checks that need it are
- * skipped by name; nothing else can be left out.
+ * Describes a backend to the {@link CoordinatorKit}: how to connect to it, and which faults can be
+ * injected. Faults are optional, and checks that need a missing one are reported as skipped.
+ * Everything else is required.
  *
- * <p>Elections, candidates and keys that the kit names are new for each check, so that one backend
- * may serve them all.
+ * <p>The kit uses new election, candidate and key names in each check, so one backend can serve all
+ * checks.
  */
 public final class CoordinatorUnderTest {
-  /** Connects a client of its own, as another process would. */
+  /** Connects a new, independent client, as another process would. */
   @FunctionalInterface
   public interface Clients {
     Coordinator connect(ClientConfig config) throws Exception;
   }
 
-  /** Something done to the backend or to a client's way to it. */
+  /** An action on the backend or on a client's connection to it. */
   @FunctionalInterface
   public interface Step {
     void run() throws Exception;
   }
 
-  /**
-   * Cuts one client off: from now on nothing gets through in either direction, and nobody says so.
-   */
+  /** Cuts off one client: all traffic in both directions is dropped, without any error. */
   @FunctionalInterface
   public interface Cut {
-    /** Returns what mends it. */
+    /** Cuts off the client, and returns the action that reconnects it. */
     Step cut(Coordinator client) throws Exception;
   }
 
-  /** Takes the backend's quorum, or the backend, away from all clients. */
+  /** Makes the backend's quorum, or the whole backend, unavailable to all clients. */
   @FunctionalInterface
   public interface Loss {
-    /** Returns what brings it back. */
+    /** Starts the outage, and returns the action that ends it. */
     Step lose() throws Exception;
   }
 
@@ -61,58 +59,58 @@ public final class CoordinatorUnderTest {
   }
 
   /**
-   * What every coordinator has.
+   * Describes a backend with no optional faults.
    *
-   * @param lease a short time to live, for the checks that must wait until one is over: the shorter
-   *     the faster, and long enough for a loaded machine
+   * @param lease the TTL for checks that wait for a lease to expire. A shorter one makes them
+   *     faster, but it must be long enough for a loaded machine.
    */
   public static CoordinatorUnderTest of(Duration lease, Clients clients) {
     return new CoordinatorUnderTest(lease, clients);
   }
 
-  /** A client that {@link Clients} gave can be cut off. */
+  /** Sets how to cut off a client that {@link Clients} created. */
   public CoordinatorUnderTest cutBy(Cut value) {
     cut = Optional.of(value);
     return this;
   }
 
   /**
-   * A client that {@link Clients} gave can be made to look killed: its connections are closed by
-   * its side, as the operating system does, and nothing gets through from then on.
+   * Sets how to simulate the death of a client that {@link Clients} created: its connections are
+   * closed from its side, as the operating system would do, and all later traffic is dropped.
    */
   public CoordinatorUnderTest killedBy(Cut value) {
     kill = Optional.of(value);
     return this;
   }
 
-  /** The whole backend can be stopped and started again, with what it has stored. */
+  /** Sets how to restart the whole backend without losing its data. */
   public CoordinatorUnderTest restartedBy(Step value) {
     restart = Optional.of(value);
     return this;
   }
 
-  /** The backend can be kept from changing anything. */
+  /** Sets how to prevent the backend from making changes. */
   public CoordinatorUnderTest quorumLostBy(Loss value) {
     quorumLoss = Optional.of(value);
     return this;
   }
 
-  /** How long whatever must happen may take; 30 s unless said. */
+  /** Sets how long the checks wait for an expected event. Default: 30 s. */
   public CoordinatorUnderTest patience(Duration value) {
     patience = value;
     return this;
   }
 
   /**
-   * The monotonic clock of a backend whose time is not the machine's, as that of a simulation:
-   * leases, patience, and what must not happen for a while are counted on it.
+   * Sets the monotonic clock for a backend that does not run in real time, such as a simulation.
+   * Leases, timeouts and waits for forbidden events are measured on it.
    */
   public CoordinatorUnderTest timedBy(LongSupplier nanos) {
     clock = nanos;
     return this;
   }
 
-  /** Run after the check, whatever came of it. */
+  /** Sets a cleanup action that runs after each check, regardless of its result. */
   public CoordinatorUnderTest closedBy(Step value) {
     close = value;
     return this;

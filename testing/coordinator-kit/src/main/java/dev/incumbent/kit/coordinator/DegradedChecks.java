@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** S-10: what goes on without a quorum, and what is told of it. */
+/** S-10: behaviour without a quorum, and how it is reported. */
 abstract class DegradedChecks extends InheritanceChecks {
   @Test
   @BackendUse.Alone
@@ -34,13 +34,13 @@ abstract class DegradedChecks extends InheritanceChecks {
     try {
       campaign(other, late);
       giveTheChance(() -> !late.led().isEmpty());
-      assertThat(late.led()).as("who was granted an election without a quorum").isEmpty();
+      assertThat(late.led()).as("leaderships granted without a quorum").isEmpty();
       assertThatThrownBy(
               () ->
                   askOnce(
                       "a revocation",
                       () -> client.elections().revoke(held.election(), held.token())))
-          .as("the answer to a change without a quorum")
+          .as("the result of a change without a quorum")
           .isInstanceOf(IncumbentException.class);
     } finally {
       regain.run();
@@ -54,7 +54,7 @@ abstract class DegradedChecks extends InheritanceChecks {
     Leadership held = lead(hastyClient("one"), contender("first"));
     Step regain = loss.lose();
     try {
-      until("no time is left", () -> held.remaining().isZero());
+      until("the lease has expired", () -> held.remaining().isZero());
     } finally {
       regain.run();
     }
@@ -65,22 +65,26 @@ abstract class DegradedChecks extends InheritanceChecks {
   public final void s10_healthTellsWhetherAnythingCanChange() throws Exception {
     Loss loss = requiredLoss();
     Coordinator client = client("one");
-    until("it is available", () -> client.health().state() == State.AVAILABLE);
+    until("the coordinator is available", () -> client.health().state() == State.AVAILABLE);
     List<State> told = new CopyOnWriteArrayList<>();
     client.observeHealth(health -> told.add(health.state()));
-    until("that is told at once", () -> !told.isEmpty());
+    until("the health observer is notified of the initial state", () -> !told.isEmpty());
     Step regain = loss.lose();
     try {
-      until("it is not", () -> client.health().state() != State.AVAILABLE);
+      until("the coordinator is unavailable", () -> client.health().state() != State.AVAILABLE);
       CoordinatorHealth health = client.health();
       assertThat(health.state()).isIn(State.DEGRADED, State.UNREACHABLE);
       assertThat(health.why()).isNotEmpty();
-      until("that is told", () -> told.get(told.size() - 1) != State.AVAILABLE);
+      until(
+          "the health observer is notified of the change",
+          () -> told.get(told.size() - 1) != State.AVAILABLE);
     } finally {
       regain.run();
     }
-    until("it is available again", () -> client.health().state() == State.AVAILABLE);
-    until("that is told, too", () -> told.get(told.size() - 1) == State.AVAILABLE);
+    until("the coordinator is available again", () -> client.health().state() == State.AVAILABLE);
+    until(
+        "the health observer is notified of the recovery",
+        () -> told.get(told.size() - 1) == State.AVAILABLE);
   }
 
   @Test
@@ -95,7 +99,9 @@ abstract class DegradedChecks extends InheritanceChecks {
           .isInstanceOf(IncumbentException.class);
       assertThat(read(client, Freshness.STALE).linearizable()).isFalse();
     } catch (IncumbentException e) {
-      assertThat(e.code().surelyNotApplied()).as("no node is reached").isTrue();
+      assertThat(e.code().surelyNotApplied())
+          .as("the failure means that nothing was applied")
+          .isTrue();
     } finally {
       regain.run();
     }
@@ -106,14 +112,16 @@ abstract class DegradedChecks extends InheritanceChecks {
     Coordinator client = client("one");
     List<State> told = new CopyOnWriteArrayList<>();
     client.observeHealth(health -> told.add(health.state()));
-    until("it is told at once", () -> !told.isEmpty());
+    until("the health observer is notified of the initial state", () -> !told.isEmpty());
     close(client);
     assertThat(client.health().state()).isEqualTo(State.CLOSED);
-    until("that is told", () -> told.get(told.size() - 1) == State.CLOSED);
+    until(
+        "the health observer is notified of the change",
+        () -> told.get(told.size() - 1) == State.CLOSED);
   }
 
   private Loss requiredLoss() {
-    return required(under().quorumLoss(), "whose backend cannot be kept from changing");
+    return required(under().quorumLoss(), "whose backend cannot lose its quorum");
   }
 
   private Read<Optional<Listed>> read(Coordinator client, Freshness freshness) {

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** S-5 and L-4: how a leadership ends in good order, and what happens if it does not. */
+/** S-5 and L-4: orderly ends of a leadership, and what happens when the work overruns. */
 abstract class DrainChecks extends PromotionChecks {
   private static final Duration SHORT_DRAIN = Duration.ofMillis(200);
 
@@ -29,12 +29,12 @@ abstract class DrainChecks extends PromotionChecks {
     Coordinator other = client("two");
     queueUp(other, next);
     CompletableFuture<Boolean> closing = begin(candidacy::close);
-    until("it is told to stop", () -> held.stopSignal().cause().isPresent());
+    until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
     giveTheChance(() -> !next.led().isEmpty() || closing.isDone());
-    assertThat(next.led()).as("who led before the work had returned").isEmpty();
-    assertThat(closing).as("the closing before the work had returned").isNotDone();
+    assertThat(next.led()).as("leaderships that started before the work had returned").isEmpty();
+    assertThat(closing).as("close() before the work had returned").isNotDone();
     stuck.open();
-    answer("the closing", closing);
+    answer("the call to close()", closing);
     awaitLead(next, 1);
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.CLOSING);
     assertThat(awaitEnd(first, 1).reason().clean()).isTrue();
@@ -46,17 +46,17 @@ abstract class DrainChecks extends PromotionChecks {
     CompletableFuture<Leadership> begun = new CompletableFuture<>();
     CompletableFuture<EndReason> ended = new CompletableFuture<>();
     Candidacy candidacy = campaign(client("one"), configOf("first"), staged(begun, work, ended));
-    Leadership held = answer("the beginning of the work", begun);
+    Leadership held = answer("the start of the work", begun);
     Contender next = contender("next");
     queueUp(client("two"), next);
     CompletableFuture<Boolean> closing = begin(candidacy::close);
-    until("it is told to stop", () -> held.stopSignal().cause().isPresent());
+    until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
     giveTheChance(() -> !next.led().isEmpty() || closing.isDone() || ended.isDone());
-    assertThat(next.led()).as("who led before the stage had completed").isEmpty();
-    assertThat(closing).as("the closing before the stage had completed").isNotDone();
+    assertThat(next.led()).as("leaderships that started before the stage had completed").isEmpty();
+    assertThat(closing).as("close() before the stage had completed").isNotDone();
     assertThat(ended).as("the end before the stage had completed").isNotDone();
     work.complete(null);
-    answer("the closing", closing);
+    answer("the call to close()", closing);
     awaitLead(next, 1);
     assertThat(answer("the end", ended).clean()).isTrue();
   }
@@ -93,10 +93,10 @@ abstract class DrainChecks extends PromotionChecks {
     CompletableFuture<Boolean> closing = begin(candidacy::close);
     until("the work has returned", () -> !first.returned().isEmpty());
     giveTheChance(() -> !next.led().isEmpty());
-    assertThat(next.led()).as("who led before the call had returned").isEmpty();
+    assertThat(next.led()).as("leaderships that started before the call had returned").isEmpty();
     stuck.open();
     answer("the call", call);
-    answer("the closing", closing);
+    answer("the call to close()", closing);
     awaitLead(next, 1);
   }
 
@@ -119,13 +119,13 @@ abstract class DrainChecks extends PromotionChecks {
     Coordinator other = client("two");
     queueUp(other, next);
     long closed = now();
-    answer("the closing of work that overruns its bound", begin(candidacy::close));
+    answer("closing a candidacy whose work overruns its drain bound", begin(candidacy::close));
     awaitLead(next, 1);
     assertThat(since(closed))
-        .as("the lease of the abandoned leadership ran out first")
+        .as("the time until the successor led, which must cover the abandoned lease")
         .isGreaterThanOrEqualTo(under().lease().minus(under().lease().dividedBy(5)));
     assertThat(held.remaining()).isZero();
-    assertThat(first.ends()).as("ends told before the work returned").isEmpty();
+    assertThat(first.ends()).as("ends reported before the work returned").isEmpty();
     stuck.open();
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.ABANDONED);
   }
@@ -144,10 +144,10 @@ abstract class DrainChecks extends PromotionChecks {
     campaign(client, who);
     Leadership held = awaitLead(who, 1);
     Step mend = cut(client);
-    until("it is lost", () -> held.remaining().isZero());
+    until("the leadership is lost", () -> held.remaining().isZero());
     mend(mend);
     giveTheChance(() -> who.led().size() > 1);
-    assertThat(who.led()).as("leaderships while the first's work had not returned").hasSize(1);
+    assertThat(who.led()).as("leaderships before the first one's work had returned").hasSize(1);
     stuck.open();
     assertThat(awaitLead(who, 2).token()).isGreaterThan(held.token());
     assertThat(awaitEnd(who, 1).reason().clean()).isFalse();
@@ -180,7 +180,7 @@ abstract class DrainChecks extends PromotionChecks {
     FencingToken old = first.led().get(0).token();
     CompletableFuture<Void> revoking =
         call("a revocation", () -> client.elections().revoke(election(), old));
-    until("it is answered", revoking::isDone);
+    until("the revocation completes", revoking::isDone);
     giveTheChance(() -> held.stopSignal().cause().isPresent());
     assertThat(held.stopSignal().cause()).as("the current leader's stop signal").isEmpty();
     held.requireValid();
@@ -206,7 +206,9 @@ abstract class DrainChecks extends PromotionChecks {
     assertThat(since(from)).isLessThan(left.dividedBy(2));
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.HANDOVER);
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.HANDED_OVER);
-    assertThat(earlier.led()).as("who was not named").isEmpty();
+    assertThat(earlier.led())
+        .as("leaderships of the candidate that was not the named successor")
+        .isEmpty();
   }
 
   @Test
@@ -221,7 +223,7 @@ abstract class DrainChecks extends PromotionChecks {
     Contender named = contender("named");
     Candidacy leaving = queueUp(other, named);
     CompletionStage<Void> handOver = call("a hand-over", () -> candidacy.handOver(named.name()));
-    until("it is told to stop", () -> held.stopSignal().cause().isPresent());
+    until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
     answer("leaving the queue", begin(leaving::close));
     stuck.open();
     answer("the hand-over", handOver);
@@ -247,8 +249,8 @@ abstract class DrainChecks extends PromotionChecks {
 
   /** The work of {@code held} does not return although it is told to stop. */
   final void assertNobodyLeadsBeforeItReturns(Leadership held, Contender next) {
-    until("it is told to stop", () -> held.stopSignal().cause().isPresent());
+    until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
     giveTheChance(() -> !next.led().isEmpty());
-    assertThat(next.led()).as("who led before the work had returned").isEmpty();
+    assertThat(next.led()).as("leaderships that started before the work had returned").isEmpty();
   }
 }

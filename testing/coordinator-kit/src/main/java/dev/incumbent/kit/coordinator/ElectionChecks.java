@@ -23,7 +23,7 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** How candidates queue, what others see of it, and what is refused. */
+/** Queueing of candidates, its visibility to others, and rejected requests. */
 abstract class ElectionChecks extends CallbackChecks {
   @Test
   public final void queue_grantsTheHigherPriorityFirst() throws Exception {
@@ -36,7 +36,7 @@ abstract class ElectionChecks extends CallbackChecks {
     Contender high = contender("high");
     campaign(other, high, config -> config.priority(5));
     awaitQueued(other, high);
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     awaitLead(high, 1);
     assertThat(low.led()).isEmpty();
   }
@@ -50,10 +50,10 @@ abstract class ElectionChecks extends CallbackChecks {
     Contender late = contender("late");
     assertThat(
             answer(
-                "its candidacy",
+                "the candidacy",
                 campaign(client("two"), late, config -> config.onlyIfVacant()).finished()))
         .isEmpty();
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     Contender inTime = contender("in time");
     campaign(client, inTime, config -> config.onlyIfVacant());
     awaitLead(inTime, 1);
@@ -84,14 +84,14 @@ abstract class ElectionChecks extends CallbackChecks {
     Coordinator client = client("two");
     Journalist journalist = new Journalist();
     Observation observation = client.elections().observe(List.of(decomposed), journalist);
-    until("it saw what was there before", () -> !journalist.resyncs().isEmpty());
+    until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
     Contender second = contender("second");
     campaign(client, composed, second, config -> {});
     until("the second waits for the first", () -> waiting(client, decomposed) == 1);
     ask("a revocation", () -> client.elections().revoke(decomposed, held.token()));
     Leadership next = awaitLead(second, 1);
     assertThat(next.election()).isEqualTo(composed);
-    until("an observer saw it", () -> journalist.saw(Kind.PROMOTED, next.token()));
+    until("the observer has received the event", () -> journalist.saw(Kind.PROMOTED, next.token()));
     observation.close();
   }
 
@@ -111,9 +111,9 @@ abstract class ElectionChecks extends CallbackChecks {
     Contender leaving = contender("leaving");
     Candidacy waiting = queueUp(other, leaving);
     answer("leaving the queue", begin(waiting::close));
-    assertThat(answer("its candidacy", waiting.finished())).isEmpty();
+    assertThat(answer("the candidacy", waiting.finished())).isEmpty();
     assertThat(view(other).orElseThrow().queue()).isEmpty();
-    answer("the closing", begin(leading::close));
+    answer("the call to close()", begin(leading::close));
     giveTheChance(() -> !leaving.led().isEmpty());
     assertThat(leaving.led()).isEmpty();
   }
@@ -137,11 +137,13 @@ abstract class ElectionChecks extends CallbackChecks {
     Journalist journalist = new Journalist();
     Coordinator client = client("one");
     Observation observation = client.elections().observe(List.of(election()), journalist);
-    until("it saw what was there before", () -> !journalist.resyncs().isEmpty());
+    until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
     Contender first = contender("first", Contender.NONE);
     answer("a candidacy", campaign(client("two"), first).finished());
     Leadership second = lead(client("three"), contender("second"));
-    until("it saw the second promoted", () -> journalist.saw(Kind.PROMOTED, second.token()));
+    until(
+        "the observer has received the second promotion",
+        () -> journalist.saw(Kind.PROMOTED, second.token()));
     FencingToken token = first.led().get(0).token();
     assertThat(journalist.kindsOf(token)).containsExactly(Kind.GRANTED, Kind.PROMOTED, Kind.ENDED);
     assertThat(journalist.positions()).doesNotHaveDuplicates().isSorted();

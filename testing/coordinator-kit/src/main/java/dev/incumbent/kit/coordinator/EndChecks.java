@@ -16,12 +16,12 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** C-1: every leadership that began is told its end once, and the history has it once. */
+/** C-1: every started leadership is notified of its end once, and appears once in the history. */
 abstract class EndChecks extends DrainChecks {
   @Test
   public final void c1_oneEndWhenTheWorkReturns() throws Exception {
     Contender who = contender("a", Contender.NONE);
-    assertThat(answer("its candidacy", campaign(client("one"), who).finished()))
+    assertThat(answer("the candidacy", campaign(client("one"), who).finished()))
         .contains(EndReason.RESIGNED);
     assertOneEnd(who);
   }
@@ -35,7 +35,7 @@ abstract class EndChecks extends DrainChecks {
               throw new IllegalArgumentException("the work's own");
             });
     Candidacy candidacy = campaign(client("one"), who);
-    assertThatThrownBy(() -> answer("its candidacy", candidacy.finished()))
+    assertThatThrownBy(() -> answer("the candidacy", candidacy.finished()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("the work's own");
     assertOneEnd(who);
@@ -46,9 +46,9 @@ abstract class EndChecks extends DrainChecks {
     Contender who = contender("a");
     Candidacy candidacy = campaign(client("one"), who);
     awaitLead(who, 1);
-    answer("the closing", begin(candidacy::close));
-    answer("the closing again", begin(candidacy::close));
-    assertThat(answer("its candidacy", candidacy.finished())).isPresent();
+    answer("the call to close()", begin(candidacy::close));
+    answer("the second call to close()", begin(candidacy::close));
+    assertThat(answer("the candidacy", candidacy.finished())).isPresent();
     assertOneEnd(who);
   }
 
@@ -59,7 +59,7 @@ abstract class EndChecks extends DrainChecks {
     Candidacy candidacy = campaign(client, who);
     awaitLead(who, 1);
     close(client);
-    assertThat(answer("its candidacy", candidacy.finished())).isPresent();
+    assertThat(answer("the candidacy", candidacy.finished())).isPresent();
     assertOneEnd(who);
   }
 
@@ -91,8 +91,8 @@ abstract class EndChecks extends DrainChecks {
     Coordinator client = client("one");
     Contender next = contender("next");
     Candidacy candidacy = campaign(client, configOf("next"), task);
-    assertThat(answer("its candidacy", candidacy.finished())).contains(EndReason.RESIGNED);
-    until("it was told", () -> !ends.isEmpty());
+    assertThat(answer("the candidacy", candidacy.finished())).contains(EndReason.RESIGNED);
+    until("the ended() callback was called", () -> !ends.isEmpty());
     lead(client, next);
     giveTheChance(() -> ends.size() > 1);
     assertThat(ends).containsExactly(EndReason.RESIGNED);
@@ -125,7 +125,7 @@ abstract class EndChecks extends DrainChecks {
     Contender second = contender("second");
     Candidacy candidacy = campaign(client, second);
     awaitLead(second, 1);
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     lead(client, contender("third"));
     List<FencingToken> ended =
         view(client).orElseThrow().history().stream().map(ElectionView.Past::token).toList();

@@ -38,13 +38,13 @@ abstract class FitnessChecks extends JeopardyChecks {
     Coordinator client = client("one");
     campaign(client, who, config -> config.health(checked(() -> require(healthy), 3)));
     giveTheChance(() -> !who.led().isEmpty());
-    assertThat(who.led()).as("leaderships of one that is unhealthy").isEmpty();
+    assertThat(who.led()).as("leaderships of an unhealthy candidate").isEmpty();
     Contender other = contender("healthy");
     lead(client("two"), other);
     healthy.set(true);
     awaitQueued(client, who);
     healthy.set(false);
-    until("it has left the queue", () -> !isQueued(client, who));
+    until("the candidate has left the queue", () -> !isQueued(client, who));
     assertThat(who.led()).isEmpty();
   }
 
@@ -62,7 +62,7 @@ abstract class FitnessChecks extends JeopardyChecks {
     campaign(hastyClient("one"), who, config -> config.health(checked(check, 100)));
     Leadership held = awaitLead(who, 1);
     hangs.set(true);
-    until("the check hangs", stuck::isReached);
+    until("the health check hangs", stuck::isReached);
     long from = now();
     Duration two = under().lease().multipliedBy(2);
     until("two leases have passed", () -> since(from).compareTo(two) > 0);

@@ -27,9 +27,9 @@ abstract class HandOverChecks extends FitnessChecks {
     queueUp(client("two"), named);
     long from = now();
     CompletionStage<Void> handOver =
-        call("a schedule", () -> candidacy.handOverAfter(SOON, named.name()));
-    until("it is told to stop", () -> held.stopSignal().cause().isPresent());
-    assertThat(since(from)).as("the time until it was told to").isGreaterThanOrEqualTo(SOON);
+        call("a scheduled hand-over", () -> candidacy.handOverAfter(SOON, named.name()));
+    until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
+    assertThat(since(from)).as("the time until the stop signal").isGreaterThanOrEqualTo(SOON);
     answer("the hand-over", handOver);
     awaitLead(named, 1);
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.HANDED_OVER);
@@ -45,7 +45,7 @@ abstract class HandOverChecks extends FitnessChecks {
     Coordinator other = client("two");
     queueUp(other, named);
     CompletionStage<Void> handOver =
-        call("a schedule", () -> candidacy.handOverAfter(FAR, named.name()));
+        call("a scheduled hand-over", () -> candidacy.handOverAfter(FAR, named.name()));
     ask("a revocation", () -> other.elections().revoke(election(), held.token()));
     awaitLead(named, 1);
     assertThatThrownBy(() -> answer("the hand-over", handOver))
@@ -59,7 +59,11 @@ abstract class HandOverChecks extends FitnessChecks {
     Contender waiting = contender("waiting");
     Coordinator other = client("two");
     Candidacy candidacy = queueUp(other, waiting);
-    assertThatThrownBy(() -> ask("a hand-over of nothing", () -> candidacy.handOver(first.name())))
+    assertThatThrownBy(
+            () ->
+                ask(
+                    "a hand-over by a candidate that does not lead",
+                    () -> candidacy.handOver(first.name())))
         .isInstanceOf(IncumbentException.class);
     assertThat(isQueued(other, waiting)).isTrue();
     assertThat(held.stopSignal().cause()).isEmpty();
@@ -89,7 +93,7 @@ abstract class HandOverChecks extends FitnessChecks {
     awaitLead(first, 1);
     Contender next = contender("next");
     queueUp(client("two"), next);
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     awaitLead(next, 1);
   }
 }

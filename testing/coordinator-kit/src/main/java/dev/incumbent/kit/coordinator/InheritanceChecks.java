@@ -9,9 +9,7 @@ import dev.incumbent.fencing.FencingStep;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/**
- * S-4 and S-1: what a leader does about the leaders before it, and a coordinator that went back.
- */
+/** S-4 and S-1: fencing of predecessors, and a coordinator that was rolled back. */
 abstract class InheritanceChecks extends OperatorChecks {
   private static final long FAR_ABOVE = 1_000_000;
 
@@ -67,7 +65,7 @@ abstract class InheritanceChecks extends OperatorChecks {
     WorkGate stuck = gate();
     Leadership crashed = lead(crashing, contender("crashed", l -> stuck.passStubbornly()));
     Coordinator other = client("next");
-    until("its promotion is known", () -> isPromoted(other, crashed));
+    until("the promotion is recorded", () -> isPromoted(other, crashed));
     queueUp(other, next, config -> config.fencePredecessors(step));
     cut(crashing);
     awaitLead(next, 1);

@@ -9,22 +9,24 @@ import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.Test;
 
-/** What a leadership is told while the coordinator does not answer, and what waits for that. */
+/** Jeopardy notifications while the coordinator is unresponsive, and what waits for them. */
 abstract class JeopardyChecks extends ElectionChecks {
   @Test
   public final void s7_tellsJeopardyAndTakesItBack() throws Exception {
     Coordinator client = patientClient("cut off");
     Contender who = contender("cut off");
     Leadership held = lead(client, who);
-    until("it is safe at first", () -> !held.inJeopardy());
+    until("the leadership starts out of jeopardy", () -> !held.inJeopardy());
     Step mend = cut(client);
-    until("its jeopardy can be read", held::inJeopardy);
-    until("it is told of it", () -> who.words().contains(Contender.Word.JEOPARDY));
-    assertThat(held.stopSignal().cause()).as("the stop signal of one in jeopardy").isEmpty();
+    until("inJeopardy() returns true", held::inJeopardy);
+    until("onJeopardy() is called", () -> who.words().contains(Contender.Word.JEOPARDY));
+    assertThat(held.stopSignal().cause())
+        .as("the stop signal of a leadership in jeopardy")
+        .isEmpty();
     held.requireValid();
     mend(mend);
-    until("it is told that it is safe", () -> who.words().contains(Contender.Word.SAFE));
-    until("it is safe", () -> !held.inJeopardy());
+    until("onSafe() is called", () -> who.words().contains(Contender.Word.SAFE));
+    until("inJeopardy() returns false", () -> !held.inJeopardy());
     held.requireValid();
     assertThat(who.words()).startsWith(Contender.Word.JEOPARDY, Contender.Word.SAFE);
   }
@@ -39,14 +41,14 @@ abstract class JeopardyChecks extends ElectionChecks {
     Contender next = contender("next");
     queueUp(client("two"), next);
     Step mend = cut(client);
-    until("it is told of its jeopardy", quiescing::isReached);
+    until("onJeopardy() is called", quiescing::isReached);
     mend(mend);
-    until("it is safe again", () -> !held.inJeopardy());
+    until("the leadership is out of jeopardy again", () -> !held.inJeopardy());
     CompletableFuture<Boolean> closing = begin(candidacy::close);
     until("the work has returned", () -> !first.returned().isEmpty());
     assertNobodyLeadsBeforeItReturns(held, next);
     quiescing.open();
-    answer("the closing", closing);
+    answer("the call to close()", closing);
     awaitLead(next, 1);
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** An observer that writes down what it is told. */
+/** An observer that records its events. */
 final class Journalist implements ElectionObserver {
   private final List<ElectionEvent.Position> resyncs = new CopyOnWriteArrayList<>();
   private final List<ElectionEvent> events = new CopyOnWriteArrayList<>();

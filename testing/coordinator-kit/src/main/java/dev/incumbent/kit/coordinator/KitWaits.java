@@ -35,7 +35,8 @@ abstract class KitWaits {
 
   final void until(String what, BooleanSupplier condition) {
     if (!comesTrue(under().patience(), condition)) {
-      throw new AssertionError("in " + under().patience() + " not so: " + what + "; " + journal);
+      throw new AssertionError(
+          "condition not met within " + under().patience() + ": " + what + "; " + journal);
     }
   }
 
@@ -97,6 +98,7 @@ abstract class KitWaits {
 
   /** Skips the check, by name, for a backend to which that cannot be done. */
   static <T> T required(Optional<T> ability, String without) {
-    return ability.orElseThrow(() -> new TestAbortedException("not for a coordinator " + without));
+    return ability.orElseThrow(
+        () -> new TestAbortedException("skipped for a coordinator " + without));
   }
 }

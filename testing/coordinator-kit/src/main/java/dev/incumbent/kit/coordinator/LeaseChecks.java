@@ -36,8 +36,10 @@ abstract class LeaseChecks extends TokenChecks {
               l.stopSignal().await();
             }));
     cut(crashing);
-    until("the next leads", () -> !oldWasValid.isEmpty());
-    assertThat(oldWasValid).as("the old leadership was valid then").containsExactly(false);
+    until("the successor leads", () -> !oldWasValid.isEmpty());
+    assertThat(oldWasValid)
+        .as("whether the old leadership was valid when its successor started")
+        .containsExactly(false);
   }
 
   @Test
@@ -60,7 +62,7 @@ abstract class LeaseChecks extends TokenChecks {
     for (Candidacy candidacy : all) {
       answer("a racing candidacy", candidacy.finished());
     }
-    assertThat(most.get()).as("how many worked at once").isEqualTo(1);
+    assertThat(most.get()).as("the number of concurrent leaders").isEqualTo(1);
   }
 
   @Test
@@ -70,7 +72,7 @@ abstract class LeaseChecks extends TokenChecks {
     Leadership held = lead(client, contender("stuck", l -> stuck.passStubbornly()));
     held.requireValid();
     Step mend = cut(client);
-    until("no time is left", () -> held.remaining().isZero());
+    until("the lease has expired", () -> held.remaining().isZero());
     assertLost(held);
     mend(mend);
     giveTheChance(() -> !held.remaining().isZero());
@@ -84,7 +86,7 @@ abstract class LeaseChecks extends TokenChecks {
     campaign(client, told);
     Leadership held = awaitLead(told, 1);
     cut(client);
-    until("the work was told, and returned", () -> !told.returned().isEmpty());
+    until("the work has received its stop signal and returned", () -> !told.returned().isEmpty());
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.LOST);
     assertThat(held.remaining()).isZero();
   }
@@ -137,12 +139,12 @@ abstract class LeaseChecks extends TokenChecks {
     assertThat(view(operator)).isPresent();
     cut(crashing);
     ask("a revocation", () -> operator.elections().revoke(election(), held.token()));
-    until("it is vacant", () -> view(operator).flatMap(ElectionView::holder).isEmpty());
+    until("the election is vacant", () -> view(operator).flatMap(ElectionView::holder).isEmpty());
   }
 
   private static void assertLost(Leadership held) {
-    assertThat(held.remaining()).as("the time left to a lost leadership").isZero();
-    assertThat(held.inJeopardy()).as("jeopardy of what is lost").isFalse();
+    assertThat(held.remaining()).as("the remaining time of a lost leadership").isZero();
+    assertThat(held.inJeopardy()).as("inJeopardy() of a lost leadership").isFalse();
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.LOST);
     assertThatThrownBy(held::requireValid).isInstanceOf(LeadershipLostException.class);
     assertThatThrownBy(() -> held.call(() -> "done")).isInstanceOf(LeadershipLostException.class);

@@ -17,7 +17,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
-/** What operators may do to an election; skipped for a coordinator that takes no act of theirs. */
+/** Operator actions on an election; skipped for a coordinator that does not support them. */
 abstract class OperatorChecks extends ShowChecks {
   private static final long FAR_ABOVE = 1_000_000;
 
@@ -33,10 +33,10 @@ abstract class OperatorChecks extends ShowChecks {
     assertThat(view(operator).orElseThrow().conditions().paused()).isTrue();
     assertThatThrownBy(() -> ask("a hand-over", () -> candidacy.handOver(next.name())))
         .isInstanceOf(IncumbentException.class);
-    assertThat(held.stopSignal().cause()).as("the stop signal of who leads").isEmpty();
-    answer("the closing", begin(candidacy::close));
+    assertThat(held.stopSignal().cause()).as("the leader's stop signal").isEmpty();
+    answer("the call to close()", begin(candidacy::close));
     giveTheChance(() -> !next.led().isEmpty());
-    assertThat(next.led()).as("who was granted a paused election").isEmpty();
+    assertThat(next.led()).as("leaderships granted in a paused election").isEmpty();
     operate(operator, new OperatorAct.Resume());
     awaitLead(next, 1);
   }
@@ -69,7 +69,7 @@ abstract class OperatorChecks extends ShowChecks {
     held.requireValid();
     Contender next = contender("next");
     queueUp(operator, next);
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     assertThat(awaitLead(next, 1).token().value()).as("the next token").isGreaterThan(above);
   }
 
@@ -87,7 +87,7 @@ abstract class OperatorChecks extends ShowChecks {
         .isInstanceOf(RejectedException.class);
     Contender next = contender("next");
     queueUp(operator, next);
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     assertThat(awaitLead(next, 1).token().value())
         .as("the next token")
         .isLessThanOrEqualTo(FencingToken.highestFloor(held + 1));
@@ -132,13 +132,13 @@ abstract class OperatorChecks extends ShowChecks {
     Candidacy candidacy = campaign(client("one"), first);
     long last = awaitLead(first, 1).token().value();
     assertThatThrownBy(() -> remove(operator))
-        .as("the removal of an election that is led")
+        .as("the removal of an election that has a leader")
         .isInstanceOf(RejectedException.class);
-    answer("the closing", begin(candidacy::close));
+    answer("the call to close()", begin(candidacy::close));
     try {
       remove(operator);
     } catch (RejectedException e) {
-      throw new TestAbortedException("not for a coordinator that keeps all its elections", e);
+      throw new TestAbortedException("skipped for a coordinator that cannot remove elections", e);
     }
     assertThat(view(operator)).as("a removed election").isEmpty();
     Contender next = contender("next");
@@ -154,9 +154,10 @@ abstract class OperatorChecks extends ShowChecks {
 
   final void operate(Coordinator operator, OperatorAct act) {
     try {
-      ask("an operator's act", () -> operator.elections().operate(election(), act));
+      ask("an operator action", () -> operator.elections().operate(election(), act));
     } catch (RejectedException e) {
-      throw new TestAbortedException("not for a coordinator that takes no operators' acts", e);
+      throw new TestAbortedException(
+          "skipped for a coordinator that does not support operator actions", e);
     }
   }
 
@@ -169,11 +170,13 @@ abstract class OperatorChecks extends ShowChecks {
     campaign(
         crashing, crashed, config -> config.fencedBy(fence).revocation(Revocation.AFTER_LEASE));
     Leadership old = awaitLead(crashed, 1);
-    until("its promotion is known", () -> isPromoted(other, old));
+    until("the promotion is recorded", () -> isPromoted(other, old));
     queueUp(other, unfenced);
     cut(crashing);
     until("a promotion failed", () -> hasEnded(other, unfenced, EndReason.PROMOTION_FAILED));
-    assertThat(unfenced.led()).as("leaderships past an unclaimed fence").isEmpty();
+    assertThat(unfenced.led())
+        .as("leaderships that started without claiming a predecessor's fence")
+        .isEmpty();
     return old;
   }
 }

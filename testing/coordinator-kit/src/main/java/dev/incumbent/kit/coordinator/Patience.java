@@ -14,12 +14,12 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * Waits for conditions and answers, for a bounded time.
+ * Waits for conditions and results, with a timeout.
  *
- * <p>Time alone bounds nothing on a machine that is too busy to use it: the waiting thread must
- * have had its turns, too, before it gives up.
+ * <p>On an overloaded machine, elapsed time alone proves nothing, so a wait times out only after
+ * the waiting thread has also been scheduled often enough.
  *
- * <p>Threads: waits on the calling one, which may be unparked to look at once.
+ * <p>Threads: waits on the calling thread. Unpark that thread to make it check immediately.
  */
 public final class Patience {
   private static final long FIRST_LOOK_NANOS = 1_000_000;
@@ -33,22 +33,22 @@ public final class Patience {
   private final Duration within;
   private final LongSupplier clock;
 
-  /** On the machine's monotonic clock. */
+  /** Creates a timeout on the system's monotonic clock. */
   public Patience(Duration within) {
     this(within, System::nanoTime);
   }
 
   /**
-   * On another one.
+   * Creates a timeout on the given clock.
    *
-   * @param clock monotonic, in nanoseconds
+   * @param clock a monotonic clock, in nanoseconds
    */
   public Patience(Duration within, LongSupplier clock) {
     this.within = within;
     this.clock = clock;
   }
 
-  /** Whether it comes true in that time, or before the clock stands still. */
+  /** Returns whether the condition becomes true before the timeout expires or the clock stalls. */
   public boolean sees(BooleanSupplier condition) {
     long end = clock.getAsLong() + within.toNanos();
     long turns = within.toNanos() / (2 * LOOK_EVERY_NANOS);
@@ -68,16 +68,16 @@ public final class Patience {
   }
 
   /**
-   * Waits for it; rethrows what it failed with, unchecked.
+   * Waits for the stage and returns its result, or rethrows its failure as an unchecked exception.
    *
-   * @throws AssertionError if it did not end in that time
+   * @throws AssertionError if the stage does not complete in time
    */
   public <T> T answer(String what, CompletionStage<T> stage) {
     CompletableFuture<T> answer = stage.toCompletableFuture();
     Thread waiting = Thread.currentThread();
     CompletableFuture<T> wakes = answer.whenComplete((value, t) -> LockSupport.unpark(waiting));
     if (!sees(wakes::isDone)) {
-      throw new AssertionError(what + " did not end in " + within);
+      throw new AssertionError(what + " did not complete within " + within);
     }
     try {
       return answer.join();
@@ -89,7 +89,7 @@ public final class Patience {
     }
   }
 
-  /** Calls on a thread of its own, which nothing waits for if it does not return. */
+  /** Starts the call on a separate thread, which is abandoned if the call never returns. */
   public static <T> CompletableFuture<T> begin(Callable<? extends T> call) {
     CompletableFuture<T> done = new CompletableFuture<>();
     CALLS.execute(

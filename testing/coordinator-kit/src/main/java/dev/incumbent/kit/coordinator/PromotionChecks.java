@@ -80,12 +80,14 @@ abstract class PromotionChecks extends LeaseChecks {
         crashing, crashed, config -> config.fencedBy(fence).revocation(Revocation.AFTER_LEASE));
     Leadership old = awaitLead(crashed, 1);
     Coordinator other = client("other");
-    until("its promotion is known", () -> isPromoted(other, old));
+    until("the promotion is recorded", () -> isPromoted(other, old));
     Contender unfenced = contender("unfenced");
     queueUp(other, unfenced);
     cut(crashing);
     until("a promotion failed", () -> hasEnded(other, unfenced, EndReason.PROMOTION_FAILED));
-    assertThat(unfenced.led()).as("leaderships past an unclaimed fence").isEmpty();
+    assertThat(unfenced.led())
+        .as("leaderships that started without claiming a predecessor's fence")
+        .isEmpty();
     Contender fenced = contender("fenced");
     campaign(other, fenced, config -> config.fencedBy(fence).priority(1));
     Leadership next = awaitLead(fenced, 1);

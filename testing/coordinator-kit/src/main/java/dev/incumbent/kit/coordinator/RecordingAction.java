@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 
-/** A fencing action that fences nobody, and writes down whom it was to fence. */
+/** A fencing action that only records its targets. */
 final class RecordingAction implements FencingAction {
   private final List<String> journal;
   private final Consumer<FencingTarget> effect;

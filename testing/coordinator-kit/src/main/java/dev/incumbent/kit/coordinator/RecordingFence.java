@@ -5,7 +5,7 @@ import dev.incumbent.fencing.Fence;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A fence that takes every claim, and writes it down. */
+/** A fence that accepts and records every claim. */
 final class RecordingFence implements Fence {
   /** What a claim meets. */
   @FunctionalInterface

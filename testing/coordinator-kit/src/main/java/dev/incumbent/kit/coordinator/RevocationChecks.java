@@ -21,7 +21,7 @@ abstract class RevocationChecks extends DegradedChecks {
   public final void reads_showTheRevocation() throws Exception {
     campaign(client("one"), contender("fenced"), fenced());
     Coordinator watching = client("two");
-    until("it leads", () -> isHolder(watching, "fenced"));
+    until("the candidate leads", () -> isHolder(watching, "fenced"));
     assertThat(holder(watching).revocation()).isEqualTo(Revocation.ON_SUSPICION);
   }
 
@@ -29,11 +29,11 @@ abstract class RevocationChecks extends DegradedChecks {
   @BackendUse.Alone
   public final void l1_closingEndsAFencedLeadershipAtOnce() throws Exception {
     Coordinator killed = client("killed");
-    assumeThat(killed.capabilities().seesClosings(), "which sees no client's closing");
+    assumeThat(killed.capabilities().seesClosings(), "that does not detect closed connections");
     Coordinator watching = client("watching");
     leadAndWait(killed, fenced(), watching);
     kill(killed);
-    until("the next holds the election", () -> isHolder(watching, "next"));
+    until("the successor holds the election", () -> isHolder(watching, "next"));
     assertLastEnd(watching, EndReason.CRASHED);
   }
 
@@ -51,13 +51,15 @@ abstract class RevocationChecks extends DegradedChecks {
   @BackendUse.Alone
   public final void l1_silenceEndsAFencedLeadershipBeforeItsLease() throws Exception {
     Coordinator silent = client("silent");
-    assumeThat(silent.capabilities().suspects(), "which suspects nobody");
+    assumeThat(silent.capabilities().suspects(), "that has no failure detector");
     Coordinator watching = client("watching");
     leadAndWait(silent, fenced(), watching);
     long from = now();
-    until("both were heard for long enough", () -> since(from).compareTo(HEARD_FOR) > 0);
+    until(
+        "both clients have sent heartbeats for long enough",
+        () -> since(from).compareTo(HEARD_FOR) > 0);
     cut(silent);
-    until("the next holds the election", () -> isHolder(watching, "next"));
+    until("the successor holds the election", () -> isHolder(watching, "next"));
     assertLastEnd(watching, EndReason.SILENT);
   }
 
@@ -95,7 +97,7 @@ abstract class RevocationChecks extends DegradedChecks {
 
   private static void assumeThat(boolean able, String without) {
     if (!able) {
-      throw new TestAbortedException("not for a coordinator " + without);
+      throw new TestAbortedException("skipped for a coordinator " + without);
     }
   }
 }

@@ -24,8 +24,8 @@ abstract class ShowChecks extends HandOverChecks {
     Candidacy leading = campaign(client("one"), first, config -> config.metadata(OLD));
     awaitLead(first, 1);
     Candidacy waiting = queueUp(client("two"), contender("second"), config -> config.metadata(OLD));
-    ask("an update of the leader", () -> leading.updateMetadata(NEW));
-    ask("an update of who waits", () -> waiting.updateMetadata(NEW));
+    ask("the leader's metadata update", () -> leading.updateMetadata(NEW));
+    ask("a waiting candidate's metadata update", () -> waiting.updateMetadata(NEW));
     ElectionView view = view(client("three")).orElseThrow();
     assertThat(view.holder().orElseThrow().metadata()).isEqualTo(NEW);
     assertThat(view.queue()).extracting(ElectionView.Waiting::metadata).containsExactly(NEW);
@@ -36,13 +36,17 @@ abstract class ShowChecks extends HandOverChecks {
     Journalist journalist = new Journalist();
     Coordinator client = client("one");
     client.elections().observe(List.of(election()), journalist);
-    until("it saw what was there before", () -> !journalist.resyncs().isEmpty());
+    until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
     Contender who = contender("holder");
     Candidacy leading = campaign(client("two"), who, config -> config.metadata(OLD));
     awaitLead(who, 1);
-    until("it saw the address", () -> journalist.metadataOf(Kind.GRANTED).contains(OLD));
+    until(
+        "the observer has received the address",
+        () -> journalist.metadataOf(Kind.GRANTED).contains(OLD));
     ask("an update", () -> leading.updateMetadata(NEW));
-    until("it saw the new address", () -> journalist.metadataOf(Kind.UPDATED).contains(NEW));
+    until(
+        "the observer has received the new address",
+        () -> journalist.metadataOf(Kind.UPDATED).contains(NEW));
   }
 
   @Test

@@ -8,8 +8,9 @@ import org.junit.jupiter.api.parallel.Execution;
 import org.junit.jupiter.api.parallel.ExecutionMode;
 
 /**
- * Runs the checks of a {@link CoordinatorKit} side by side, where JUnit's parallel execution is on:
- * most of them wait for leases. {@link CoordinatorKit#backend} is then called by several threads.
+ * Runs the checks of a {@link CoordinatorKit} concurrently if JUnit's parallel execution is
+ * enabled. This saves time, because most checks wait for leases. {@link CoordinatorKit#backend} is
+ * then called from several threads.
  */
 @Retention(RetentionPolicy.RUNTIME)
 @Target(ElementType.TYPE)

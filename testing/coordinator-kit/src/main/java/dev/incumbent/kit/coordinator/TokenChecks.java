@@ -30,7 +30,7 @@ abstract class TokenChecks extends CoordinatorScene {
     Contender closing = contender("closing");
     Candidacy closed = campaign(one, closing);
     grants.add(awaitLead(closing, 1));
-    answer("the closing of a candidacy", begin(closed::close));
+    answer("closing a candidacy", begin(closed::close));
 
     Coordinator two = client("two");
     grants.add(lead(two, contender("closing its client")));
@@ -84,7 +84,7 @@ abstract class TokenChecks extends CoordinatorScene {
     Leadership old = awaitLead(first, 1);
     FencingToken token = old.token();
     GrantId grant = old.grant();
-    answer("the closing of a candidacy", begin(candidacy::close));
+    answer("closing a candidacy", begin(candidacy::close));
     lead(client, contender("second"));
     assertThat(old.token()).as("the token of a leadership after another's grant").isEqualTo(token);
     assertThat(old.grant()).isEqualTo(grant);

@@ -2,7 +2,7 @@ package dev.incumbent.kit.coordinator;
 
 import java.util.concurrent.CountDownLatch;
 
-/** Where work stands until the check lets it go; opened at the check's end in any case. */
+/** Blocks work until the check opens it; always opened at the end of the check. */
 final class WorkGate {
   private final CountDownLatch open = new CountDownLatch(1);
   private final CountDownLatch reached = new CountDownLatch(1);

@@ -1,5 +1,5 @@
 /**
- * The checks that every coordinator must pass, whoever wrote it. Start at {@link
+ * The conformance tests for coordinators, including third-party ones. Start with {@link
  * dev.incumbent.kit.coordinator.CoordinatorKit}.
  */
 @NullMarked

@@ -9,7 +9,7 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
-/** Clients of the same records in memory, each of which can be cut off from them. */
+/** Clients that share the same in-memory records and can be cut off from them individually. */
 public final class CuttableStores {
   private final MemoryRecords records;
   private final boolean pushes;
@@ -17,7 +17,9 @@ public final class CuttableStores {
   private final Map<Coordinator, InMemoryLeaseStore> ways = new ConcurrentHashMap<>();
 
   /**
-   * @param coordinators makes a coordinator of a store
+   * Creates a set of clients of the given records.
+   *
+   * @param coordinators creates a coordinator from a store
    */
   public CuttableStores(
       MemoryRecords records,
@@ -35,14 +37,14 @@ public final class CuttableStores {
     return coordinator;
   }
 
-  /** Returns what mends it. */
+  /** Cuts off the client, and returns the action that reconnects it. */
   public Step cut(Coordinator client) {
     InMemoryLeaseStore way = Objects.requireNonNull(ways.get(client));
     way.cut();
     return way::mend;
   }
 
-  /** Takes the records away, with what they have, until a client has found that out. */
+  /** Makes the records unavailable until a client has noticed. No data is lost. */
   public void restart() throws InterruptedException {
     records.away(true);
     try {
@@ -52,7 +54,7 @@ public final class CuttableStores {
     }
   }
 
-  /** Takes the records away from all clients; returns what brings them back. */
+  /** Makes the records unavailable to all clients, and returns the action that restores them. */
   public Step lose() {
     records.away(true);
     return () -> records.away(false);

@@ -18,28 +18,29 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One client's way to {@link MemoryRecords}: honest, unless it is told what to answer next.
+ * One client's store over {@link MemoryRecords}. It behaves correctly unless you script its
+ * replies.
  *
- * <p>NOT guaranteed: that anything outlives the process.
+ * <p>Not guaranteed: persistence. All state is lost when the process exits.
  *
- * <p>Threads: safe for use by any thread; a call blocks only while it is told to be slow, or cut.
+ * <p>Threads: thread-safe. A call blocks only while the store is slowed down or cut off.
  */
 public final class InMemoryLeaseStore implements LeaseStore {
-  /** How a call is answered. */
+  /** A scripted reply to one call. */
   public enum Reply {
-    /** As it is. */
+    /** The call behaves correctly. */
     HONEST,
-    /** A write takes effect, and nobody hears of it. A read is unavailable. */
+    /** A write is applied, but its response is lost. A read fails as unavailable. */
     LOST,
-    /** A write takes no effect now, and nobody hears of that; a read is unavailable. */
+    /** A write is not applied now, and gets no response. A read fails as unavailable. */
     DROPPED,
-    /** A write takes effect just before the next call of this client, and nobody hears of it. */
+    /** A write gets no response, and is applied just before this client's next call. */
     LATE,
-    /** A write is answered with {@code false}, and changes nothing. */
+    /** A write returns {@code false} and changes nothing. */
     CONFLICT,
-    /** A read tells the record as it was before it was set last. */
+    /** A read returns the record as it was before its last write. */
     STALE,
-    /** Surely nothing happens. */
+    /** The call fails as unavailable and has no effect. */
     UNAVAILABLE
   }
 
@@ -53,7 +54,7 @@ public final class InMemoryLeaseStore implements LeaseStore {
   private volatile Duration delay = Duration.ZERO;
   private volatile Consumer<ElectionName> changed = election -> {};
 
-  /** A way to these records, which are polled every 20 ms, or told of each change. */
+  /** Creates a store that either pushes each change or is polled every 20 ms. */
   public InMemoryLeaseStore(MemoryRecords records, boolean pushes) {
     this(
         records,
@@ -66,27 +67,30 @@ public final class InMemoryLeaseStore implements LeaseStore {
     this.capabilities = capabilities;
   }
 
-  /** The next calls are answered so, in that order; those after them as before. */
+  /** Scripts the replies to the next calls, in order. Later calls are not affected. */
   public synchronized void reply(Reply... next) {
     replies.addAll(List.of(next));
   }
 
-  /** Whether every reply that was chosen has been given. */
+  /** Returns whether all scripted replies have been used. */
   public synchronized boolean hasReplied() {
     return replies.isEmpty();
   }
 
-  /** From now on each call takes that long. */
+  /** Delays each subsequent call by the given duration. */
   public void slow(Duration each) {
     delay = each;
   }
 
-  /** From now on no call gets through, and each blocks for its own time, until it is mended. */
+  /**
+   * Cuts off this client until {@link #mend} is called. Each call blocks until its timeout and
+   * fails.
+   */
   public void cut() {
     cut = Optional.of(new CountDownLatch(1));
   }
 
-  /** Calls get through again. */
+  /** Reconnects this client. */
   public void mend() {
     Optional<CountDownLatch> wire = cut;
     cut = Optional.empty();
@@ -228,13 +232,13 @@ public final class InMemoryLeaseStore implements LeaseStore {
 
   private static UnavailableException unavailable() {
     return new UnavailableException(
-        Failure.of(FailureCode.UNAVAILABLE, "the records cannot be reached"));
+        Failure.of(FailureCode.UNAVAILABLE, "the records are unreachable"));
   }
 
   /** Whatever became of it. */
   private static OutcomeUnknownException unknown(boolean done) {
     return new OutcomeUnknownException(
         Failure.of(
-            FailureCode.OUTCOME_UNKNOWN, "nobody heard whether the write was done: " + done));
+            FailureCode.OUTCOME_UNKNOWN, "the response to the write was lost; applied: " + done));
   }
 }

@@ -18,10 +18,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 
 /**
- * Three candidates of one election, each with its own client, wire and thread of work, before one
- * fence; and a witness that never stops asking who is valid.
+ * Three candidates in one election, each with its own client, proxy and work thread, sharing one
+ * fence. An observer continuously samples which leaderships are valid.
  *
- * <p>Threads: for the check's.
+ * <p>Threads: confined to the check's thread.
  */
 final class KitContest implements AutoCloseable {
   private static final List<String> NAMES = List.of("one", "two", "three");
@@ -71,19 +71,19 @@ final class KitContest implements AutoCloseable {
 
   /** Whoever leads. */
   WitnessedLeadership awaitLeader() {
-    return await("somebody leads", Long.MIN_VALUE / 2 + System.nanoTime());
+    return await("a leader is elected", Long.MIN_VALUE / 2 + System.nanoTime());
   }
 
   /** Has whoever leads give up, and waits until somebody leads anew. */
   WitnessedLeadership changeLeader() {
     long from = System.nanoTime();
     contestants.forEach(it -> it.giveUp(from));
-    return await("somebody leads anew", from);
+    return await("a new leader is elected", from);
   }
 
   /** Waits until somebody takes over from a leader that does not give up. */
   void awaitSuccessor(WitnessedLeadership leader) {
-    await("somebody takes over", leader.begunNanos());
+    await("a successor takes over", leader.begunNanos());
   }
 
   private WitnessedLeadership await(String what, long from) {
@@ -100,13 +100,14 @@ final class KitContest implements AutoCloseable {
   /** Waits until every candidate has read that it leads, as far as it still does. */
   void awaitKnown(WitnessedLeadership leader) {
     until(
-        "all know of " + leader,
+        "all candidates have observed " + leader,
         () -> !leader.isValid() || contestants.stream().allMatch(it -> it.knows(leader)));
   }
 
   private void until(String what, BooleanSupplier condition) {
     if (!new Patience(under.patience()).sees(condition)) {
-      throw new AssertionError("in " + under.patience() + " not so: " + what + "; " + succession);
+      throw new AssertionError(
+          "condition not met within " + under.patience() + ": " + what + "; " + succession);
     }
   }
 
@@ -145,7 +146,7 @@ final class KitContest implements AutoCloseable {
 
   void judge() {
     assertThat(succession.faults()).as("two leaders, or a token that is not larger").isEmpty();
-    assertThat(fence.faults()).as("a valid leader whom the fence had to refuse").isEmpty();
+    assertThat(fence.faults()).as("a valid leader that the fence had to reject").isEmpty();
   }
 
   /** All at once: each may have to wait for its last calls. */

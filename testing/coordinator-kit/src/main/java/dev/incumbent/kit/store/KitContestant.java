@@ -16,10 +16,10 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A candidate that stands again whenever its work has returned, until the contest is over. It gives
- * up a leadership when it is told to.
+ * A candidate that rejoins the election whenever its work returns, until the contest ends. It
+ * resigns on request.
  *
- * <p>Threads: called by the coordinator's threads and by the check's.
+ * <p>Threads: called by the coordinator's threads and the check's thread.
  */
 final class KitContestant implements LeaderTask {
   private static final Duration LOOK_EVERY = Duration.ofMillis(5);

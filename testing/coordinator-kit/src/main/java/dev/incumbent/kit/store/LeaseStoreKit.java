@@ -24,17 +24,18 @@ import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
 /**
- * The checks that every {@link LeaseStore} must pass: extend it, return an empty place from {@link
- * #store()}, and run it with JUnit 5. What the elections in it promise is the {@code
- * CoordinatorKit}'s to check, and what they get over the {@link StoreFaultsKit}'s.
+ * The conformance tests for a {@link LeaseStore}. Extend this class, return an empty store from
+ * {@link #store()}, and run it with JUnit 5. {@code CoordinatorKit} tests the guarantees of
+ * elections on the store, and {@link StoreFaultsKit} tests their recovery from faults.
  *
- * <p>Shows: the conditional write and its answers, also the answer that never comes; reads, sizes,
- * names and pages; the store's id; news of changes; connections that are lost, found again, and
- * given back. Calls are made as the protocol makes them, through {@link LeaseStore#sightLater} and
- * {@link LeaseStore#compareAndSetLater}. NOT shown: durability, and what a failover or a restored
- * backup does.
+ * <p>Covered: conditional writes and their results, including lost responses; reads, sizes, names
+ * and paging; the store's id; change notifications; and losing, reopening and closing connections.
+ * The checks call the store as the protocol does, through {@link LeaseStore#sightLater} and {@link
+ * LeaseStore#compareAndSetLater}.
  *
- * <p>Threads: {@link #store()} may be called by several at once.
+ * <p>Not covered: durability, failover, and restored backups.
+ *
+ * <p>Threads: {@link #store()} may be called concurrently.
  */
 public abstract class LeaseStoreKit {
   private static final Duration SHORT_CALL = Duration.ofSeconds(1);
@@ -78,7 +79,7 @@ public abstract class LeaseStoreKit {
           "x".repeat(255),
           "é".repeat(127));
 
-  /** A place that has no records and no id yet; another one at each call. */
+  /** Returns a new store that has no records and no id. Each call must return a different one. */
   protected abstract StoreUnderTest store() throws Exception;
 
   private static StoredRecord record(long version, String body) {
@@ -150,7 +151,9 @@ public abstract class LeaseStoreKit {
     for (CompletableFuture<String> one : counting) {
       ids.add(new Patience(place.patience()).answer("the writes of one client", one));
     }
-    assertThat(ids.stream().distinct()).as("the id, made by all of them at once").hasSize(1);
+    assertThat(ids.stream().distinct())
+        .as("the id that all clients created concurrently")
+        .hasSize(1);
     try (StoreClient store = place.open()) {
       assertThat(store.version(ORDERS)).isEqualTo(CLIENTS * WRITES);
     }
@@ -242,7 +245,7 @@ public abstract class LeaseStoreKit {
       assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
       Optional<String> server = store.sight(ORDERS).server();
       if (server.isEmpty()) {
-        throw new TestAbortedException("not for a store that does not name its servers");
+        throw new TestAbortedException("skipped for a store that does not identify its servers");
       }
       assertThat(store.set(ORDERS, 1, record(2, "elsewhere"), Optional.of("another"))).isFalse();
       assertThat(store.read(ORDERS)).isEqualTo(kept(1, "first"));
@@ -278,12 +281,12 @@ public abstract class LeaseStoreKit {
     try (StoreClient one = place.open();
         StoreClient two = place.open()) {
       if (!one.store().capabilities().pushes()) {
-        throw new TestAbortedException("not for a store that is polled");
+        throw new TestAbortedException("skipped for a store that is polled");
       }
       Queue<ElectionName> told = new ConcurrentLinkedQueue<>();
       one.store().onChange(told::add);
       two.until(
-          "a change is told",
+          "a change is reported",
           () -> {
             change(two, election);
             return told.contains(election);
@@ -291,7 +294,7 @@ public abstract class LeaseStoreKit {
       for (int i = 0; i < WRITES; i++) {
         told.clear();
         change(two, election);
-        two.until("the next change is told, too", () -> told.contains(election));
+        two.until("the next change is also reported", () -> told.contains(election));
       }
       assertThat(told).containsOnly(election);
     }
@@ -318,7 +321,7 @@ public abstract class LeaseStoreKit {
       boolean isUnheard = false;
       int heard = 0;
       for (int i = 0; !isUnheard && i < MOST_REPLIES; i++) {
-        store.until("it is read", () -> store.version(ORDERS) == direct.version(ORDERS));
+        store.until("a read succeeds", () -> store.version(ORDERS) == direct.version(ORDERS));
         wire.swallowRepliesAfter(heard);
         boolean told = isToldOf(store, direct, version);
         isUnheard = !told && direct.version(ORDERS) > version;
@@ -328,7 +331,9 @@ public abstract class LeaseStoreKit {
       }
       assertThat(isUnheard).as("a write took effect whose reply was lost").isTrue();
       long last = version;
-      store.until("an old version is refused", () -> !store.set(ORDERS, last - 1, record(9, "x")));
+      store.until(
+          "a write with an old version is rejected",
+          () -> !store.set(ORDERS, last - 1, record(9, "x")));
       assertThat(direct.version(ORDERS)).isEqualTo(last);
     }
   }
@@ -337,11 +342,13 @@ public abstract class LeaseStoreKit {
   private static boolean isToldOf(StoreClient store, StoreClient direct, long version) {
     try {
       assertThat(store.set(ORDERS, version, record(version + 1, "x")))
-          .as("the answer to a write of the right version")
+          .as("the result of a write with the current version")
           .isTrue();
       return true;
     } catch (UnavailableException e) {
-      assertThat(direct.version(ORDERS)).as("surely nothing was written").isEqualTo(version);
+      assertThat(direct.version(ORDERS))
+          .as("the version after a write that was reported as not applied")
+          .isEqualTo(version);
       return false;
     } catch (OutcomeUnknownException e) {
       // On a busy machine it may take effect only after it was given up.
@@ -355,15 +362,15 @@ public abstract class LeaseStoreKit {
     StoreUnderTest place = store();
     try (TcpProxy wire = place.wire();
         StoreClient store = place.open(wire, SHORT_CALL)) {
-      store.until("it is read", () -> store.read(ORDERS).isEmpty());
+      store.until("a read succeeds", () -> store.read(ORDERS).isEmpty());
       wire.fallSilent();
       long begunNanos = System.nanoTime();
       assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
       assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
-          .as("generous: the machine may be busy")
+          .as("the duration of a call that gets no response")
           .isLessThan(SHORT_CALL.multipliedBy(5));
       wire.mend();
-      store.until("it is read again", () -> store.read(ORDERS).isEmpty());
+      store.until("a read succeeds again", () -> store.read(ORDERS).isEmpty());
     }
   }
 
@@ -376,8 +383,8 @@ public abstract class LeaseStoreKit {
       try (StoreClient store = place.open(wire, SHORT_CALL)) {
         assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
         wire.mend();
-        store.until("it is read", () -> store.read(ORDERS).isEmpty());
-        store.until("it has an id", () -> !store.id().isEmpty());
+        store.until("a read succeeds", () -> store.read(ORDERS).isEmpty());
+        store.until("the store has an id", () -> !store.id().isEmpty());
       }
     }
   }
@@ -389,9 +396,9 @@ public abstract class LeaseStoreKit {
         StoreClient store = place.open(wire, StoreUnderTest.LONG_CALL)) {
       assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
       wire.reset();
-      store.until("it is read again", () -> store.read(ORDERS).isPresent());
+      store.until("a read succeeds again", () -> store.read(ORDERS).isPresent());
       store.until(
-          "it is written again",
+          "a write succeeds again",
           () -> {
             long version = store.version(ORDERS);
             return store.set(ORDERS, version, record(version + 1, "next"));
@@ -410,7 +417,7 @@ public abstract class LeaseStoreKit {
         assertThat(store.read(ORDERS)).isPresent();
       }
       assertThat(new Patience(place.patience()).sees(() -> wire.connections() == 0))
-          .as("its connections are closed, not " + wire.connections() + " open")
+          .as("all connections are closed (" + wire.connections() + " still open)")
           .isTrue();
     }
   }

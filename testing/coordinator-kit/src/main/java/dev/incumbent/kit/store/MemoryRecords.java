@@ -12,10 +12,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Records in memory that several clients share: the storage itself, without any client's way to it.
- * It can be looked into, put back to what it was, and taken away.
+ * In-memory records that several clients share: the server side of {@link InMemoryLeaseStore}. A
+ * test can inspect the records, roll them back, or make them unavailable.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class MemoryRecords {
   private static final long PATIENCE_NANOS = 10_000_000_000L;
@@ -27,32 +27,32 @@ public final class MemoryRecords {
   private boolean away;
   private boolean refused;
 
-  /** No records, under a random id. */
+  /** Creates an empty set of records with a random cluster id. */
   public MemoryRecords() {
     this(UUID.randomUUID().toString());
   }
 
-  /** No records, under that id. */
+  /** Creates an empty set of records with the given cluster id. */
   public MemoryRecords(String clusterId) {
     this.clusterId = clusterId;
   }
 
-  /** What the tokens of these records belong to. */
+  /** Returns the cluster id, which identifies the token space. */
   public String clusterId() {
     return clusterId;
   }
 
-  /** The record as it is. */
+  /** Returns the current record. */
   public synchronized Optional<StoredRecord> read(ElectionName election) {
     return Optional.ofNullable(records.get(election));
   }
 
-  /** The record as it was before it was set last. */
+  /** Returns the record as it was before its last write. */
   public synchronized Optional<StoredRecord> readStale(ElectionName election) {
     return Optional.ofNullable(before.get(election));
   }
 
-  /** Sets it if its version is that; 0: if there is none. */
+  /** Replaces the record if it has the given version. Version 0 means that it must not exist. */
   public boolean set(ElectionName election, long ifVersion, StoredRecord next) {
     synchronized (this) {
       StoredRecord now = records.get(election);
@@ -65,7 +65,7 @@ public final class MemoryRecords {
     return true;
   }
 
-  /** Puts a record to what it once was, or away, as a restored backup would. */
+  /** Overwrites or deletes a record unconditionally, as restoring a backup would. */
   public synchronized void put(ElectionName election, Optional<StoredRecord> record) {
     StoredRecord now = records.get(election);
     if (now != null) {
@@ -74,7 +74,7 @@ public final class MemoryRecords {
     record.ifPresentOrElse(it -> records.put(election, it), () -> records.remove(election));
   }
 
-  /** Names in order, from after that one. */
+  /** Returns the names with the given prefix in order, starting after {@code after}. */
   public synchronized List<ElectionName> list(String prefix, String after, int limit) {
     List<ElectionName> names = new ArrayList<>();
     for (ElectionName name : records.keySet()) {
@@ -86,7 +86,7 @@ public final class MemoryRecords {
     return names;
   }
 
-  /** From now on no client reaches them, until they are back. */
+  /** Makes the records unavailable to all clients, or available again. */
   public synchronized void away(boolean value) {
     away = value;
     refused = false;
@@ -107,7 +107,7 @@ public final class MemoryRecords {
     while (!refused) {
       long left = end - System.nanoTime();
       if (left <= 0) {
-        throw new IllegalStateException("no client has called while the records were away");
+        throw new IllegalStateException("no client made a call while the records were unavailable");
       }
       TimeUnit.NANOSECONDS.timedWait(this, left);
     }

@@ -20,7 +20,7 @@ import java.util.function.BooleanSupplier;
  * One client of a store, asked as the protocol asks it (which may be answered later), and on a
  * thread of its own, so that a store that never answers fails a check and does not hang it.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class StoreClient implements AutoCloseable {
   /** Only these two mean something to the protocol. */
@@ -96,7 +96,7 @@ final class StoreClient implements AutoCloseable {
           }
         };
     if (!new Patience(within).sees(tried)) {
-      AssertionError never = new AssertionError("in " + within + " never: " + what);
+      AssertionError never = new AssertionError("condition not met within " + within + ": " + what);
       last.forEach(never::initCause);
       throw never;
     }
@@ -106,7 +106,7 @@ final class StoreClient implements AutoCloseable {
   public void close() {
     boolean unused =
         call(
-            "the closing",
+            "the call to close()",
             () -> {
               store.close();
               return true;

@@ -15,8 +15,8 @@ import org.junit.jupiter.api.parallel.ResourceLock;
 import org.opentest4j.TestAbortedException;
 
 /**
- * What elections over a real server must get over: extend it, return the server from {@link
- * #store()}, and run it with JUnit 5.
+ * Tests that elections on a real server survive faults. Extend this class, return the server from
+ * {@link #store()}, and run it with JUnit 5.
  *
  * <pre>
  * &#64;SideBySide
@@ -28,17 +28,19 @@ import org.opentest4j.TestAbortedException;
  * }
  * </pre>
  *
- * <p>In each check three candidates contend, each through a wire of its own, while the fault comes
- * and goes, and leaders give up in between. Shows: no two leaders are valid at once (S-2), each has
- * a larger token than those before it, none is taken twice by a fence (S-1), and when the fault is
- * over somebody leads again (L-1). The witness reads the clock before it asks who is valid, so that
- * a busy machine convicts nobody.
+ * <p>In each check, three candidates campaign, each through its own proxy, while a fault starts and
+ * ends and leaders resign. The checks verify that no two leaders are valid at the same time (S-2),
+ * that tokens increase and a fence never accepts one twice (S-1), and that a leader is elected
+ * after the fault (L-1). The observer reads the clock before it asks which leaders are valid, so a
+ * busy machine causes no false failures.
  *
- * <p>NOT shown: that the server keeps what it has answered when its machine fails, and what two
- * servers do that both take writes.
+ * <p>Not covered: whether the server keeps acknowledged writes when its host fails, and two servers
+ * that both accept writes.
  *
- * <p>Threads and time: some ten leases a check. With {@link SideBySide} three checks go on at once,
- * but for those that do something to the whole server: each of these has it alone.
+ * <p>Timing: a check takes about ten leases.
+ *
+ * <p>Threads: with {@link SideBySide}, three checks run at a time, except that those that affect
+ * the whole server run alone.
  */
 @ResourceLock(providers = BackendUse.class)
 public abstract class StoreFaultsKit {
@@ -48,7 +50,7 @@ public abstract class StoreFaultsKit {
   private Optional<StoreUnderFaults> store = Optional.empty();
   private Optional<KitContest> contest = Optional.empty();
 
-  /** The server, possibly one for all checks; called once a check. */
+  /** Returns the server to test. Called once per check; all checks may share one server. */
   protected abstract StoreUnderFaults store() throws Exception;
 
   @BeforeEach
@@ -149,7 +151,8 @@ public abstract class StoreFaultsKit {
   @Test
   @Alone
   public final void grantsNoOldTokenWhenAnOlderBackupWasPutBack() throws Exception {
-    StoreUnderFaults.Backup backup = required(under().backup(), "that cannot be put back");
+    StoreUnderFaults.Backup backup =
+        required(under().backup(), "that cannot be restored from a backup");
     KitContest held = contest.orElseThrow();
     held.awaitLeader();
     Step restore = backup.take(held.election());
@@ -210,6 +213,6 @@ public abstract class StoreFaultsKit {
 
   /** Skips the check, by name, for a storage to which that cannot be done. */
   private static <T> T required(Optional<T> ability, String without) {
-    return ability.orElseThrow(() -> new TestAbortedException("not for a storage " + without));
+    return ability.orElseThrow(() -> new TestAbortedException("skipped for a store " + without));
   }
 }

@@ -6,19 +6,19 @@ import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** A real server of a test's own, on a port of loopback, that can be stopped and started. */
+/** A real server for a test, listening on a loopback port, that can be stopped and started. */
 public interface StoreServer {
   int port();
 
   /**
-   * The URI of its coordinator with {@code 127.0.0.1:port}, its own or that of a proxy before it.
+   * Returns the coordinator URI for {@code 127.0.0.1:port}, which is the server or a proxy to it.
    */
   String url(int port);
 
-  /** Stops it, and keeps what it has stored. */
+  /** Stops the server and keeps its data. */
   void stop() throws Exception;
 
-  /** Starts it again, on the same port. */
+  /** Starts the server again on the same port. */
   void start() throws Exception;
 
   default String url() {
@@ -31,8 +31,8 @@ public interface StoreServer {
   }
 
   /**
-   * A port of loopback on which nobody listened just before, below those that systems give to
-   * outgoing connections: one of these could take the port of a server that is being started again.
+   * Returns a loopback port that is currently free. It is below the ephemeral range, so that an
+   * outgoing connection cannot take it while a server restarts.
    */
   static int freePort() throws IOException {
     while (true) {

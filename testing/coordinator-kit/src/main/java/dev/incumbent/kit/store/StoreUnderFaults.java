@@ -6,21 +6,20 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * A real server that holds elections, and what can befall it: what an adapter hands to the {@link
- * StoreFaultsKit}. What the storage cannot do is left out, and the check that needs it is skipped
- * by name.
+ * Describes a real server to the {@link StoreFaultsKit}, with the faults that can be injected.
+ * Checks that need a missing fault are reported as skipped.
  */
 public final class StoreUnderFaults {
-  /** Deletes the record of one election behind everybody's back. */
+  /** Deletes one election's record directly in the store, bypassing all clients. */
   @FunctionalInterface
   public interface Deletion {
     void delete(ElectionName election) throws Exception;
   }
 
-  /** Keeps a copy of what the storage has: of all of it, or of one election's record. */
+  /** Takes a backup of the whole store or of one election's record. */
   @FunctionalInterface
   public interface Backup {
-    /** Returns what puts the copy back; that may stop the server and start it. */
+    /** Takes the backup, and returns the action that restores it, which may restart the server. */
     Step take(ElectionName election) throws Exception;
   }
 
@@ -40,17 +39,17 @@ public final class StoreUnderFaults {
   }
 
   /**
-   * What every server has.
+   * Describes a server with no optional faults.
    *
-   * @param lease a short time to live that it keeps up with: a check takes some ten of them
+   * @param lease a short TTL that the server can sustain; a check takes about ten leases
    */
   public static StoreUnderFaults of(StoreServer server, Duration lease) {
     return new StoreUnderFaults(server, lease);
   }
 
   /**
-   * Another of its servers can be made to lead. Where clients have to go elsewhere then, {@link
-   * StoreServer#port} tells where.
+   * Sets how to fail over to another server. If clients must then connect elsewhere, {@link
+   * StoreServer#port} must return the new port.
    */
   public StoreUnderFaults failingOverBy(Step value) {
     failover = Optional.of(value);
@@ -67,13 +66,13 @@ public final class StoreUnderFaults {
     return this;
   }
 
-  /** How long it may take until somebody leads again once a fault is over; 60 s unless said. */
+  /** Sets how long the checks wait for a new leader after a fault has ended. Default: 60 s. */
   public StoreUnderFaults patience(Duration value) {
     patience = value;
     return this;
   }
 
-  /** Run after the check, whatever came of it. */
+  /** Sets a cleanup action that runs after each check, regardless of its result. */
   public StoreUnderFaults closedBy(Step value) {
     close = value;
     return this;

@@ -8,17 +8,16 @@ import java.util.Optional;
 import java.util.OptionalInt;
 import org.opentest4j.TestAbortedException;
 
-/** A place for records that has none yet, and how to reach it: what an adapter hands to the kit. */
+/** Describes an empty store to the {@link LeaseStoreKit}, and how to connect to it. */
 public final class StoreUnderTest {
-  /** Opens the store as another process would. */
+  /** Opens an independent client of the store, as another process would. */
   @FunctionalInterface
   public interface Stores {
     /**
-     * Opens it.
+     * Opens the store.
      *
-     * @param port of loopback where the server is: its own, or a proxy's before it; 0 if it has
-     *     none
-     * @param callTimeout within which a call has to answer or fail
+     * @param port the loopback port of the server or of a proxy to it; 0 if there is no server
+     * @param callTimeout the time within which each call must return or fail
      */
     LeaseStore open(int port, Duration callTimeout) throws Exception;
   }
@@ -39,29 +38,32 @@ public final class StoreUnderTest {
     this.stores = stores;
   }
 
-  /** A store in a file or in memory. */
+  /** Describes a store in a file or in memory. */
   public static StoreUnderTest local(Stores stores) {
     return new StoreUnderTest(OptionalInt.empty(), stores);
   }
 
-  /** A store behind a server that listens on that port of loopback. */
+  /** Describes a store whose server listens on the given loopback port. */
   public static StoreUnderTest at(int port, Stores stores) {
     return new StoreUnderTest(OptionalInt.of(port), stores);
   }
 
-  /** A record can be deleted behind everybody's back. */
+  /** Sets how to delete a record directly in the store, bypassing all clients. */
   public StoreUnderTest deletedBy(Deletion value) {
     deletion = Optional.of(value);
     return this;
   }
 
-  /** How long whatever must happen may take; 60 s unless said. */
+  /** Sets how long the checks wait for an expected event. Default: 60 s. */
   public StoreUnderTest patience(Duration value) {
     patience = value;
     return this;
   }
 
-  /** The library closes idle connections in its own time: say so on the coordinator's page. */
+  /**
+   * Declares that the client library keeps idle connections open for a while after the store is
+   * closed. Mention this in the coordinator's documentation.
+   */
   public StoreUnderTest keepingIdleConnections() {
     keepsConnections = true;
     return this;
@@ -69,7 +71,7 @@ public final class StoreUnderTest {
 
   void requireClosing() {
     if (keepsConnections) {
-      throw new TestAbortedException("not for a store whose library keeps idle connections");
+      throw new TestAbortedException("skipped for a store whose library keeps idle connections");
     }
   }
 
@@ -80,13 +82,14 @@ public final class StoreUnderTest {
   /** Skips the check for a storage to which that cannot be done. */
   Deletion deletion() {
     return deletion.orElseThrow(
-        () -> new TestAbortedException("not for a store whose records cannot be deleted"));
+        () -> new TestAbortedException("skipped for a store whose records cannot be deleted"));
   }
 
   /** A way to the server; skips the check for a store that has none. */
   TcpProxy wire() throws IOException {
     return new TcpProxy(
-        port.orElseThrow(() -> new TestAbortedException("not for a store without a wire")));
+        port.orElseThrow(
+            () -> new TestAbortedException("skipped for a store without a network connection")));
   }
 
   StoreClient open() throws Exception {

@@ -15,10 +15,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * A connection between two ports of loopback that can be slow, fall silent, lose its replies, be
- * reset, or be cut.
+ * A loopback TCP proxy that injects faults: it can delay or drop traffic, drop only replies, and
+ * reset or refuse connections.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 public final class TcpProxy implements AutoCloseable {
   private static final int BACKLOG = 50;
@@ -33,7 +33,7 @@ public final class TcpProxy implements AutoCloseable {
   private volatile boolean cut;
   private volatile Duration delay = Duration.ZERO;
 
-  /** A way to that port of loopback. */
+  /** Starts a proxy to the given loopback port. */
   public TcpProxy(int target) throws IOException {
     this.target = target;
     this.listener = new ServerSocket(0, BACKLOG, InetAddress.getLoopbackAddress());
@@ -44,12 +44,12 @@ public final class TcpProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** From now on nothing goes through, and nobody is told, not even that the other side closed. */
+  /** Silently drops all further traffic, including the closing of a connection. */
   public void fallSilent() {
     silent = true;
   }
 
-  /** From now on what clients say goes through, and no reply does; nobody is told. */
+  /** Forwards further requests, but silently drops all replies. */
   public void swallowReplies() {
     swallowRepliesAfter(0);
   }
@@ -60,33 +60,33 @@ public final class TcpProxy implements AutoCloseable {
     swallows = true;
   }
 
-  /** Once a client has said that, only what clients say goes through. */
+  /** Drops all replies once a client has sent the given text. Requests are still forwarded. */
   public void swallowRepliesTo(String text) {
     swallowedFor = Optional.of(text);
   }
 
-  /** From now on each piece, in either direction, waits for that long. */
+  /** Delays each further chunk of data, in either direction, by the given duration. */
   public void delayBy(Duration each) {
     delay = each;
   }
 
-  /** From now on new connections lead to another port of loopback. */
+  /** Forwards new connections to another loopback port. */
   public void leadTo(int port) {
     target = port;
   }
 
-  /** Both sides see their connections reset. */
+  /** Resets all open connections on both sides. */
   public synchronized void reset() {
     links.forEach(Link::reset);
   }
 
-  /** Both sides see their connections reset, and every new one is closed at once. */
+  /** Resets all open connections on both sides, and closes new ones immediately. */
   public synchronized void cut() {
     cut = true;
     reset();
   }
 
-  /** Lets connections through again; those that have lost something are reset. */
+  /** Ends the fault. Connections that have lost data are reset. */
   public synchronized void mend() {
     boolean lost = silent || swallows || swallowedFor.isPresent();
     cut = false;

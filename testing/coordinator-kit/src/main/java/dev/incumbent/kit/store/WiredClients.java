@@ -11,7 +11,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 
-/** Clients of one server, each with a wire of its own that can be cut. */
+/** Clients of one server, each connected through its own proxy so that it can be cut off. */
 public final class WiredClients {
   private final StoreServer server;
   private final Map<Coordinator, TcpProxy> wires = new ConcurrentHashMap<>();
@@ -21,9 +21,9 @@ public final class WiredClients {
   }
 
   /**
-   * A server that can be stopped and started, and clients that can be cut off.
+   * Describes a server that can be restarted and whose clients can be cut off.
    *
-   * @param lease a short time to live that it keeps up with
+   * @param lease a short TTL that the server can sustain
    */
   public static CoordinatorUnderTest under(StoreServer server, Duration lease) {
     WiredClients clients = new WiredClients(server);

@@ -10,10 +10,10 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * A fence in memory that refuses what a real one refuses, and writes down whom it should never have
- * had to refuse: a leader that was valid still, and came with a token no larger than one seen.
+ * An in-memory fence that rejects what a real one would, and records each rejection that should not
+ * have been necessary: a valid leader whose token was not larger than an earlier one.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class WitnessFence implements Fence {
   private record Seen(FencingToken token, GrantId grant) {}

@@ -5,13 +5,14 @@ import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 
 /**
- * One leadership as others can witness it: when its work began, and the last instant at which it
- * was surely valid.
+ * One leadership as seen from outside: when its work started, and the last instant at which it was
+ * certainly valid.
  *
- * <p>The clock is read before the leadership is asked: what is valid after an instant, and was
- * before, was so at that instant. So a busy machine makes a witness late, and never a liar.
+ * <p>The clock is read before the leadership is queried. A leadership that is valid both before and
+ * after an instant was valid at that instant, so a busy machine can delay an observation but cannot
+ * falsify it.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class WitnessedLeadership {
   private final String candidate;

@@ -10,7 +10,7 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * The leaderships of one election, and the judge of them: one at a time, each with a larger token
  * than those before it.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class WitnessedSuccession {
   private final List<WitnessedLeadership> reigns = new CopyOnWriteArrayList<>();
@@ -48,10 +48,10 @@ final class WitnessedSuccession {
   private static void compare(
       WitnessedLeadership one, WitnessedLeadership later, List<String> faults) {
     if (one.overlaps(later)) {
-      faults.add("valid at once: " + one + "; and " + later);
+      faults.add("valid at the same time: " + one + "; and " + later);
     }
     if (later.token() <= one.token()) {
-      faults.add("no larger token: " + one + "; and then " + later);
+      faults.add("the token did not increase: " + one + "; and then " + later);
     }
   }
 

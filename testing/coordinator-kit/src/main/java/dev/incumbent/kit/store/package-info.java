@@ -1,4 +1,7 @@
-/** A store of records in memory, whose answers can be chosen. */
+/**
+ * The conformance tests for a {@link dev.incumbent.store.LeaseStore}, and an in-memory store with
+ * scriptable replies.
+ */
 @NullMarked
 package dev.incumbent.kit.store;
 

@@ -37,7 +37,7 @@ final class WitnessedSuccessionTest {
     new Claimed(1, true);
     new Claimed(2, true);
     succession.look();
-    assertThat(succession.faults()).singleElement().asString().startsWith("valid at once");
+    assertThat(succession.faults()).singleElement().asString().startsWith("valid at the same time");
   }
 
   @Test
@@ -48,7 +48,7 @@ final class WitnessedSuccessionTest {
     succession.look();
     first.valid = true;
     succession.look();
-    assertThat(succession.faults()).singleElement().asString().startsWith("valid at once");
+    assertThat(succession.faults()).singleElement().asString().startsWith("valid at the same time");
   }
 
   @Test
@@ -58,7 +58,9 @@ final class WitnessedSuccessionTest {
     Claimed same = new Claimed(2, true);
     same.valid = false;
     new Claimed(1, true);
-    assertThat(succession.faults()).hasSize(3).allMatch(it -> it.startsWith("no larger token"));
+    assertThat(succession.faults())
+        .hasSize(3)
+        .allMatch(it -> it.startsWith("the token did not increase"));
   }
 
   /** The first was seen valid before the second began: what came between, nobody saw. */

@@ -105,16 +105,16 @@ abstract class ClaimChecks extends WriteChecks {
 
   @Test
   public final void s4_claimGivesUpWhenItsTimeIsOver() throws Exception {
-    Obstacle obstacle = required(scope().obstacle(), "whose claims cannot be kept waiting");
+    Obstacle obstacle = required(scope().obstacle(), "whose claims cannot be blocked");
     Claim current = claimed();
     long end = System.nanoTime() + SHORT.toNanos();
     Claim hasty = forged(current, 1, () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
     Step mend = obstacle.raise();
     try {
       finish("a claim of " + SHORT.toMillis() + " ms", begin(() -> claim(hasty)));
-      throw new AssertionError("a claim that could not get anywhere was made");
+      throw new AssertionError("a blocked claim succeeded");
     } catch (IncumbentException e) {
-      assertThat(e.code()).as("what gave the claim up").isIn(OUT_OF_TIME);
+      assertThat(e.code()).as("the failure code of the blocked claim").isIn(OUT_OF_TIME);
     } finally {
       mend.run();
     }

@@ -22,8 +22,8 @@ import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 
 /**
- * The checks that every fence must pass: extend it, return the fence from {@link #fence()}, and run
- * it with JUnit 5.
+ * The conformance tests for a fence. Extend this class, return your fence from {@link #fence()},
+ * and run it with JUnit 5.
  *
  * <pre>
  * class MyFenceTest extends FenceKit {
@@ -35,18 +35,17 @@ import org.junit.jupiter.api.Test;
  * }
  * </pre>
  *
- * <p>Shows: S-3 and S-4 as far as a storage can break them, and S-1 at the storage (an equal token
- * of another grant, another token space). A check's name begins with the rule that it is about. The
- * checks are final: what a fence cannot do is left out of its {@link FenceUnderTest}, and a check
- * that needs it is reported as skipped.
+ * <p>The checks cover S-3 and S-4 as far as they depend on the store, and the store's part of S-1
+ * (an equal token from another grant, and another token space). Each check's name starts with its
+ * rule. Checks cannot be overridden. If the fence does not support an operation, omit it from the
+ * {@link FenceUnderTest}, and the checks that need it are reported as skipped.
  *
- * <p>NOT shown: durability (S-8), what a storage's own failover does, and the interleavings within
- * a storage that the half-way write of {@link FenceUnderTest#halfWrites} does not stop at; these
- * are each adapter's own tests.
+ * <p>Not covered: durability (S-8), the store's own failover, and interleavings inside the store
+ * other than the one that {@link FenceUnderTest#halfWrites} exposes. Test these in your adapter.
  *
- * <p>Threads and time: only one write pauses, for 100 ms. What must happen is waited for within
- * {@link FenceUnderTest#patience}; a claim is given {@value #CHANCE_MILLIS} ms to do what it must
- * not.
+ * <p>Timing: only one write pauses, for 100 ms. The checks wait up to {@link
+ * FenceUnderTest#patience} for expected events, and watch a claim for forbidden effects for {@value
+ * #CHANCE_MILLIS} ms.
  */
 public abstract class FenceKit extends ClaimChecks {
   private static final long CHANCE_MILLIS = 200;
@@ -63,7 +62,7 @@ public abstract class FenceKit extends ClaimChecks {
     Future<?> claiming = begin(() -> claim(current));
     PassedWrites fate = scope().passedWrites().orElseThrow();
     if (fate == PassedWrites.ENDED) {
-      finish("a claim that ends the write in its way", claiming);
+      finish("a claim that aborts the write that blocks it", claiming);
     } else {
       giveItTheChance(claiming);
     }
@@ -73,7 +72,7 @@ public abstract class FenceKit extends ClaimChecks {
     finish("the claim", claiming);
     Set<String> expected = tookEffect ? Set.of("half-way") : Set.of();
     assertThat(scope().effects())
-        .as("what took effect of a write that passed its check before the claim")
+        .as("the effects of a write that passed its check before the claim")
         .isEqualTo(overtook ? atTheClaim : expected);
     write(current, "of the new leader");
   }
@@ -176,7 +175,7 @@ public abstract class FenceKit extends ClaimChecks {
     }
     write(current, "afterwards");
     assertThat(scope().effects())
-        .as("what the undisturbed leader wrote")
+        .as("the writes of the undisturbed leader")
         .containsAll(scope().halfWrite().map(h -> Set.of("half-way")).orElse(Set.of()))
         .contains("afterwards");
   }

@@ -21,14 +21,14 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.opentest4j.TestAbortedException;
 
-/** What the checks share: one fence a check, and the words in which they speak of it. */
+/** The fixture of the checks: one fence per check, and helper methods. */
 abstract class FenceScene {
   /** The time left of a lease whose end plays no part. */
   static final Supplier<Duration> PLENTY = () -> Duration.ofSeconds(60);
 
   private FenceUnderTest fence;
 
-  /** Makes a fence in a scope of its own, which nobody has claimed; called once a check. */
+  /** Creates a fence in a new, unclaimed scope. Called once per check. */
   protected abstract FenceUnderTest fence() throws Exception;
 
   @BeforeEach
@@ -83,7 +83,7 @@ abstract class FenceScene {
   }
 
   final void assertEffects(String... effects) throws Exception {
-    assertThat(fence.effects()).as("what took effect").containsExactlyInAnyOrder(effects);
+    assertThat(fence.effects()).as("the applied writes").containsExactlyInAnyOrder(effects);
   }
 
   /** What it was refused with; that it was refused, and surely took no effect, is checked. */
@@ -92,17 +92,17 @@ abstract class FenceScene {
       step.run();
     } catch (IncumbentException e) {
       assertThat(e.code().surelyNotApplied())
-          .as("%s was refused with %s, which says that it took no effect", what, e.code())
+          .as("%s was rejected with %s, which must mean that it was not applied", what, e.code())
           .isTrue();
       return e;
     }
-    throw new AssertionError(what + " was not refused");
+    throw new AssertionError(what + " was not rejected");
   }
 
   /** Refused as stale, and not for another reason. */
   static StaleTokenException stale(String what, Step step) throws Exception {
     IncumbentException refusal = refused(what, step);
-    assertThat(refusal).as("what refused " + what).isInstanceOf(StaleTokenException.class);
+    assertThat(refusal).as("the exception for " + what).isInstanceOf(StaleTokenException.class);
     return (StaleTokenException) refusal;
   }
 
@@ -113,12 +113,11 @@ abstract class FenceScene {
 
   /** Skips the check, by name, for a fence that has nothing of the kind. */
   static <T> T required(Optional<T> ability, String without) {
-    return ability.orElseThrow(() -> new TestAbortedException("not for a fence " + without));
+    return ability.orElseThrow(() -> new TestAbortedException("skipped for a fence " + without));
   }
 
   final Step halfWrite(Claim writer, String effect) throws Exception {
-    HalfWrite halves =
-        required(scope().halfWrite(), "whose check and effect are one step of the storage's");
+    HalfWrite halves = required(scope().halfWrite(), "whose check and effect are one atomic step");
     return halves.begin(writer, effect);
   }
 
@@ -146,7 +145,7 @@ abstract class FenceScene {
     try {
       begun.get(fence.patience().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      throw new AssertionError(what + " did not end within " + fence.patience(), e);
+      throw new AssertionError(what + " did not complete within " + fence.patience(), e);
     } catch (ExecutionException e) {
       if (e.getCause() instanceof Exception cause) {
         throw cause;

@@ -11,62 +11,64 @@ import java.util.Set;
 import java.util.function.Supplier;
 
 /**
- * One fence in a scope of its own, unclaimed, and how to write through it: what an adapter hands to
- * the {@link FenceKit}. What the fence cannot do is left out, and the checks that need it are
- * skipped by name; nothing else can be left out.
+ * Describes a fence to the {@link FenceKit}: one unclaimed scope, and how to write through it. Some
+ * operations are optional, and checks that need a missing one are reported as skipped. Everything
+ * else is required.
  *
- * <p>A {@link Claim} stands for who writes, too: token space, token, grant id and the time left.
- * Effects are distinct words; a scope remembers those that took effect.
+ * <p>A {@link Claim} also identifies a writer, by its token space, token, grant id and remaining
+ * time. Each write's effect is a distinct string, and the scope records those that were applied.
  *
- * <p>Threads: the kit calls the functions from several threads at once.
+ * <p>Threads: the kit calls these functions concurrently.
  */
 public final class FenceUnderTest {
-  /** What a claim does to a write that passed its check before it. */
+  /** How a claim treats a write that has already passed its check. */
   public enum PassedWrites {
-    /** It waits until the write has taken effect, or was given up. */
+    /** The claim waits until the write is applied or abandoned. */
     AWAITED,
-    /** It ends the write, which then takes no effect. */
+    /** The claim aborts the write, which then has no effect. */
     ENDED
   }
 
-  /** Opens a handle of its own on the fence, as another process would. */
+  /** Opens an independent handle on the fence, as another process would. */
   @FunctionalInterface
   public interface Handles {
     Fence open() throws Exception;
   }
 
-  /** Gives grants: each token is larger than every one before it, whoever got that. */
+  /** Issues grants. Each token is larger than all earlier ones. */
   @FunctionalInterface
   public interface Grants {
     Claim next(Supplier<Duration> remaining) throws Exception;
   }
 
-  /** Writes through the fence; throws what the fence's own way of writing throws. */
+  /** Writes through the fence, and throws whatever the fence's own write method throws. */
   @FunctionalInterface
   public interface Write {
     void write(Claim writer, String effect) throws Exception;
   }
 
-  /** Reads what took effect in the scope, as of now. */
+  /** Reads the effects that have been applied in the scope so far. */
   @FunctionalInterface
   public interface Effects {
     Set<String> read() throws Exception;
   }
 
-  /** Leaves a write between its check, which it has passed, and its effect. */
+  /** Pauses a write after it has passed its check and before it is applied. */
   @FunctionalInterface
   public interface HalfWrite {
-    /** Returns what brings the write to its end; that throws if it takes no effect. */
+    /**
+     * Starts the write, and returns the action that completes it or throws if it is not applied.
+     */
     Step begin(Claim writer, String effect) throws Exception;
   }
 
-  /** Something done to the storage. */
+  /** An action on the store. */
   @FunctionalInterface
   public interface Step {
     void run() throws Exception;
   }
 
-  /** Keeps every claim from getting anywhere until what it returns has run. */
+  /** Blocks all claims until the action that it returns has run. */
   @FunctionalInterface
   public interface Obstacle {
     Step raise() throws Exception;
@@ -97,59 +99,62 @@ public final class FenceUnderTest {
   }
 
   /**
-   * What every fence has.
+   * Describes a fence with no optional operations.
    *
-   * @param space the token space for which the scope was made
+   * @param space the token space for which the scope was created
    */
   public static FenceUnderTest of(
       TokenSpace space, Handles handles, Write writes, Effects effects) {
     return new FenceUnderTest(space, handles, writes, effects);
   }
 
-  /** Grants come from the fence's own coordinator, because it takes no others. */
+  /** Sets the source of grants, for a fence that accepts only those of its own coordinator. */
   public FenceUnderTest grantedBy(Grants value) {
     grants = value;
     return this;
   }
 
-  /** Its check and its effect are two steps, between which a writer can stop. */
+  /** Declares that a write can pause between its check and its effect, and sets how to pause it. */
   public FenceUnderTest halfWrites(PassedWrites fate, HalfWrite value) {
     passedWrites = Optional.of(fate);
     halfWrite = Optional.of(value);
     return this;
   }
 
-  /** A write that offers no token reaches the fence, which must refuse it. */
+  /** Sets how to send a write without a token, which the fence must reject. */
   public FenceUnderTest refusesWithoutToken(Write value) {
     tokenless = Optional.of(value);
     return this;
   }
 
-  /** The fence's record can be lost while its scope lives on. */
+  /** Sets how to delete the fence's record while keeping its scope. */
   public FenceUnderTest lostBy(Step value) {
     loss = Optional.of(value);
     return this;
   }
 
-  /** The storage can be kept from answering. */
+  /** Sets how to prevent the store from responding. */
   public FenceUnderTest obstructedBy(Obstacle value) {
     obstacle = Optional.of(value);
     return this;
   }
 
-  /** It has a scope for each election: another's claim succeeds there, and disturbs nobody here. */
+  /**
+   * Declares that the fence has one scope per election, so a claim for another election succeeds
+   * without affecting this scope.
+   */
   public FenceUnderTest ofEveryElection() {
     ofEveryElection = true;
     return this;
   }
 
-  /** How long whatever must happen may take; 30 s unless said. */
+  /** Sets how long the checks wait for an expected event. Default: 30 s. */
   public FenceUnderTest patience(Duration value) {
     patience = value;
     return this;
   }
 
-  /** Run after the check, whatever came of it. */
+  /** Sets a cleanup action that runs after each check, regardless of its result. */
   public FenceUnderTest closedBy(Step value) {
     close = value;
     return this;

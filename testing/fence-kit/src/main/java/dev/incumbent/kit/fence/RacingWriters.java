@@ -61,14 +61,14 @@ final class RacingWriters {
 
   void awaitAll() throws Exception {
     for (Future<?> thread : threads) {
-      scene.finish("a writer that the claim leaves behind", thread);
+      scene.finish("a writer that the claim made stale", thread);
     }
   }
 
   void assertNothingLandedLate(Set<String> atTheClaim, Set<String> atTheEnd) throws Exception {
     assertThat(mine(atTheEnd)).as("at the end").isEqualTo(mine(atTheClaim));
-    assertThat(atTheEnd).as("what was acknowledged").containsAll(acknowledged);
-    assertThat(atTheEnd).as("what was refused").noneMatch(refused::contains);
+    assertThat(atTheEnd).as("acknowledged writes").containsAll(acknowledged);
+    assertThat(atTheEnd).as("rejected writes").noneMatch(refused::contains);
     FenceScene.stale("the writer afterwards", () -> scene.write(writer, prefix + " afterwards"));
   }
 
@@ -99,6 +99,6 @@ final class RacingWriters {
       }
       LockSupport.parkNanos(PACE_NANOS);
     }
-    throw new AssertionError("a writer was never refused");
+    throw new AssertionError("a stale writer was never rejected");
   }
 }

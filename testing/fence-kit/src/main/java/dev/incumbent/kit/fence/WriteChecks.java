@@ -14,7 +14,7 @@ import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.kit.fence.FenceUnderTest.Write;
 import org.junit.jupiter.api.Test;
 
-/** Which writes take effect, and what the others are told. */
+/** Which writes are applied, and how the others are rejected. */
 abstract class WriteChecks extends FenceScene {
   @Test
   public final void s3_takesWhatTheCurrentGrantWrites() throws Exception {

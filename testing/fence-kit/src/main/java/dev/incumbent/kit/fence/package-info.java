@@ -1,5 +1,5 @@
 /**
- * The checks that every fence must pass, whoever wrote it. Start at {@link
+ * The conformance tests for fences, including third-party ones. Start with {@link
  * dev.incumbent.kit.fence.FenceKit}.
  */
 @NullMarked
