@@ -5,18 +5,18 @@ import dev.incumbent.LeadOptions;
 import java.time.Duration;
 import javax.sql.DataSource;
 
-/** A job that runs once a day for all replicas, whichever leads then. */
+/** A job that runs once a day across all replicas, on whichever is the leader. */
 public final class DailyReport implements AutoCloseable {
   private final Incumbent incumbent;
 
   // docs begin
-  /** Elections are held in the database that the application has anyway. */
+  /** Uses the application's own database as the coordinator. */
   public DailyReport(DataSource database, Runnable report) {
     incumbent = Incumbent.connect(database);
     incumbent.lead("report", LeadOptions.every(Duration.ofDays(1)), leadership -> report.run());
   }
 
-  /** Close it before the pool. */
+  /** Close this before the connection pool. */
   @Override
   public void close() {
     incumbent.close();

@@ -14,10 +14,10 @@ import java.nio.file.Path;
 import java.util.OptionalLong;
 
 /**
- * The example of {@code docs/guides/embedded.md}: a replica that carries its own coordinator node, and
- * leads when elected.
+ * The example in {@code docs/guides/embedded.md}: a replica that embeds a cluster node and runs its
+ * work when elected.
  *
- * <p>Arguments: this replica's address, its data folder, and the addresses of all replicas.
+ * <p>Arguments: this replica's address, its data directory, and the addresses of all replicas.
  */
 public final class Nightly {
   private Nightly() {}
@@ -25,7 +25,7 @@ public final class Nightly {
   // README begins
   public static void main(String[] args) throws InterruptedException {
     NodeConfig config =
-        NodeConfig.of(args[0], Path.of(args[1])) // this replica's address and data folder
+        NodeConfig.of(args[0], Path.of(args[1])) // this replica's address and data directory
             .peers(args[2].split(",")) // the addresses of all replicas: 1, 3, 5 or 7
             .bootstrap(true)
             .build();
@@ -34,7 +34,7 @@ public final class Nightly {
       FencedStore store = coordinator.store();
       CampaignConfig campaign =
           CampaignConfig.of(new ElectionName("nightly"), new CandidateName(args[0]))
-              .fencedBy(store.asFence()) // every write goes through it: fail over at once
+              .fencedBy(store.asFence()) // all writes are fenced: fail over immediately
               .build();
       coordinator
           .campaign(

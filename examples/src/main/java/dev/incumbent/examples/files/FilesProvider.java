@@ -8,7 +8,7 @@ import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** Connects to {@code files:/path/to/folder}. What it is not for: see {@link FilesStore}. */
+/** Connects to {@code files:/path/to/directory}. See {@link FilesStore} for the limitations. */
 public final class FilesProvider implements CoordinatorProvider {
   @Override
   public String scheme() {
@@ -26,16 +26,16 @@ public final class FilesProvider implements CoordinatorProvider {
       throw new IllegalArgumentException(
           "coordinator '"
               + uri
-              + "' is not of the form: allowed files:/path/to/folder, with %20 for a space");
+              + "' is malformed: use files:/path/to/directory, with %20 for a space");
     }
     Path folder = Path.of(path);
     if (!Files.isDirectory(folder)) {
       throw new IllegalArgumentException(
           "coordinator '"
               + uri
-              + "': there is no folder "
+              + "': directory "
               + folder
-              + ": make it, or mount its disk");
+              + " does not exist: create it, or mount its disk");
     }
     FilesStore store = new FilesStore(folder, StoreCoordinators.callTimeout(config));
     try {

@@ -39,16 +39,17 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 
 /**
- * Elections in the plain files of a folder, for the processes of one machine: an example to read,
- * not a product.
+ * Stores elections as plain files in a directory, for processes on one machine. This is an example,
+ * and is not meant for production.
  *
- * <p>NOT for network file systems (NFS, SMB, a volume that several machines mount): their locks and
- * renames promise less, and two could lead. Not for Windows, which makes no folder durable.
+ * <p>Do not use it on network file systems (NFS, SMB, or a volume that several machines mount):
+ * their locks and renames have weaker guarantees, so two processes could lead. It does not work on
+ * Windows, which cannot sync a directory.
  *
- * <p>An election is a file. Who writes it holds a lock of the operating system, which ends with the
- * process, and puts a whole new file in the old one's place: a process that is killed at any
- * instant leaves the old record or the new one. A process that is stopped while it writes keeps the
- * lock, and nobody else is elected there until it goes on or is killed.
+ * <p>Each election is one file. A writer holds an operating system lock, which is released when its
+ * process exits, and replaces the file atomically. A process that is killed at any point leaves
+ * either the old record or the new one. A process that is paused while writing keeps the lock,
+ * which blocks that election until the process resumes or is killed.
  */
 final class FilesStore implements LeaseStore {
   private static final String SUFFIX = ".election";
@@ -59,9 +60,10 @@ final class FilesStore implements LeaseStore {
   private volatile Optional<StoredRecord> cluster = Optional.empty();
 
   /**
-   * Contacts nothing.
+   * Performs no I/O.
    *
-   * @param folder is never made here: where a disk is not mounted yet, that would be another one
+   * @param folder is never created here: if its disk is not mounted yet, that would create a
+   *     different directory
    */
   FilesStore(Path folder, Duration callTimeout) {
     this.folder = folder;
@@ -74,7 +76,7 @@ final class FilesStore implements LeaseStore {
     return new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));
   }
 
-  /** Kept as one more record, which {@link #list} does not find. */
+  /** Stored as an extra record, which {@link #list} does not return. */
   @Override
   public String clusterId() {
     if (cluster.isEmpty()) {
@@ -86,8 +88,8 @@ final class FilesStore implements LeaseStore {
   }
 
   /**
-   * The record, once it is durable: its writer may have been given up before that, and leads if it
-   * finds its write here.
+   * Returns the record only once it is durable. A write may have been abandoned before its sync,
+   * and the writer becomes the leader if it finds that write here.
    */
   @Override
   public Optional<StoredRecord> read(ElectionName election) {
@@ -127,15 +129,15 @@ final class FilesStore implements LeaseStore {
 
   @Override
   public void onChange(Consumer<ElectionName> changed) {
-    // It is polled.
+    // This store is polled.
   }
 
   @Override
   public void close() {
-    // Nothing stays open between two calls.
+    // Nothing stays open between calls.
   }
 
-  /** Named by a hash: an election's name may be longer than a file's, or differ only in case. */
+  /** Uses a hash, because election names can exceed the file name limit or differ only in case. */
   static Path file(Path folder, ElectionName election) {
     try {
       MessageDigest sha256 = MessageDigest.getInstance("SHA-256");
@@ -146,10 +148,10 @@ final class FilesStore implements LeaseStore {
     }
   }
 
-  /** Who leads by a folder that was replaced is seen by nobody else. */
+  /** A leader whose directory was replaced is invisible to the other candidates. */
   private void requireSameFolder() {
     if (cluster.isPresent() && !load(clusterFile).equals(cluster)) {
-      String message = folder + " was replaced while it was in use: who leads by it has to stop";
+      String message = folder + " was replaced while in use, so its leaders must stop";
       throw new LeadershipLostException(Failure.of(FailureCode.LEADERSHIP_LOST, message));
     }
   }
@@ -189,7 +191,7 @@ final class FilesStore implements LeaseStore {
   /** Empty if another process has the lock. */
   private Optional<Boolean> tryReplace(Path file, String name, long ifVersion, StoredRecord next) {
     boolean begun = false;
-    // The system's lock is the process's: a second thread that closed the file would end it.
+    // File locks belong to the process: a second thread closing the file would release the lock.
     synchronized (FilesStore.class) {
       try (FileChannel lock = FileChannel.open(Path.of(file + ".lock"), CREATE, WRITE)) {
         if (lock.tryLock() == null) {
@@ -209,13 +211,13 @@ final class FilesStore implements LeaseStore {
         if (!begun) {
           throw unavailable(file, e);
         }
-        String message = "whether " + file + " was changed is not known: " + e;
+        String message = "the outcome of the write to " + file + " is unknown: " + e;
         throw new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), e);
       }
     }
   }
 
-  /** The election, its leader and the token come first, for people who look into the file. */
+  /** Writes the election, leader and token first, so that they are easy to see in the file. */
   private static void write(Path file, String name, StoredRecord next) throws IOException {
     try (FileOutputStream bytes = new FileOutputStream(file.toFile());
         DataOutputStream out = new DataOutputStream(bytes)) {
@@ -228,7 +230,7 @@ final class FilesStore implements LeaseStore {
     }
   }
 
-  /** Makes the renames in it durable. */
+  /** Makes renames in the directory durable. */
   private void syncFolder() throws IOException {
     try (FileChannel channel = FileChannel.open(folder, READ)) {
       channel.force(true);
@@ -239,7 +241,7 @@ final class FilesStore implements LeaseStore {
     String message =
         Files.isDirectory(folder)
             ? file + " cannot be used: " + e
-            : "there is no folder " + folder + ": make it, or mount its disk";
+            : "directory " + folder + " does not exist: create it, or mount its disk";
     return new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, message), e);
   }
 }

@@ -1,6 +1,6 @@
 /**
- * Elections in the plain files of a folder: a coordinator of one's own, as {@code
- * docs/internals/adapters.md} tells to write one.
+ * An example of a custom coordinator that stores elections in plain files, written as {@code
+ * docs/internals/adapters.md} describes.
  */
 @NullMarked
 package dev.incumbent.examples.files;

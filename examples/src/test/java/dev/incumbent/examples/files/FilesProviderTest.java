@@ -27,7 +27,7 @@ final class FilesProviderTest {
         .isInstanceOf(IllegalArgumentException.class)
         // Settings are left out of errors, because they may hold a secret.
         .hasMessageContaining(uri.replace("?a=b", ""))
-        .hasMessageContaining("files:/path/to/folder");
+        .hasMessageContaining("files:/path/to/directory");
   }
 
   @Test
@@ -36,10 +36,10 @@ final class FilesProviderTest {
 
     assertThatThrownBy(() -> Coordinators.connect("files:" + missing, ClientConfig.of("test")))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessageContaining("there is no folder " + missing);
+        .hasMessageContaining("directory " + missing + " does not exist");
     assertThatThrownBy(() -> new FilesStore(missing, Duration.ofSeconds(1)).clusterId())
         .isInstanceOf(UnavailableException.class)
-        .hasMessageContaining("there is no folder " + missing);
+        .hasMessageContaining("directory " + missing + " does not exist");
   }
 
   @Test

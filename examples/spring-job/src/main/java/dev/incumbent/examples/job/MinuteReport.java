@@ -9,7 +9,7 @@ import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.stereotype.Component;
 import org.springframework.transaction.annotation.Transactional;
 
-/** Writes one line a minute, unless it is there. */
+/** Inserts one row per minute, unless the row already exists. */
 @Component
 public class MinuteReport {
   private final JdbcTemplate jdbc;

@@ -4,7 +4,7 @@ import org.springframework.boot.SpringApplication;
 import org.springframework.boot.autoconfigure.SpringBootApplication;
 import org.springframework.scheduling.annotation.EnableScheduling;
 
-/** Start as many as you like over one database: each minute is reported once. */
+/** Start any number of replicas on one database: each minute is reported once. */
 @SpringBootApplication
 @EnableScheduling
 public class SpringJob {
