@@ -43,10 +43,10 @@ record ConsulAddress(
   private static final Pattern PREFIX = Pattern.compile(FOLDER + "(/" + FOLDER + ")*");
 
   /**
-   * Looks at it; contacts nobody.
+   * Parses the URI without contacting a server.
    *
-   * @param environment names the token, or its file, if the URI has none
-   * @throws IllegalArgumentException naming what is wrong, and what is allowed
+   * @param environment supplies the token or its file if the URI has no token
+   * @throws IllegalArgumentException with the cause and the expected form
    */
   static ConsulAddress of(URI uri, Map<String, String> environment) {
     String place = CoordinatorUri.of(uri.toString()).toString();

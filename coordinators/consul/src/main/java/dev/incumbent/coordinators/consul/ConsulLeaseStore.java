@@ -49,7 +49,7 @@ final class ConsulLeaseStore implements LeaseStore {
       new StoreCapabilities(
           true, Duration.ofSeconds(1), Duration.ofSeconds(1), KeptRecord.MAX_BODY_BYTES, false);
 
-  /** All of them: whoever leads has every write that was answered. */
+  /** One name for all servers: the leader always has every acknowledged write. */
   private static final String SERVERS = "consul";
 
   /** Answers to a write that Consul gives before it begins. */
@@ -64,9 +64,9 @@ final class ConsulLeaseStore implements LeaseStore {
       new AtomicReference<>(Optional.empty());
 
   /**
-   * Contacts nobody yet.
+   * Does not contact a server.
    *
-   * @param callTimeout after which a call is given up
+   * @param callTimeout the time after which a call is abandoned
    */
   ConsulLeaseStore(ConsulAddress address, Duration callTimeout) {
     this.call = callTimeout.multipliedBy(9).dividedBy(10);

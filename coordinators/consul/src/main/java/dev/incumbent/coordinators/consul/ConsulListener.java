@@ -97,7 +97,7 @@ final class ConsulListener {
     long index = 0;
     List<ElectionName> before = List.of();
     while (!closed.await(paceMillis(), TimeUnit.MILLISECONDS)) {
-      // Any server may answer: whoever reads on asks the leader.
+      // Any server may respond: the reads that follow go to the leader.
       String settings = "keys&stale&wait=" + WAIT.toSeconds() + "s&index=" + index;
       Reply reply = agent.get(keys.folder(), settings, PATIENCE);
       if (!reply.isFound() && !reply.isMissing()) {
@@ -126,8 +126,8 @@ final class ConsulListener {
   }
 
   /**
-   * Lets queries begin at once until {@value #BURST} reads have followed them, and then so many
-   * that {@value #A_SECOND} reads a second do.
+   * A rate limit: queries start immediately until {@value #BURST} reads have followed them, and are
+   * then paced to {@value #A_SECOND} reads per second.
    */
   static final class Pace {
     static final int BURST = 50;

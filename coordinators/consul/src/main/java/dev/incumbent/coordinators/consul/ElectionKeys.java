@@ -23,7 +23,9 @@ final class ElectionKeys {
   private final String folder;
 
   /**
-   * @param folder that has them all, with a slash at its end
+   * Creates the mapping.
+   *
+   * @param folder the prefix of all keys, with a trailing slash
    */
   ElectionKeys(String folder) {
     this.folder = folder;
@@ -81,7 +83,7 @@ final class ElectionKeys {
     }
   }
 
-  /** The election of a key; empty if somebody else made that. */
+  /** The election of a key; empty if Incumbent did not create the key. */
   private Optional<ElectionName> election(String key) {
     String name = key.startsWith(folder) ? key.substring(folder.length()) : "";
     if (!KEY.matcher(name).matches()) {

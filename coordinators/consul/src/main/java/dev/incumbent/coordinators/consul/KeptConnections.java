@@ -49,9 +49,9 @@ final class KeptConnections {
   }
 
   /**
-   * Closes those that are kept; waits for half a second at most.
+   * Closes the idle connections, waiting at most half a second.
    *
-   * @param question one that is not answered at once
+   * @param question a request that is not answered immediately
    */
   void close(Supplier<HttpRequest.Builder> question) {
     int kept = takeMost();

@@ -43,7 +43,7 @@ final class Revisions {
     }
   }
 
-  /** How many elections were read lately: those that somebody here follows. */
+  /** The number of recently read elections, which are those that this process follows. */
   synchronized int recent(long nowNanos) {
     return (int) known.values().stream().filter(it -> it.isFresh(nowNanos)).count();
   }

@@ -92,7 +92,7 @@ final class ChangeWatch {
   private void again(Optional<Watcher> ended, Duration delay) {
     connection.later(
         () -> {
-          // Its client would begin it anew by itself.
+          // Otherwise the client library would restart it automatically.
           ended.ifPresent(Watcher::close);
           begin();
         },

@@ -29,7 +29,7 @@ import javax.net.ssl.SSLException;
  * <p>Threads: thread-safe; no thread keeps the process alive.
  */
 final class EtcdConnection implements AutoCloseable {
-  /** How long a client is kept at least: many calls can fail at once. */
+  /** The minimum lifetime of a client, because many calls can fail at the same time. */
   private static final long LEAST_NANOS = TimeUnit.MILLISECONDS.toNanos(500);
 
   /** A member that has answered nothing for so long is silent; it may only be busy before. */

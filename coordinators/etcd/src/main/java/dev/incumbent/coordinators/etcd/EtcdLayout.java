@@ -18,12 +18,11 @@ import java.util.Optional;
  * PREFIX/election:NAME   VERSION TOKEN HOLDER\n    followed by the state, in the protocol's format
  * </pre>
  *
- * <p>A name stands in its key as it is, so that keys are as different as names, and in the order of
- * their UTF-8.
+ * <p>Names appear in keys unchanged, so keys are distinct and sorted by their UTF-8.
  *
- * <p>What a value begins with, up to its first space, is what a write depends on. etcd compares
- * whole values only, but tells the smaller: a value begins with {@code X} and a space if it lies
- * between {@code X} and {@code X!}, because no other character below {@code !} follows there.
+ * <p>A write is conditional on the first word of a value. etcd compares only whole values, but can
+ * order them: a value starts with {@code X} and a space if it lies between {@code X} and {@code
+ * X!}, because no other character below {@code !} occurs there.
  */
 final class EtcdLayout {
   private static final String ELECTION = "/election:";
@@ -66,7 +65,7 @@ final class EtcdLayout {
     return utf8(key).substring(elections.length());
   }
 
-  /** The election of a key; empty if somebody else made it. */
+  /** The election of a key; empty if Incumbent did not create the key. */
   Optional<ElectionName> name(ByteSequence key) {
     return name(text(key));
   }

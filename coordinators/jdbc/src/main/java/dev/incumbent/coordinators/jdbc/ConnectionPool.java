@@ -45,8 +45,10 @@ final class ConnectionPool {
   private boolean closed;
 
   /**
-   * @param most that are open at once
-   * @param borrowed whether they are the application's
+   * Creates an empty pool.
+   *
+   * @param most the maximum number of open connections
+   * @param borrowed whether they come from the application's pool
    */
   ConnectionPool(
       Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
@@ -179,8 +181,8 @@ final class ConnectionPool {
   }
 
   /**
-   * Without waiting for the server where the driver can. One of the application's pool goes back
-   * broken then, and is replaced there: nobody has the settings that were made for elections.
+   * Aborts a connection, without waiting for the server if the driver allows that. The
+   * application's pool then replaces it, so the election's session settings reach no other user.
    */
   static void end(Connection connection) {
     quietly(() -> connection.abort(Runnable::run));
@@ -188,9 +190,9 @@ final class ConnectionPool {
   }
 
   /**
-   * Ends one that another thread uses, which ends it again as soon as it notices. One of the
-   * application's pool that thread alone gives back: of two that do it at once, the second may take
-   * it from whoever has been given it meanwhile.
+   * Aborts a connection that another thread is using, which aborts it again when it notices. Only
+   * that thread returns it to the application's pool: a second return could take it from its next
+   * borrower.
    */
   static void endUsed(Connection connection, boolean borrowed) {
     if (borrowed) {

@@ -215,7 +215,7 @@ record JdbcAddress(
     return dialect;
   }
 
-  /** Of a URL whose form nobody here knows: what follows may be anything. */
+  /** For a URL of an unknown form, whose remainder may contain secrets. */
   private static String product(URI uri) {
     String[] parts = uri.toString().split(":", 3);
     return parts[0] + ":" + parts[1] + ":…";

@@ -78,9 +78,9 @@ final class JdbcLeaseStore implements LeaseStore {
   private volatile Optional<String> cluster = Optional.empty();
 
   /**
-   * Contacts nothing yet.
+   * Does not contact the database.
    *
-   * @throws IllegalArgumentException if this process may not use the database beside somebody else
+   * @throws IllegalArgumentException if another user of the database in this process conflicts
    */
   JdbcLeaseStore(JdbcAddress address, StoreTimeouts timeouts, StoreCapabilities capabilities) {
     this.address = address;
@@ -358,7 +358,7 @@ final class JdbcLeaseStore implements LeaseStore {
     return session;
   }
 
-  /** What is read or written in a file that was deleted or replaced is seen by nobody else. */
+  /** Reads and writes in a deleted or replaced file are invisible to other processes. */
   private void requireInPlace(PooledConnection session) {
     if (!dialect.place(address.url()).equals(session.place())) {
       sessions.discard(session);

@@ -12,7 +12,7 @@ import java.util.Optional;
  * directory, or another one if that is mounted {@code noexec}.
  */
 final class LibraryFolder {
-  /** The driver's own setting; whoever makes it has chosen. */
+  /** The driver's own property. If the user has set it, it is left alone. */
   private static final String SETTING = "org.sqlite.tmpdir";
 
   private static final String GIVEN_LIBRARY = "org.sqlite.lib.path";
@@ -20,9 +20,9 @@ final class LibraryFolder {
   private LibraryFolder() {}
 
   /**
-   * Sets the driver's folder where it has to be another one.
+   * Sets the driver's library directory if the default does not work.
    *
-   * @param database the folder that is taken if there is no better one
+   * @param database the directory of last resort
    * @return why the library cannot be loaded; empty if it can
    */
   static synchronized Optional<String> choose(Path database) {

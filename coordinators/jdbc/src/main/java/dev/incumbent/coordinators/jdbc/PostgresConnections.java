@@ -14,8 +14,8 @@ final class PostgresConnections {
   private PostgresConnections() {}
 
   /**
-   * Whatever the URL says, statements are sent without a name, and no savepoints: a server
-   * connection that a pooler gives to somebody else next keeps nothing of this one.
+   * Disables named statements and savepoints regardless of the URL, so that a pooler's server
+   * connection keeps no state from this client.
    */
   static void leaveNothingBehind(Connection connection) throws SQLException {
     PGConnection postgres = connection.unwrap(PGConnection.class);
@@ -23,7 +23,7 @@ final class PostgresConnections {
     postgres.setAutosave(AutoSave.NEVER);
   }
 
-  /** Whether somebody between here and the server answered the connection's start. */
+  /** Whether a pooler, and not the server, handled the connection's startup. */
   static boolean isPooled(Connection connection) throws SQLException {
     int greeted = connection.unwrap(PGConnection.class).getBackendPID();
     try (Statement statement = connection.createStatement();

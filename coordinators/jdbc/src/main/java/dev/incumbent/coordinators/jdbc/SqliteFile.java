@@ -79,7 +79,7 @@ final class SqliteFile {
           ? path.toRealPath()
           : path.resolveSibling("").toRealPath().resolve(path.toFile().getName());
     } catch (IOException e) {
-      // Its folder is gone, too.
+      // Its directory was deleted too.
       return path.normalize();
     }
   }
@@ -90,9 +90,7 @@ final class SqliteFile {
     return new DatabasePlace(key(Path.of(file)), key(Path.of(file + "-shm")));
   }
 
-  /**
-   * Looks at the folder's entry only. To open the file, and close it, would drop SQLite's locks.
-   */
+  /** Reads only the directory entry: opening and closing the file would release SQLite's locks. */
   private static String key(Path file) {
     try {
       Object key = Files.readAttributes(file, BasicFileAttributes.class).fileKey();

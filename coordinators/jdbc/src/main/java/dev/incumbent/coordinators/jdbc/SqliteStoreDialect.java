@@ -140,7 +140,7 @@ final class SqliteStoreDialect implements StoreDialect {
         throw JdbcAddress.refused(
             address.label(), "the SQLite driver does not work on this system (" + cause + ")");
       }
-      // Somebody has locked it for a moment.
+      // The file is locked temporarily.
     }
   }
 
@@ -160,10 +160,9 @@ final class SqliteStoreDialect implements StoreDialect {
   }
 
   /**
-   * Switches the file to the log's mode, if it is not in it yet. While another connection writes,
-   * or switches, SQLite gives this up at once, whatever the busy timeout: it holds a read lock by
-   * then, and two that upgrade theirs would wait for each other. To begin a write, and drop it, is
-   * the wait.
+   * Switches the file to WAL mode if necessary. While another connection writes or switches, SQLite
+   * fails immediately regardless of the busy timeout: it already holds a read lock, and two
+   * upgrading connections would deadlock. Starting a write and rolling it back serves as the wait.
    */
   private static void writeAhead(Statement statement, long giveUpNanos) throws SQLException {
     while (true) {

@@ -50,14 +50,14 @@ interface StoreDialect {
     return List.of(url);
   }
 
-  /** Fails at once if nobody is there, where the driver would try for long. */
+  /** Fails fast if no server is listening, where the driver would keep retrying. */
   default void reach(String url, StoreTimeouts timeouts) throws SQLException {}
 
   /**
-   * Enters the users of the database, where a process has to be careful with it.
+   * Registers this store as a user of the database, where a process must coordinate its users.
    *
-   * @return leaves them again, once all connections are closed
-   * @throws IllegalArgumentException if somebody in this process uses it in a way that harms both
+   * @return the action that unregisters it, once all connections are closed
+   * @throws IllegalArgumentException if another user in this process conflicts with it
    */
   default Runnable enter(JdbcAddress address) {
     return () -> {};

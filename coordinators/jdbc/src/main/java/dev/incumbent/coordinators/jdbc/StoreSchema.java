@@ -49,7 +49,7 @@ final class StoreSchema {
     }
   }
 
-  /** Empty if the tables were made by hand, or by a migration, and nobody has used them yet. */
+  /** Empty if the tables were created manually or by a migration, and are still unused. */
   private static Optional<String> find(Connection connection, StoreDialect dialect)
       throws SQLException {
     try (Statement statement = connection.createStatement();

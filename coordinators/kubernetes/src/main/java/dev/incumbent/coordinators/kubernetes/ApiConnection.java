@@ -72,7 +72,7 @@ final class ApiConnection {
 
   private static KubernetesSerialization serialization() {
     KubernetesSerialization json = new KubernetesSerialization(new ObjectMapper(), false);
-    // What a watch is told when it cannot go on.
+    // The status that a watch receives when it cannot continue.
     json.registerKubernetesResource("v1", "Status", Status.class);
     return json;
   }

@@ -153,8 +153,8 @@ final class KubernetesLeaseStore implements LeaseStore {
   }
 
   /**
-   * The record may still say that somebody leads whose Lease another elector has had since. That is
-   * told once to each client; after that it has no leadership that it could go on with.
+   * The record may still name a leader although another elector has held the Lease since. Each
+   * client is notified of that once, which ends any leadership it had.
    */
   private void requireNotOvertaken(ElectionName election, SeenLease sight, StoredRecord stored) {
     long overtaken = sight.lease().overtakenNow();
@@ -249,7 +249,7 @@ final class KubernetesLeaseStore implements LeaseStore {
     }
   }
 
-  /** Without a look nobody knows whether it was refused because it was done before. */
+  /** Only a read shows whether the write was rejected because it had already been applied. */
   private LeaseView lookAfter(KubernetesClientException refusal, ElectionName election) {
     try {
       return look(election).lease();
@@ -269,8 +269,8 @@ final class KubernetesLeaseStore implements LeaseStore {
   }
 
   /**
-   * While another elector leads, "no" is answered late: the protocol would ask again at once. It is
-   * no failure, for which every lease that is watched here would be watched anew.
+   * While another elector leads, the negative result is delayed, because the protocol would retry
+   * immediately. It is not a failure, which would restart the observation of every lease.
    */
   @Override
   public CompletionStage<Boolean> compareAndSetLater(

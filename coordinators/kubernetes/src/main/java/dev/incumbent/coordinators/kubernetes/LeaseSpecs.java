@@ -29,7 +29,7 @@ final class LeaseSpecs {
    */
   static final String PAUSED = "incumbent.dev/paused";
 
-  /** Nobody renews a paused election, so its Lease must not expire: ten years. */
+  /** A paused election is not renewed, so its Lease must not expire: ten years. */
   private static final int PAUSED_SECONDS = 10 * 365 * 24 * 60 * 60;
 
   private LeaseSpecs() {}
@@ -41,7 +41,7 @@ final class LeaseSpecs {
    */
   record Leading(long token, long ttlMillis, boolean renewed) {}
 
-  /** Who leads by the record; empty if nobody does, or if the body is not the protocol's. */
+  /** The leadership in the record; empty if there is none, or if the body is not the protocol's. */
   static Optional<Leading> leading(ElectionName election, Bytes body) {
     try {
       RecordState state = RecordState.decode(election, body);
@@ -75,7 +75,7 @@ final class LeaseSpecs {
     }
   }
 
-  /** The token of who leads by the record; 0 if nobody does. */
+  /** The token of the record's leader; 0 if there is none. */
   static long tokenOf(ElectionName election, StoredRecord record) {
     return leading(election, record.body()).map(Leading::token).orElse(0L);
   }

@@ -36,9 +36,9 @@ record LeaseView(
   private static final int DEFAULT_SECONDS = 15;
 
   /**
-   * Reads it.
+   * Parses a Lease.
    *
-   * @throws IllegalArgumentException if somebody has spoilt its annotations
+   * @throws IllegalArgumentException if its annotations are corrupt
    */
   static LeaseView of(Lease lease) {
     ObjectMeta meta = lease.getMetadata();
@@ -64,7 +64,7 @@ record LeaseView(
     return !uid.isEmpty();
   }
 
-  /** Whether nobody has written it since. */
+  /** Whether it has not been written since. */
   boolean isSameAs(LeaseView other) {
     return uid.equals(other.uid)
         && resourceVersion.equals(other.resourceVersion)
@@ -87,7 +87,7 @@ record LeaseView(
     return isOfAnother() && !holder().isEmpty();
   }
 
-  /** Who leads by the spec; empty if nobody does. */
+  /** The holder in the spec; empty if there is none. */
   String holder() {
     return Optional.ofNullable(spec.getHolderIdentity()).orElse("");
   }

@@ -84,8 +84,8 @@ final class SeenLeases {
     }
 
     /**
-     * Whether an elector that is none of ours leads: it renews, or did so less than its lease's
-     * duration ago, as it is seen from here. What its clock says is not looked at.
+     * Whether another elector leads: this process saw it renew less than its lease duration ago.
+     * The elector's own timestamps are ignored.
      */
     boolean isLedByAnother(long nanos) {
       return !foreignLease.isZero() && nanos - sinceNanos < foreignLease.toNanos();

@@ -40,7 +40,7 @@ final class ElectionNodes {
     return !control && c != '/' && c != '%' && c < 0xFFF0 && (c < 0xD800 || c > 0xF8FF);
   }
 
-  /** The election of that node; empty if the node is somebody else's. */
+  /** The election of a node; empty if the node belongs to another application. */
   static Optional<ElectionName> decode(String node) {
     ByteArrayOutputStream name = new ByteArrayOutputStream();
     try {

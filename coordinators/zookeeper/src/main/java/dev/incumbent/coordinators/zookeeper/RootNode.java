@@ -27,7 +27,7 @@ final class RootNode {
   private static final Pattern ID =
       Pattern.compile("[0-9a-f]{8}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{4}-[0-9a-f]{12}");
 
-  /** Each of them finds that somebody else has just made, named or deleted the node. */
+  /** A retry happens when another client has just created, initialized or deleted the node. */
   private static final int ATTEMPTS = 20;
 
   private final ZooKeeperAddress address;
@@ -39,7 +39,7 @@ final class RootNode {
     this.address = address;
   }
 
-  /** The cluster's id, as it was first seen here. Makes the node if nobody has. */
+  /** The cluster id that this client saw first. Creates the node if it does not exist. */
   CompletableFuture<String> identify(SessionRequests requests) {
     Optional<String> id = known;
     return id.isPresent() ? CompletableFuture.completedFuture(id.get()) : make(requests);

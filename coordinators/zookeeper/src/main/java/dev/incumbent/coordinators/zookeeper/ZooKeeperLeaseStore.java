@@ -161,7 +161,7 @@ final class ZooKeeperLeaseStore implements LeaseStore {
             found -> {
               List<String> versions = found.map(SessionRequests.Children::names).orElse(List.of());
               if (!versions.stream().allMatch(it -> it.matches("-?[0-9]+"))) {
-                // Whoever deleted them as records could end somebody else's lock.
+                // Deleting them as records could release another application's lock.
                 throw new IllegalStateException(
                     election + " contains data other than an election record: choose another path");
               }

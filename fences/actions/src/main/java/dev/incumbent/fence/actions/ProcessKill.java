@@ -77,7 +77,7 @@ public final class ProcessKill implements FencingAction {
     }
   }
 
-  /** Pods of one name follow each other on several machines, and each counts its processes anew. */
+  /** Pods with the same name can run on different machines, each with its own process ids. */
   private static void requireThisPod(Incarnation process) throws IOException {
     Optional<String> pod = process.podUid();
     if (pod.isPresent() && !pod.get().equals(System.getenv(POD_UID))) {

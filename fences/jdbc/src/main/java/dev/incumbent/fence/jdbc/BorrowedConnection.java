@@ -94,7 +94,7 @@ final class BorrowedConnection implements AutoCloseable {
     closeQuietly();
   }
 
-  /** A pool's own query may have begun a transaction, with a snapshot older than ours must be. */
+  /** A pool's validation query may have started a transaction whose snapshot is too old. */
   private void begin(boolean autocommit) throws SQLException {
     if (!autocommitBefore) {
       UnnamedStatements.rollback(connection);

@@ -128,7 +128,9 @@ final class ChangeRun {
   }
 
   /**
-   * @param doubt why nobody knows whether the row was changed, if it may have been
+   * The failure at the deadline.
+   *
+   * @param doubt why the outcome is unknown, if the row may have been changed
    */
   private IncumbentException outOfTime(String doubt) {
     String why = " before the deadline" + eviction.trouble();

@@ -76,7 +76,9 @@ final class ElectionRows {
   }
 
   /**
-   * @param scope the row's key if nobody else may take it meanwhile, or empty
+   * A row that a transaction uses.
+   *
+   * @param scope the row's key if the use is exclusive, or empty
    */
   record ElectionRow(FencedTransaction fence, String scope) {}
 }

@@ -114,10 +114,9 @@ sealed interface FenceDialect
   int sessionId(Connection connection) throws SQLException;
 
   /**
-   * Reads the row, and sees to it that a statement that waits for a lock can be given up soon, by a
-   * cancellation or because the wait ends by itself, to be begun anew; and that what this
-   * connection commits is on disk before others see it, where the database lets a connection
-   * choose.
+   * Reads the row and prepares the connection for a claim. A wait for a lock must end soon, by
+   * cancellation or by a timeout after which it is retried. Where the database allows it, the
+   * connection's commits must be on disk before they are visible.
    */
   ClaimStart startClaim(Connection connection, String scope) throws SQLException;
 
@@ -209,7 +208,7 @@ sealed interface FenceDialect
     /** It is committed. */
     YES,
 
-    /** Nobody said: the row is to be read again. */
+    /** There was no response: the row must be read again. */
     UNKNOWN
   }
 

@@ -64,7 +64,7 @@ final class FenceRowCheck {
   /**
    * Returns if the row is the writer's.
    *
-   * @param cause what made somebody look
+   * @param cause the error that prompted the check
    */
   void requireOwn(
       Optional<FenceRecord> row, FencedWriter writer, Optional<? extends Throwable> cause) {

@@ -21,8 +21,8 @@ final class FenceTable {
   static final String NAME = "incumbent_fence";
 
   /**
-   * The row that lets each election's first claim make a row of its own. No claim raises it: its
-   * token space is nobody's.
+   * The row that allows each election's first claim to create its own row. No claim raises it,
+   * because its token space matches no election.
    */
   static final String ANY_SCOPE = "*";
 
@@ -65,7 +65,7 @@ final class FenceTable {
     raise.setLong(6, token);
   }
 
-  /** Gives a row of one token space another, a higher token, and nobody's grant. */
+  /** Moves a row to another token space, with a higher token and no grant. */
   static final String MOVE =
       "UPDATE {table} SET token = ?, grant_id = '', claimed_at = CURRENT_TIMESTAMP,"
           + " cluster_id = ?, election = ?"
@@ -116,10 +116,9 @@ final class FenceTable {
   }
 
   /**
-   * Makes an unclaimed row, if the table has the one that allows it; whoever made it at the same
-   * time did the same.
+   * Creates an unclaimed row if the table allows it. A concurrent insert has the same effect.
    *
-   * @return whether it is there
+   * @return whether the row exists
    */
   boolean insertIfAllowed(Connection connection, String scope, TokenSpace space)
       throws SQLException {

@@ -48,7 +48,7 @@ final class GuardedConnection {
     return pass(target, method, args);
   }
 
-  /** What is unwrapped is the driver's own: whoever asks for it goes past the guard. */
+  /** Unwrapping returns the driver's own object, which bypasses the guard. */
   private @Nullable Object pass(Object target, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     Object answer = DriverProxy.pass(target, method, args);

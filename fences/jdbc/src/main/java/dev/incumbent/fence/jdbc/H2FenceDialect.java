@@ -115,7 +115,7 @@ final class H2FenceDialect implements FenceDialect {
     return true;
   }
 
-  /** In H2 every DDL statement commits, and a deadlock rolls back: the session then goes on. */
+  /** In H2, every DDL statement commits and a deadlock rolls back, and the session continues. */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     return held.transaction().equals(transaction(connection));
@@ -271,7 +271,7 @@ final class H2FenceDialect implements FenceDialect {
         : "";
   }
 
-  /** Without the right, H2 shows a user only its own session, which looks like no blocker. */
+  /** Without the privilege, H2 shows a user only its own session, which looks like no blocker. */
   private static void requireAdmin(Connection connection) throws SQLException {
     if (!isAdmin(connection)) {
       throw new SQLException(

@@ -150,7 +150,7 @@ public final class JdbcFence implements Fence {
       if (!SqlStates.isDuplicate(e)) {
         throw e;
       }
-      // PostgreSQL says so to the slower of two that create it at once.
+      // PostgreSQL reports this to the loser of two concurrent attempts.
       UnnamedStatements.execute(connection, ddl);
     }
   }
@@ -186,7 +186,7 @@ public final class JdbcFence implements Fence {
     }
   }
 
-  /** Returns once what the step made, or found, is there for good. */
+  /** Returns once what the step created or found is durable. */
   private <T> T setUp(SqlWork<T> step) throws SQLException {
     try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
       Connection connection = borrowed.connection();

@@ -35,8 +35,8 @@ import java.util.regex.Pattern;
  */
 final class MysqlFenceDialect implements FenceDialect {
   /**
-   * By the transaction, whose lock of the whole table names its session. A row's lock need not:
-   * when a page is split, its locks are made anew under the name of whoever had it split.
+   * Finds sessions through the transaction's table lock. A row lock is unreliable: a page split
+   * recreates its locks under the session that caused the split.
    */
   private static final String MYSQL_HOLDERS =
       """
@@ -56,10 +56,7 @@ final class MysqlFenceDialect implements FenceDialect {
              AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
              AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
 
-  /**
-   * Who waits for the row is in nobody's way but that of those who came later. All transactions
-   * that have not written share the number 0.
-   */
+  /** A waiter blocks only later waiters. All transactions that have not written share the id 0. */
   private static final String MARIADB_HOLDERS =
       """
           SELECT DISTINCT holder.trx_mysql_thread_id
@@ -138,7 +135,7 @@ final class MysqlFenceDialect implements FenceDialect {
           + ", CONNECTION_ID(), @@GLOBAL.innodb_flush_log_at_trx_commit IN (1, 3)"
           + " AND (@@GLOBAL.log_bin = 0 OR @@GLOBAL.sync_binlog = 1) FROM {table} WHERE scope = ?";
 
-  /** Several servers that are written at once do not see each other's row locks. */
+  /** The primaries of a multi-primary cluster do not see each other's row locks. */
   private static final String SEVERAL =
       "SHOW GLOBAL VARIABLES WHERE (Variable_name = 'wsrep_on' AND Value = 'ON')"
           + " OR (Variable_name = 'group_replication_single_primary_mode' AND Value = 'OFF')";
@@ -301,7 +298,7 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** An administrator may write to a replica, too, where nobody's claim arrives in time. */
+  /** An administrator can also write to a replica, where claims do not arrive in time. */
   private static FenceRecord record(ResultSet rows) throws SQLException {
     if (!rows.getBoolean(7)) {
       throw new SQLException("the server is read-only: fenced work requires the primary", "25006");
@@ -309,7 +306,7 @@ final class MysqlFenceDialect implements FenceDialect {
     return FenceTable.record(rows);
   }
 
-  /** Nobody may change the next transaction's kind within one that has read or written a table. */
+  /** The next transaction's mode cannot be set inside one that has read or written a table. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
     try {
@@ -358,7 +355,7 @@ final class MysqlFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** Every DDL statement commits, and a deadlock rolls back: the session then goes on. */
+  /** Every DDL statement commits and a deadlock rolls back, and the session continues. */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     try {
@@ -388,7 +385,7 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** A cancellation ends a wait at once. */
+  /** A cancellation ends a wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(table.sql(START_CLAIM))) {
@@ -481,8 +478,8 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   /**
-   * MariaDB tells news only when nobody has asked for 100 ms: so that several do not keep each
-   * other from it, none asks at regular times.
+   * MariaDB refreshes its lock tables only after 100 ms without a query. The interval is
+   * randomized, so that several claims do not keep each other's view stale.
    */
   @Override
   public long lookAgainMillis() {

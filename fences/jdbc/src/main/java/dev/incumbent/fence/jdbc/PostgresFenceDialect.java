@@ -121,10 +121,10 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final int CONFIRM_SECONDS = 1;
 
   /**
-   * A claim that waits for a row waits for the transaction that locked it, or, if another waits
-   * already, for that one's tuple lock: so the chain of waiters is followed to the transaction that
-   * all wait for. A prepared transaction has the process id 0 and cannot be ended. Whoever holds no
-   * lock on this table is no holder, whatever the ids say (a pooler between could mix them up).
+   * A blocked claim waits either for the transaction that locked the row or for an earlier waiter's
+   * tuple lock, so the chain of waiters is followed to its end. A prepared transaction has process
+   * id 0 and cannot be terminated. A session without a lock on this table is never a holder,
+   * regardless of the ids, which a pooler could mix up.
    */
   private static final String END_HOLDERS =
       """
@@ -357,7 +357,7 @@ final class PostgresFenceDialect implements FenceDialect {
     }
   }
 
-  /** A cancellation ends a wait at once. */
+  /** A cancellation ends a wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     try (PreparedStatement statement =

@@ -64,8 +64,8 @@ final class SqlStates {
   private static final int SQLITE_CONSTRAINT = 19;
 
   /**
-   * MySQL's and MariaDB's own codes, from 1000 on: changed meanwhile, unknown database, table
-   * exists, row exists, lock not had in time, session ended by somebody.
+   * Error codes of MySQL and MariaDB, from 1000: record changed, unknown database, table exists,
+   * duplicate row, lock wait timeout, session killed.
    */
   private static final Map<Integer, String> STATES_OF_MYSQL =
       Map.of(

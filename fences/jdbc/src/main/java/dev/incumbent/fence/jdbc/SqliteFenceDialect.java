@@ -82,7 +82,7 @@ final class SqliteFenceDialect implements FenceDialect {
     return new LockedFence(table.read(connection, scope), SAVEPOINT);
   }
 
-  /** A file that was opened for reading only takes nobody's writes. */
+  /** A file that was opened read-only accepts no writes. */
   @Override
   public LockedFence holdOrRead(
       Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
@@ -115,7 +115,9 @@ final class SqliteFenceDialect implements FenceDialect {
     }
   }
 
-  /** A full disk, an I/O error or {@code ON CONFLICT ROLLBACK} ends it, and the work may go on. */
+  /**
+   * A full disk, an I/O error or {@code ON CONFLICT ROLLBACK} ends it, and the work may continue.
+   */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     try {
@@ -135,17 +137,17 @@ final class SqliteFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** SQLite numbers no sessions: whoever waits, waits for the file's one writer. */
+  /** SQLite has no session ids: every waiter waits for the file's single writer. */
   @Override
   public int sessionId(Connection connection) {
     return 0;
   }
 
   /**
-   * SQLite does not look at a cancellation while it waits for the file; and a claim must be on disk
-   * when others see it, also where the application's own writes need not be. Only {@code EXTRA}
-   * syncs the folder from which a commit removes the rollback journal: a journal that a power cut
-   * brings back undoes the commit.
+   * SQLite ignores a cancellation while it waits for the file. A claim must also be on disk before
+   * it is visible, even if the application's writes need not be. Only {@code EXTRA} syncs the
+   * directory after a commit deletes the rollback journal; a journal that reappears after a power
+   * failure would undo the commit.
    */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {

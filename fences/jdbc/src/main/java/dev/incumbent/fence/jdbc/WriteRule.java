@@ -9,7 +9,7 @@ import java.util.Optional;
 final class WriteRule {
   private WriteRule() {}
 
-  /** Why this writer may not write under this row; empty if it may. Without a row nobody may. */
+  /** Why this writer may not write under this row; empty if it may. A missing row rejects all. */
   static Optional<Failure> refusal(FenceRecord fence, FencedWriter writer) {
     if (!fence.space().equals(writer.space())) {
       return Optional.of(FenceRefusals.otherSpace(fence, writer.space()));
