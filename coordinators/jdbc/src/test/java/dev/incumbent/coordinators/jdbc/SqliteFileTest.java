@@ -195,7 +195,7 @@ final class SqliteFileTest {
       System.setProperty("org.sqlite.tmpdir", text.toString());
       assertThat(LibraryFolder.choose(folder))
           .hasValueSatisfying(
-              why -> assertThat(why).contains(text.toString(), "-Dorg.sqlite.tmpdir=FOLDER"));
+              why -> assertThat(why).contains(text.toString(), "-Dorg.sqlite.tmpdir=DIRECTORY"));
       System.setProperty("org.sqlite.tmpdir", folder.toString());
       assertThat(LibraryFolder.choose(folder)).isEmpty();
     } finally {
