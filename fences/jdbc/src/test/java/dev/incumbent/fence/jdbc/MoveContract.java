@@ -61,7 +61,7 @@ abstract class MoveContract {
     assertThatThrownBy(() -> scene.fence().move(NEW, OptionalLong.of(floor), BOUND))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("'" + floor + "'")
-        .hasMessageContaining("above its high-water token 5, to 4503599627370498");
+        .hasMessageContaining("above its high-water token 5, up to 4503599627370498");
     assertUnmoved(scene);
   }
 
