@@ -5,11 +5,11 @@ import dev.incumbent.LeadOptions;
 import java.time.Duration;
 import javax.sql.DataSource;
 
+// docs begin
 /** A job that runs once a day across all replicas, on whichever is the leader. */
 public final class DailyReport implements AutoCloseable {
   private final Incumbent incumbent;
 
-  // docs begin
   /** Uses the application's own database as the coordinator. */
   public DailyReport(DataSource database, Runnable report) {
     incumbent = Incumbent.connect(database);
@@ -21,5 +21,5 @@ public final class DailyReport implements AutoCloseable {
   public void close() {
     incumbent.close();
   }
-  // docs end
 }
+// docs end

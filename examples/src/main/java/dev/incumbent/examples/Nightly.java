@@ -22,7 +22,7 @@ import java.util.OptionalLong;
 public final class Nightly {
   private Nightly() {}
 
-  // README begins
+  // docs begin
   public static void main(String[] args) throws InterruptedException {
     NodeConfig config =
         NodeConfig.of(args[0], Path.of(args[1])) // this replica's address and data directory
@@ -48,5 +48,5 @@ public final class Nightly {
           .join();
     }
   }
-  // README ends
+  // docs end
 }

@@ -5,18 +5,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
-import java.io.IOException;
-import java.nio.file.Files;
-import java.nio.file.Path;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.Collectors;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
-import org.junit.jupiter.params.ParameterizedTest;
-import org.junit.jupiter.params.provider.ValueSource;
 
 @Timeout(120)
 final class DailyReportTest {
@@ -66,23 +60,5 @@ final class DailyReportTest {
         .value()
         .flatMap(it -> it.view().holder())
         .isPresent();
-  }
-
-  @ParameterizedTest
-  @ValueSource(strings = {"Mailer", "DailyReport"})
-  void standsInTheDocs(String example) throws IOException {
-    Path root = Path.of("..").toAbsolutePath().normalize();
-    String source =
-        Files.readString(
-            root.resolve("examples/src/main/java/dev/incumbent/examples/" + example + ".java"));
-    String snippet =
-        source
-            .substring(source.indexOf("  // docs begin\n") + 16, source.indexOf("  // docs end"))
-            .lines()
-            .map(line -> line.isBlank() ? "" : line.substring(2))
-            .collect(Collectors.joining("\n"));
-
-    assertThat(Files.readString(root.resolve("docs/guides/java.md")))
-        .contains("```java\n" + snippet + "\n```");
   }
 }

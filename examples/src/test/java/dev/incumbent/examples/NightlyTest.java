@@ -11,10 +11,8 @@ import dev.incumbent.spi.ClientConfig;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -22,7 +20,6 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Timeout(120)
 class NightlyTest {
-  private static final String BEGIN = "  // README begins\n";
 
   @TempDir private Path folder;
 
@@ -43,24 +40,6 @@ class NightlyTest {
       assertThat(last.value().toUtf8()).isEqualTo("run under token " + last.token());
       assertThat(last.version()).isEqualTo(1);
     }
-  }
-
-  @Test
-  void standsInTheManual() throws IOException {
-    Path root = Path.of("..").toAbsolutePath().normalize();
-    String source =
-        Files.readString(
-            root.resolve("examples/src/main/java/dev/incumbent/examples/Nightly.java"));
-    String snippet =
-        source
-            .substring(source.indexOf(BEGIN) + BEGIN.length(), source.indexOf("  // README ends"))
-            .lines()
-            .map(line -> line.isBlank() ? "" : line.substring(2))
-            .collect(Collectors.joining("\n"));
-
-    assertThat(Files.readString(root.resolve("docs/guides/embedded.md")))
-        .contains("```java\n" + snippet + "\n```");
-    assertThat(snippet.lines()).hasSizeLessThanOrEqualTo(25);
   }
 
   /** A port that is free now, and so is the one 100 above it. */

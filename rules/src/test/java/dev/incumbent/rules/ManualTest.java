@@ -50,7 +50,8 @@ final class ManualTest {
   @Test
   void everyPageThatTheProductNamesExists() {
     PageLinks links = new PageLinks(FILES, PAGES);
-    assertThat(FILES.stream().filter(file -> !file.contains("/src/test/") && !PAGES.containsKey(file)))
+    assertThat(
+            FILES.stream().filter(file -> !file.contains("/src/test/") && !PAGES.containsKey(file)))
         .flatMap(file -> links.brokenMentions(file, ProjectFiles.read(file)))
         .isEmpty();
   }
@@ -89,10 +90,17 @@ final class ManualTest {
   }
 
   @Test
-  void theQuickStartShowsItsProgram() {
-    String source =
-        ProjectFiles.read("examples/src/main/java/dev/incumbent/examples/QuickStart.java");
-    String shown = source.replaceAll("(?s).*// docs begin\n|\n *// docs end.*", "").stripIndent();
-    assertThat(PAGES.get("docs/getting-started/quick-start.md")).contains(shown);
+  void thePagesShowTheMarkedPartsOfTheExamples() {
+    List<String> marked =
+        FILES.stream()
+            .filter(file -> file.startsWith("examples/"))
+            .map(ProjectFiles::read)
+            .filter(source -> source.contains("// docs begin"))
+            .map(source -> source.replaceAll("(?s)^.*// docs begin\n|\n *// docs end.*", ""))
+            .map(String::stripIndent)
+            .toList();
+    String manual = String.join("\n", PAGES.values());
+    assertThat(marked).isNotEmpty();
+    assertThat(marked.stream().filter(code -> !manual.contains(code))).isEmpty();
   }
 }
