@@ -6,8 +6,8 @@ import java.nio.charset.StandardCharsets;
 import java.util.Optional;
 
 /**
- * What an election's node is called: as the election, but for what ZooKeeper does not allow in a
- * node's name, which is written as a URI has it ({@code %2F}).
+ * Maps election names to node names. Characters that ZooKeeper does not allow are percent-encoded
+ * ({@code %2F}).
  *
  * <p>Source: ZooKeeper's {@code PathUtils.validatePath}.
  */
@@ -40,7 +40,7 @@ final class ElectionNodes {
     return !control && c != '/' && c != '%' && c < 0xFFF0 && (c < 0xD800 || c > 0xF8FF);
   }
 
-  /** The election of that node; empty if the node is somebody else's. */
+  /** The election of a node; empty if the node belongs to another application. */
   static Optional<ElectionName> decode(String node) {
     ByteArrayOutputStream name = new ByteArrayOutputStream();
     try {
