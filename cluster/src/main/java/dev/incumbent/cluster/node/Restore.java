@@ -24,40 +24,43 @@ import java.util.HexFormat;
 import java.util.Optional;
 
 /**
- * A cluster's restore from a backup (S-1): into the empty folders of new nodes, which then form a
- * cluster with the same id and go on from the backup's state, every counter raised, every session
- * ended, nothing granted for one maximum TTL.
+ * Restores a cluster from a backup (S-1). The backup is placed in the empty data directories of new
+ * nodes, which then form a cluster with the same id and continue from the backup's state. Every
+ * counter is raised, every session is ended, and no leader is elected for one maximum TTL.
  *
  * <pre>
  * step                                              where
- * the backup is checked and kept in the folder      each node, before its first start
- * all nodes have the same backup, or none           formation
- * the state before the log's first entry is made    each start; the same on every node
+ * verify the backup and copy it to the directory    each node, before its first start
+ * check that all nodes have the same one, or none   cluster formation
+ * build the state that precedes the first entry     each start; the same on every node
  * </pre>
  *
- * <p>A cluster that has begun is never overwritten, and takes no node of the old one for its own.
- * NOT guaranteed: that none runs any more; two clusters would then share one id, and only fences
- * keep their leaders apart.
+ * <p>An existing cluster is never overwritten, and the restored cluster does not accept nodes of
+ * the old one.
  *
- * <p>Threads: blocks on the disk.
+ * <p>Not guaranteed: that the old cluster has stopped. If it is still running, two clusters share
+ * one id, and only fences separate their leaders.
+ *
+ * <p>Methods block on disk I/O.
  */
 public final class Restore {
   private Restore() {}
 
   /**
-   * What a backup holds.
+   * A summary of a backup's contents.
    *
-   * @param cluster the id of the cluster that it is of, and that the restored one will have
-   * @param madeAtMillis the wall clock of the node that made it
+   * @param cluster the id of the original cluster, which the restored cluster will also have
+   * @param madeAtMillis when the backup was taken, by the wall clock of the node that took it
    */
   public record Summary(
       String cluster, long madeAtMillis, long index, int elections, int sessions, long lastToken) {}
 
   /**
-   * Checks a backup and keeps it in the data folder of a new node, which is made if it is missing.
+   * Verifies a backup and copies it into the data directory of a new node, creating the directory
+   * if necessary.
    *
-   * @throws dev.incumbent.error.RejectedException if the file is not a whole, unchanged backup, or
-   *     the folder is not that of a new node
+   * @throws dev.incumbent.error.RejectedException if the file is not a complete, unmodified backup,
+   *     or the directory is not that of a new node
    */
   public static Summary prepare(Path backup, Path data) {
     try (CopyingStream in = new CopyingStream(Files.newInputStream(backup))) {
@@ -78,7 +81,7 @@ public final class Restore {
       throw StartRefusals.refusal(
           "backup " + backup + " cannot be restored to " + data + ": " + reason(e),
           backup.toString(),
-          "name a backup that this process can read, and a folder that it can write");
+          "specify a backup that this process can read and a directory that it can" + " write to");
     }
   }
 
@@ -112,7 +115,7 @@ public final class Restore {
 
   private static String reason(IOException failed) {
     return failed instanceof NoSuchFileException missing
-        ? "there is no " + missing.getFile()
+        ? missing.getFile() + " does not exist"
         : String.valueOf(failed.getMessage());
   }
 
@@ -156,9 +159,11 @@ public final class Restore {
     try {
       if (!Files.exists(copy) || !digest(copy).equals(expected.get().digest())) {
         throw StartRefusals.refusal(
-            "data folder " + folder.path() + " has lost the backup that its cluster goes on from",
+            "data directory "
+                + folder.path()
+                + " is missing the backup that its cluster was restored from",
             copy.toString(),
-            "put " + expected.get() + " back there as '" + copy.getFileName() + "'");
+            "copy " + expected.get() + " into that directory as '" + copy.getFileName() + "'");
       }
       try (InputStream in = Files.newInputStream(copy)) {
         return read(copy, in, config).restored();
@@ -170,7 +175,7 @@ public final class Restore {
 
   private static RuntimeException unreadable(Path copy, IOException why) {
     return StartRefusals.refusal(
-        "backup " + copy + " cannot be read: " + why, copy.toString(), "repair the data folder");
+        "backup " + copy + " cannot be read: " + why, copy.toString(), "repair the data directory");
   }
 
   private static Backup read(Path file, InputStream in, StateConfig config) throws IOException {
@@ -178,9 +183,9 @@ public final class Restore {
       return Backup.read(new BufferedInputStream(in), config);
     } catch (CodecException e) {
       throw StartRefusals.refusal(
-          "file " + file + " is not a whole, unchanged backup: " + e.getMessage(),
+          "file " + file + " is not a complete, unmodified backup: " + e.getMessage(),
           file.toString(),
-          "a file that 'incumbent backup' wrote");
+          "use a file written by 'incumbent backup'");
     }
   }
 
@@ -188,9 +193,9 @@ public final class Restore {
     String cluster = backup.origin().cluster();
     if (!RandomId.isText(cluster)) {
       throw StartRefusals.refusal(
-          "file " + file + " is of a cluster '" + cluster + "' that is none of ours",
+          "file " + file + " has an invalid cluster id '" + cluster + "'",
           file.toString(),
-          "a file that 'incumbent backup' wrote");
+          "use a file written by 'incumbent backup'");
     }
     return RandomId.parse(cluster);
   }
@@ -200,7 +205,7 @@ public final class Restore {
     try {
       digest = MessageDigest.getInstance("SHA-256");
     } catch (NoSuchAlgorithmException e) {
-      throw new IllegalStateException("every Java has SHA-256", e);
+      throw new IllegalStateException("SHA-256 is not available in this JVM", e);
     }
     try (InputStream in = new DigestInputStream(Files.newInputStream(file), digest)) {
       in.transferTo(OutputStream.nullOutputStream());

@@ -121,10 +121,10 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final int CONFIRM_SECONDS = 1;
 
   /**
-   * A claim that waits for a row waits for the transaction that locked it, or, if another waits
-   * already, for that one's tuple lock: so the chain of waiters is followed to the transaction that
-   * all wait for. A prepared transaction has the process id 0 and cannot be ended. Whoever holds no
-   * lock on this table is no holder, whatever the ids say (a pooler between could mix them up).
+   * A blocked claim waits either for the transaction that locked the row or for an earlier waiter's
+   * tuple lock, so the chain of waiters is followed to its end. A prepared transaction has process
+   * id 0 and cannot be terminated. A session without a lock on this table is never a holder,
+   * regardless of the ids, which a pooler could mix up.
    */
   private static final String END_HOLDERS =
       """
@@ -257,7 +257,8 @@ final class PostgresFenceDialect implements FenceDialect {
       }
       if (!role.getBoolean(5)) {
         return EvictionReach.none(
-            "the role that claims may not call pg_terminate_backend", "Grant it EXECUTE on that.");
+            "the role that claims may not call pg_terminate_backend",
+            "Grant it EXECUTE on that function.");
       }
       String ownRole = "pg_has_role(" + role.getLong(1) + "::oid, session_user, 'USAGE') AND ";
       return new EvictionReach(
@@ -356,7 +357,7 @@ final class PostgresFenceDialect implements FenceDialect {
     }
   }
 
-  /** A cancellation ends a wait at once. */
+  /** A cancellation ends a wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     try (PreparedStatement statement =
@@ -380,8 +381,8 @@ final class PostgresFenceDialect implements FenceDialect {
     Optional<SQLWarning> warning = warning(committed);
     if (warning.isPresent()) {
       throw new SQLException(
-          "committed on this server, which did not wait for its synchronous standby to confirm it:"
-              + " a failover may undo it ("
+          "the commit is not confirmed by the synchronous standby, so a failover may undo"
+              + " it ("
               + warning.get().getMessage()
               + ")",
           warning.get().getSQLState(),

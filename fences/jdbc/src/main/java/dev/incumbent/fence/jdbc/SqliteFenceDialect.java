@@ -15,9 +15,9 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * SQLite: one writer at a time in the whole file, so the check is to become that writer before
- * reading the row. Fenced transactions of every scope in the file run one after another, and a
- * claim waits for the one under way: SQLite has no server that could end it.
+ * SQLite allows one writer per file, so the check takes the write lock before reading the row.
+ * Fenced transactions of all scopes in the file run one at a time. A claim waits for the one in
+ * progress, because there is no server that could terminate it.
  *
  * <p>Source: SQLite's "File Locking And Concurrency", "Write-Ahead Logging", "Savepoints", and
  * "Response To Errors Within A Transaction".
@@ -40,7 +40,7 @@ final class SqliteFenceDialect implements FenceDialect {
 
   SqliteFenceDialect(Optional<String> schema) {
     if (schema.isPresent()) {
-      throw Failure.rejected("fence schema", schema.get(), "none: SQLite has no schemas")
+      throw Failure.rejected("fence schema", schema.get(), "no schema, because SQLite has none")
           .toException();
     }
     this.table = new FenceTable(schema, '"');
@@ -54,7 +54,7 @@ final class SqliteFenceDialect implements FenceDialect {
   @Override
   public EvictionReach evictionReach(Connection claims) {
     return EvictionReach.none(
-        "SQLite has no sessions", "End the process of a leader that is paused.");
+        "SQLite has no sessions", "To unblock a successor, kill the process of the paused leader.");
   }
 
   @Override
@@ -82,7 +82,7 @@ final class SqliteFenceDialect implements FenceDialect {
     return new LockedFence(table.read(connection, scope), SAVEPOINT);
   }
 
-  /** A file that was opened for reading only takes nobody's writes. */
+  /** A file that was opened read-only accepts no writes. */
   @Override
   public LockedFence holdOrRead(
       Connection connection, String scope, IdleLimit idle, boolean mayBeReadOnly)
@@ -115,7 +115,9 @@ final class SqliteFenceDialect implements FenceDialect {
     }
   }
 
-  /** A full disk, an I/O error or {@code ON CONFLICT ROLLBACK} ends it, and the work may go on. */
+  /**
+   * A full disk, an I/O error or {@code ON CONFLICT ROLLBACK} ends it, and the work may continue.
+   */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     try {
@@ -135,17 +137,17 @@ final class SqliteFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** SQLite numbers no sessions: whoever waits, waits for the file's one writer. */
+  /** SQLite has no session ids: every waiter waits for the file's single writer. */
   @Override
   public int sessionId(Connection connection) {
     return 0;
   }
 
   /**
-   * SQLite does not look at a cancellation while it waits for the file; and a claim must be on disk
-   * when others see it, also where the application's own writes need not be. Only {@code EXTRA}
-   * syncs the folder from which a commit removes the rollback journal: a journal that a power cut
-   * brings back undoes the commit.
+   * SQLite ignores a cancellation while it waits for the file. A claim must also be on disk before
+   * it is visible, even if the application's writes need not be. Only {@code EXTRA} syncs the
+   * directory after a commit deletes the rollback journal; a journal that reappears after a power
+   * failure would undo the commit.
    */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
@@ -180,7 +182,8 @@ final class SqliteFenceDialect implements FenceDialect {
       Connection connection, int waiting, String scope, long token) throws SQLException {
     Optional<FenceRecord> row = table.read(connection, scope);
     return row.isPresent() && row.get().token() < token
-        ? Set.of(new BlockingSession("one writer, whom only the end of its process ends", false))
+        ? Set.of(
+            new BlockingSession("single writer, which stops only when its process exits", false))
         : Set.of();
   }
 
