@@ -32,7 +32,8 @@ final class InvoicesTest {
       blocker.setAutoCommit(false);
       statement.execute("LOCK TABLE invoice IN SHARE MODE");
       Process first = start(url);
-      String blocked = "SELECT 1 FROM pg_locks WHERE relation = 'invoice'::regclass AND NOT granted";
+      String blocked =
+          "SELECT 1 FROM pg_locks WHERE relation = 'invoice'::regclass AND NOT granted";
       Await.until("the job inserts", () -> !column(url, blocked).isEmpty());
       Instant interrupted =
           Instant.ofEpochMilli(

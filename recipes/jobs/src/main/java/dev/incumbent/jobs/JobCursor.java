@@ -81,7 +81,8 @@ record JobCursor(long position, List<ClosedRange> closed) {
         ranges.add(range);
       } else {
         merged =
-            new ClosedRange(Math.min(range.from(), merged.from()), Math.max(range.to(), merged.to()));
+            new ClosedRange(
+                Math.min(range.from(), merged.from()), Math.max(range.to(), merged.to()));
       }
     }
     ranges.add(merged);

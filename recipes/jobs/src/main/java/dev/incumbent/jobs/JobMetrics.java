@@ -65,7 +65,11 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
     @Override
     public void scheduled(JobDefinition job) {
       gauge(OVERDUE, "seconds", job, it -> it.overdue().toMillis() / 1000.0);
-      gauge(LAST_SUCCESS, "seconds", job, it -> it.lastSuccess().map(at -> (double) at.getEpochSecond()).orElse(0.0));
+      gauge(
+          LAST_SUCCESS,
+          "seconds",
+          job,
+          it -> it.lastSuccess().map(at -> (double) at.getEpochSecond()).orElse(0.0));
       gauge(FAILED, null, job, it -> it.lastRun().filter(JobMeters::isLost).isPresent() ? 1 : 0);
       gauge(PAUSED, null, job, it -> it.paused() ? 1 : 0);
       // Registered at zero, so that an alert on an increase sees the first event.

@@ -55,7 +55,8 @@ record JobPlan(JobDefinition job) {
     if (schedule.equals(row.schedule())) {
       return Optional.empty();
     }
-    boolean isBehind = firstOpen(row.parseSchedule(), row, now).filter(it -> isDue(it, now)).isPresent();
+    boolean isBehind =
+        firstOpen(row.parseSchedule(), row, now).filter(it -> isDue(it, now)).isPresent();
     return Optional.of(
         row.withSchedule(schedule, isBehind ? row.cursor() : row.cursor().close(now, now)));
   }
@@ -70,9 +71,7 @@ record JobPlan(JobDefinition job) {
   /** From when on the job needs a leader, or a standby for its running attempt. */
   Optional<Instant> dueAt(JobRow row, Instant now) {
     if (row.openRun().isEmpty()) {
-      return row.request()
-          .map(it -> earlier(it.at(), now))
-          .or(() -> nextInstant(row, now));
+      return row.request().map(it -> earlier(it.at(), now)).or(() -> nextInstant(row, now));
     }
     RunRecord run = row.openRun().get();
     if (row.isRunning()) {
@@ -136,10 +135,13 @@ record JobPlan(JobDefinition job) {
       cursor = cursor.close(position, first);
     } else {
       Instant last =
-          cursor.latest(schedule, position, chosen.map(it -> it.minusSeconds(1)).orElse(now))
+          cursor
+              .latest(schedule, position, chosen.map(it -> it.minusSeconds(1)).orElse(now))
               .orElseThrow();
       String which =
-          first.equals(last) ? "Missed " + first : "Missed every instant from " + first + " to " + last;
+          first.equals(last)
+              ? "Missed " + first
+              : "Missed every instant from " + first + " to " + last;
       runs.add(
           unstarted(row.lastRun() + 1, first, Optional.empty(), now, leader)
               .ended(RunState.MISSED, 0, now, Optional.empty(), which + "."));
@@ -156,8 +158,7 @@ record JobPlan(JobDefinition job) {
   /** The oldest due instant that the policy for missed instants still runs. */
   private Optional<Instant> choose(
       CronSchedule schedule, JobCursor cursor, Instant position, Instant now) {
-    Instant after =
-        job.skipAfter().map(now::minus).filter(position::isBefore).orElse(position);
+    Instant after = job.skipAfter().map(now::minus).filter(position::isBefore).orElse(position);
     Optional<Instant> oldest = cursor.next(schedule, after).filter(it -> isDue(it, now));
     Optional<Instant> beyondLimit = oldest;
     for (int i = 0; i < job.catchUp() && beyondLimit.isPresent(); i++) {
@@ -200,7 +201,8 @@ record JobPlan(JobDefinition job) {
     int failures = run.failures() + 1;
     return run.isManual() || failures >= job.maxAttempts()
         ? run.ended(RunState.FAILED, failures, now, Optional.empty(), why)
-        : run.ended(RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(failures))), why);
+        : run.ended(
+            RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(failures))), why);
   }
 
   /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */

@@ -103,7 +103,10 @@ public final class JobRun {
           leadership,
           () ->
               FencedDataSource.withFence(
-                  () -> store.table(connection).updateRun(connection, record, record.succeeded(now()))));
+                  () ->
+                      store
+                          .table(connection)
+                          .updateRun(connection, record, record.succeeded(now()))));
     } catch (SQLException | RuntimeException e) {
       throw e;
     } catch (Exception e) {

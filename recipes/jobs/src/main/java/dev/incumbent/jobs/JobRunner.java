@@ -175,7 +175,8 @@ final class JobRunner {
               : started.succeeded(now);
       case THREW -> plan.failed(started, now, describe(error));
       case TIMED_OUT -> {
-        String why = "The attempt exceeded its timeout of " + plan.job().timeout().orElseThrow() + ".";
+        String why =
+            "The attempt exceeded its timeout of " + plan.job().timeout().orElseThrow() + ".";
         yield plan.job().onUnknownOutcome() == UnknownOutcome.SKIP
             ? plan.interrupted(started, now, why)
             : plan.failed(started, now, why);
@@ -230,7 +231,8 @@ final class JobRunner {
       case SUCCEEDED ->
           LOG.log(
               error == null ? Level.DEBUG : Level.WARNING,
-              which + (error == null ? " succeeded." : " committed, although it reported an error."),
+              which
+                  + (error == null ? " succeeded." : " committed, although it reported an error."),
               error);
       case RETRYING ->
           LOG.log(

@@ -238,7 +238,8 @@ final class JobScheduler {
     int reserved = 0;
     for (Entry entry : polled) {
       JobRow row = poll.reading().rows().get(entry.runner.name());
-      Optional<Instant> at = Optional.ofNullable(row).flatMap(it -> entry.runner.plan().dueAt(it, now));
+      Optional<Instant> at =
+          Optional.ofNullable(row).flatMap(it -> entry.runner.plan().dueAt(it, now));
       JobCandidate candidate = entry.candidate;
       if (row == null || at.isEmpty() || at.get().isAfter(now)) {
         Optional.ofNullable(candidate).ifPresent(JobCandidate::withdraw);
@@ -273,7 +274,8 @@ final class JobScheduler {
         continue;
       }
       int busy = settings.maxConcurrentRuns() - free + reserved;
-      Instant turn = job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));
+      Instant turn =
+          job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));
       if (job.isRunning()) {
         // A standby must see the leader alive before fast failover can replace it.
         campaign(job.entry());
@@ -318,7 +320,8 @@ final class JobScheduler {
     } else if (entry.runner.hasTooManyHungThreads()) {
       why = "earlier attempts still hang on this replica, which needs a restart";
     } else if (entry.errors > 0 || isStuck(entry.candidate)) {
-      why = "no replica could lead it; the coordinator is " + settings.coordinator().health().state();
+      why =
+          "no replica could lead it; the coordinator is " + settings.coordinator().health().state();
     } else {
       return;
     }

@@ -20,8 +20,8 @@ import org.jspecify.annotations.Nullable;
  * The SQL of the table {@code incumbent_job}. Row 0 of a job holds its state, and rows 1, 2, … are
  * its runs. Times are epoch milliseconds.
  *
- * <p>A job's own transaction writes only its run's row. So it shares no row lock with an
- * operator's write to row 0.
+ * <p>A job's own transaction writes only its run's row. So it shares no row lock with an operator's
+ * write to row 0.
  */
 final class JobTable {
   static final String NAME = "incumbent_job";
@@ -115,7 +115,8 @@ final class JobTable {
 
   String ddl() {
     // MySQL's default collation would take "a" and "A" for one job.
-    return sql(DDL) + (isMysql() ? " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "");
+    return sql(DDL)
+        + (isMysql() ? " ENGINE = InnoDB CHARACTER SET utf8mb4 COLLATE utf8mb4_bin" : "");
   }
 
   void create(Connection connection) throws SQLException {
@@ -192,7 +193,9 @@ final class JobTable {
   List<RunRecord> history(Connection connection, String job, int limit) throws SQLException {
     return query(
         connection,
-        "SELECT " + RUN_COLUMNS + " FROM {table} r WHERE job = ? AND run > 0 ORDER BY run DESC LIMIT ?",
+        "SELECT "
+            + RUN_COLUMNS
+            + " FROM {table} r WHERE job = ? AND run > 0 ORDER BY run DESC LIMIT ?",
         JobTable::run,
         job,
         limit);

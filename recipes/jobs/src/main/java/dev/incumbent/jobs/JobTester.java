@@ -39,7 +39,9 @@ public final class JobTester {
             new JobListener() {
               @Override
               public void recorded(RunRecord run, @Nullable Throwable error) {
-                if (!run.job().equals(job) || !run.isManual() || !run.scheduledFor().equals(instant)) {
+                if (!run.job().equals(job)
+                    || !run.isManual()
+                    || !run.scheduledFor().equals(instant)) {
                   return;
                 }
                 if (run.state() == RunState.SUCCEEDED) {

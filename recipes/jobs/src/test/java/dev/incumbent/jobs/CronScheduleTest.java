@@ -38,13 +38,41 @@ class CronScheduleTest {
   @ParameterizedTest
   @ValueSource(
       strings = {
-        "0 0 0 13 * FRI", "0 0 0 L * *", "0 0 0 L-3 * *", "0 0 0 1W * *", "0 0 0 15W * *",
-        "0 0 0 LW * *", "0 0 0 * * 5L", "0 0 0 * * THUL", "0 0 0 ? * 5#2", "0 0 0 ? * MON#5",
-        "0 0 9-17 * * mon-fri", "0 0 0 * * 0", "0 0 0 * * 7", "0 0 0 * * SAT-SUN",
-        "0 0 0 * * SUN-TUE", "0 0 0 * * */2", "0 0 0 * * 0/2", "0 0 0 */5 * MON", "0 0 0 29 2 *",
-        "0 0 0 31 * *", "0 0 0 1 */3 *", "0 0 0 1 jan,jul *", "5/15 3 4 * * *", "0 0 0 1,L * *",
-        "0 0 0 ? * ?", "0 0 0 * * 1,5#2", "0 0 0 * * 0-7", "0 0 0 * * 7L", "@yearly", "@annually",
-        "@monthly", "@weekly", "@daily", "@midnight", "@hourly"
+        "0 0 0 13 * FRI",
+        "0 0 0 L * *",
+        "0 0 0 L-3 * *",
+        "0 0 0 1W * *",
+        "0 0 0 15W * *",
+        "0 0 0 LW * *",
+        "0 0 0 * * 5L",
+        "0 0 0 * * THUL",
+        "0 0 0 ? * 5#2",
+        "0 0 0 ? * MON#5",
+        "0 0 9-17 * * mon-fri",
+        "0 0 0 * * 0",
+        "0 0 0 * * 7",
+        "0 0 0 * * SAT-SUN",
+        "0 0 0 * * SUN-TUE",
+        "0 0 0 * * */2",
+        "0 0 0 * * 0/2",
+        "0 0 0 */5 * MON",
+        "0 0 0 29 2 *",
+        "0 0 0 31 * *",
+        "0 0 0 1 */3 *",
+        "0 0 0 1 jan,jul *",
+        "5/15 3 4 * * *",
+        "0 0 0 1,L * *",
+        "0 0 0 ? * ?",
+        "0 0 0 * * 1,5#2",
+        "0 0 0 * * 0-7",
+        "0 0 0 * * 7L",
+        "@yearly",
+        "@annually",
+        "@monthly",
+        "@weekly",
+        "@daily",
+        "@midnight",
+        "@hourly"
       })
   void givesTheInstantsOfSpring(String expression) {
     assertSameAsSpring(expression, ZonedDateTime.of(2026, 3, 1, 0, 0, 0, 0, BERLIN), 40);
@@ -93,7 +121,8 @@ class CronScheduleTest {
   })
   void givesTheInstantsOfSpringAcrossBothDaylightSavingChanges(String zone, String dayBefore) {
     ZonedDateTime from = LocalDate.parse(dayBefore).atStartOfDay(ZoneId.of(zone));
-    for (String time : List.of("0 0 0", "0 30 1", "0 0 2", "0 30 2", "0 0 3", "0 0 *", "0 */20 *")) {
+    for (String time :
+        List.of("0 0 0", "0 30 1", "0 0 2", "0 30 2", "0 0 3", "0 0 *", "0 */20 *")) {
       assertSameAsSpring(time + " * * *", from, time.endsWith("*") ? 100 : 4);
     }
   }
@@ -116,7 +145,8 @@ class CronScheduleTest {
         .containsExactly("2026-10-25T02:00+02:00", "2026-10-25T02:00+01:00");
 
     Instant from = Instant.parse("2026-01-01T00:00:00Z");
-    assertThat(CronSchedule.parse("0 2 * * *", BERLIN).findDaylightSavingProblem(from).orElseThrow())
+    assertThat(
+            CronSchedule.parse("0 2 * * *", BERLIN).findDaylightSavingProblem(from).orElseThrow())
         .contains("skips 2026-03-29T02:00 and repeats 2026-10-25T02:00");
     for (String safe : List.of("0 3 * * *", "0 * * * *", "0 2 * * MON")) {
       assertThat(CronSchedule.parse(safe, BERLIN).findDaylightSavingProblem(from)).isEmpty();
@@ -138,7 +168,8 @@ class CronScheduleTest {
 
     assertThat(schedule.latest(after, after.plus(Duration.ofDays(3_652))))
         .contains(Instant.parse("2035-12-31T02:59:59Z"));
-    assertThat(schedule.latest(after, after.plusMillis(7_200_500))).contains(after.plusSeconds(7_200));
+    assertThat(schedule.latest(after, after.plusMillis(7_200_500)))
+        .contains(after.plusSeconds(7_200));
     assertThat(schedule.latest(after, after.plusMillis(7_199_999))).isEmpty();
   }
 

@@ -41,7 +41,9 @@ class JobPlanTest {
   private Optional<RunRecord> start() {
     row = JobPlan.rewound(row, now).orElse(row);
     JobPlan.Leader leader = new JobPlan.Leader("a", ++token);
-    for (var step = plan.step(row, now, leader); step.isPresent(); step = plan.step(row, now, leader)) {
+    for (var step = plan.step(row, now, leader);
+        step.isPresent();
+        step = plan.step(row, now, leader)) {
       row = step.get().row();
       row = row.withSchedule(row.schedule(), JobCursor.parse(row.cursor().format()));
       step.get().runs().stream().filter(it -> it.state() == RunState.MISSED).forEach(missed::add);
@@ -73,8 +75,15 @@ class JobPlanTest {
   private void setPaused(boolean paused) {
     row =
         new JobRow(
-            row.job(), row.revision(), row.schedule(), row.cursor(), paused, row.request(),
-            row.lastRun(), row.earlierSuccess(), row.latest());
+            row.job(),
+            row.revision(),
+            row.schedule(),
+            row.cursor(),
+            paused,
+            row.request(),
+            row.lastRun(),
+            row.earlierSuccess(),
+            row.latest());
   }
 
   private void request() {

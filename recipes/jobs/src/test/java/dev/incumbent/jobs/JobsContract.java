@@ -189,7 +189,9 @@ abstract class JobsContract {
     setClock(day(5));
     awaitRun(jobs, "daily", day(5), RunState.SUCCEEDED);
 
-    assertThat(effects()).map(Instant::parse).containsExactly(day(1), day(2), day(3), day(4), day(5));
+    assertThat(effects())
+        .map(Instant::parse)
+        .containsExactly(day(1), day(2), day(3), day(4), day(5));
     assertThat(jobs.history("daily", 10)).extracting(RunRecord::number).containsExactly(5L, 4L);
   }
 
@@ -248,7 +250,8 @@ abstract class JobsContract {
   void printsTheSqlOfAMissingTableAndWorksOnceItWasRun() throws Exception {
     FencedDataSource database = database();
     Jobs jobs = replica("a", database, it -> it.createTables(false));
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {})).hasMessageContaining("incumbent_fence");
+    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
+        .hasMessageContaining("incumbent_fence");
     database.create();
 
     assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))

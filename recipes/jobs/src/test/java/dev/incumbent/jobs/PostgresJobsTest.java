@@ -201,7 +201,9 @@ class PostgresJobsTest extends JobsContract {
     jobs.close();
 
     assertThat(effects()).containsExactly("finished");
-    assertThat(jobs.history("daily", 9)).extracting(RunRecord::state).containsExactly(RunState.SUCCEEDED);
+    assertThat(jobs.history("daily", 9))
+        .extracting(RunRecord::state)
+        .containsExactly(RunState.SUCCEEDED);
   }
 
   @Test
@@ -287,6 +289,20 @@ class PostgresJobsTest extends JobsContract {
     tool.schedule(DAILY, run -> {});
 
     assertThat(tool.store().get("daily").schedule()).isEqualTo(DAILY.schedule());
+  }
+
+  @Test
+  void aChangedScheduleAppliesFromItsDeployment() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.schedule(JobDefinition.of("daily", "@yearly", ZoneOffset.UTC), run -> {});
+    jobs.close();
+    setClock(day(5));
+
+    jobs.scheduleTransactional(DAILY.catchUp(9), (run, tx) -> write(tx, run.scheduledFor()));
+    setClock(day(6));
+
+    awaitRun(jobs, "daily", day(6), RunState.SUCCEEDED);
+    assertThat(effects()).containsExactly(day(6).toString());
   }
 
   @Test
@@ -406,7 +422,8 @@ class PostgresJobsTest extends JobsContract {
         .hasMessageContainingAll("permission denied", "CREATE TABLE IF NOT EXISTS incumbent_job");
     execute(JobStore.ddl(SqlDialect.POSTGRESQL));
     execute("GRANT SELECT, INSERT, UPDATE ON incumbent_job TO " + schema);
-    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {})).hasMessageContaining("cannot be written");
+    assertThatThrownBy(() -> jobs.schedule(DAILY, run -> {}))
+        .hasMessageContaining("cannot be written");
     execute("GRANT DELETE ON incumbent_job TO " + schema);
 
     jobs.schedule(DAILY, run -> {});
@@ -448,7 +465,8 @@ class PostgresJobsTest extends JobsContract {
     Await.until(() -> registry.get(JobMetrics.OVERDUE).gauge().value() >= 59);
     resumes.countDown();
     Await.until(() -> registry.get(JobMetrics.FAILED).gauge().value() == 1);
-    Await.until(() -> registry.get(JobMetrics.ATTEMPTS).tag("state", "failed").timer().count() == 1);
+    Await.until(
+        () -> registry.get(JobMetrics.ATTEMPTS).tag("state", "failed").timer().count() == 1);
 
     assertThat(registry.get(JobMetrics.OVERDUE).tag("name", "daily").gauge().value()).isZero();
     assertThat(registry.get(JobMetrics.MISSES).counter().count()).isOne();

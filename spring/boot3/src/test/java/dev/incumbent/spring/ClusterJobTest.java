@@ -75,7 +75,8 @@ class ClusterJobTest {
 
   @BeforeEach
   void createSchema() {
-    outside.execute("CREATE SCHEMA " + schema + "; CREATE TABLE entry (what TEXT CHECK (what <> ''))");
+    outside.execute(
+        "CREATE SCHEMA " + schema + "; CREATE TABLE entry (what TEXT CHECK (what <> ''))");
   }
 
   @AfterEach
@@ -206,7 +207,8 @@ class ClusterJobTest {
       }
       int before = entries().size();
       Await.until(() -> entries().size() >= before + 3);
-      assertThat(b.bean(MeterRegistry.class).get(JobMetrics.LAST_SUCCESS).gauge().value()).isPositive();
+      assertThat(b.bean(MeterRegistry.class).get(JobMetrics.LAST_SUCCESS).gauge().value())
+          .isPositive();
     }
 
     List<Instant> instants = entries().stream().map(Instant::parse).toList();
@@ -258,7 +260,8 @@ class ClusterJobTest {
         assertThat(endpoint("control", "tick", "pause")).isEqualTo(Map.of("changed", true));
         assertThat(replica.bean(Jobs.class).list().get(0).paused()).isTrue();
       } else {
-        assertThatThrownBy(() -> endpoint("control", "tick", "pause")).hasMessageContaining("control");
+        assertThatThrownBy(() -> endpoint("control", "tick", "pause"))
+            .hasMessageContaining("control");
       }
     }
   }
@@ -286,8 +289,10 @@ class ClusterJobTest {
   @Test
   void anApplicationWithoutJobsGetsNoTable() {
     try (Replica replica = start(List.of())) {
-      assertThat(replica.bean(ClusterJobsEndpoint.class).list()).isEqualTo(Map.of("jobs", List.of()));
-      assertThat(outside.queryForObject("SELECT to_regclass('incumbent_job')", String.class)).isNull();
+      assertThat(replica.bean(ClusterJobsEndpoint.class).list())
+          .isEqualTo(Map.of("jobs", List.of()));
+      assertThat(outside.queryForObject("SELECT to_regclass('incumbent_job')", String.class))
+          .isNull();
     }
   }
 
@@ -303,11 +308,15 @@ class ClusterJobTest {
     private volatile Body body = () -> {};
 
     /** Takes {@link Jobs} to show that a bean with jobs can inject it. */
-    Billing(JdbcTemplate jdbc, ObjectProvider<EntityManagerFactory> jpa, ObjectProvider<Jobs> jobs) {
+    Billing(
+        JdbcTemplate jdbc, ObjectProvider<EntityManagerFactory> jpa, ObjectProvider<Jobs> jobs) {
       jobs.getIfAvailable();
       this.jdbc = jdbc;
       this.entities =
-          jpa.stream().map(SharedEntityManagerCreator::createSharedEntityManager).findAny().orElse(null);
+          jpa.stream()
+              .map(SharedEntityManagerCreator::createSharedEntityManager)
+              .findAny()
+              .orElse(null);
     }
 
     void setBody(Body value) {

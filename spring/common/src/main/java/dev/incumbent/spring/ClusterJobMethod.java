@@ -53,7 +53,9 @@ final class ClusterJobMethod {
       invocable = AopUtils.selectInvocableMethod(method, bean.getClass());
       ReflectionUtils.makeAccessible(invocable);
       transaction =
-          ClassUtils.isPresent("org.springframework.jdbc.datasource.ConnectionHolder", getClass().getClassLoader())
+          ClassUtils.isPresent(
+                  "org.springframework.jdbc.datasource.ConnectionHolder",
+                  getClass().getClassLoader())
               ? ClusterJobTransaction.install(bean, type, method)
               : Optional.empty();
     } catch (IllegalArgumentException | DateTimeException e) {
@@ -73,7 +75,9 @@ final class ClusterJobMethod {
       if (AnnotatedElementUtils.hasAnnotation(method, other)
           || AnnotatedElementUtils.hasAnnotation(type, other)) {
         throw new IllegalArgumentException(
-            "A job has its own schedule, thread and election. Remove @" + other.getSimpleName() + ".");
+            "A job has its own schedule, thread and election. Remove @"
+                + other.getSimpleName()
+                + ".");
       }
     }
   }
@@ -85,7 +89,8 @@ final class ClusterJobMethod {
     JobDefinition job =
         cron.equals(Scheduled.CRON_DISABLED)
             ? JobDefinition.onRequest(name)
-            : JobDefinition.of(name, cron, zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
+            : JobDefinition.of(
+                name, cron, zone.isEmpty() ? ZoneId.systemDefault() : ZoneId.of(zone));
     job = job.catchUp(annotation.catchUp()).onUnknownOutcome(annotation.onUnknownOutcome());
     job = duration(annotation.skipAfter()).map(job::skipAfter).orElse(job);
     job = duration(annotation.backoff()).map(job::backoff).orElse(job);
@@ -99,7 +104,9 @@ final class ClusterJobMethod {
   }
 
   private Optional<Duration> duration(String text) {
-    return Optional.of(resolve(text)).filter(it -> !it.isEmpty()).map(DurationStyle::detectAndParse);
+    return Optional.of(resolve(text))
+        .filter(it -> !it.isEmpty())
+        .map(DurationStyle::detectAndParse);
   }
 
   void schedule(Jobs jobs) {
@@ -113,7 +120,8 @@ final class ClusterJobMethod {
 
   private void invoke(JobRun run) throws Exception {
     try {
-      invocable.invoke(bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
+      invocable.invoke(
+          bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
     } catch (InvocationTargetException e) {
       ReflectionUtils.rethrowException(e.getTargetException());
     }

@@ -81,7 +81,8 @@ public class ClusterJobsEndpoint {
   private static Map<String, Object> describeWithHistory(Jobs jobs, String name) {
     Map<String, Object> json = describe(jobs.store().get(name));
     json.put(
-        "history", jobs.history(name, HISTORY).stream().map(ClusterJobsEndpoint::describeRun).toList());
+        "history",
+        jobs.history(name, HISTORY).stream().map(ClusterJobsEndpoint::describeRun).toList());
     return json;
   }
 
