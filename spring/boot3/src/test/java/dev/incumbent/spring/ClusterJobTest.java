@@ -16,16 +16,14 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
-import java.lang.management.ManagementFactory;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
-import javax.management.MBeanServer;
-import javax.management.ObjectName;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.AfterEach;
@@ -38,6 +36,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.boot.actuate.endpoint.InvocationContext;
+import org.springframework.boot.actuate.endpoint.SecurityContext;
+import org.springframework.boot.actuate.endpoint.jmx.JmxEndpointsSupplier;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -253,23 +254,31 @@ class ClusterJobTest {
       JobTester.run(replica.bean(Jobs.class), "tick", INSTANT);
       assertThat(entries()).containsExactly(INSTANT.toString());
 
-      assertThat(endpoint("list")).asString().contains("name=tick", "overdueSeconds=0");
-      assertThat(endpoint("job", "tick")).asString().contains("history=[", "state=succeeded");
-      assertThat(endpoint("job", "no such job")).isNull();
+      assertThat(endpoint(replica, "list")).asString().contains("name=tick", "overdueSeconds=0");
+      assertThat(endpoint(replica, "job", "tick")).asString().contains("history=[", "state=succeeded");
+      assertThat(endpoint(replica, "job", "no such job")).isNull();
       if (allowed) {
-        assertThat(endpoint("control", "tick", "pause")).isEqualTo(Map.of("changed", true));
+        assertThat(endpoint(replica, "control", "tick", "pause")).isEqualTo(Map.of("changed", true));
         assertThat(replica.bean(Jobs.class).list().get(0).paused()).isTrue();
       } else {
-        assertThatThrownBy(() -> endpoint("control", "tick", "pause"))
+        assertThatThrownBy(() -> endpoint(replica, "control", "tick", "pause"))
             .hasMessageContaining("control");
       }
     }
   }
 
-  private static Object endpoint(String operation, Object... arguments) throws Exception {
-    MBeanServer beans = ManagementFactory.getPlatformMBeanServer();
-    ObjectName name = new ObjectName("org.springframework.boot:type=Endpoint,name=Clusterjobs");
-    return beans.invoke(name, operation, arguments, new String[0]);
+  /** Calls an operation as the actuator has discovered it, with its parameters bound by name. */
+  private static Object endpoint(Replica replica, String operation, String... arguments) {
+    Map<String, Object> named = new HashMap<>();
+    for (int i = 0; i < arguments.length; i++) {
+      named.put(List.of("name", "action").get(i), arguments[i]);
+    }
+    return replica.bean(JmxEndpointsSupplier.class).getEndpoints().stream()
+        .flatMap(it -> it.getOperations().stream())
+        .filter(it -> it.getName().equals(operation))
+        .findFirst()
+        .orElseThrow(() -> new IllegalStateException(operation + " is not exposed"))
+        .invoke(new InvocationContext(SecurityContext.NONE, named));
   }
 
   @ParameterizedTest
