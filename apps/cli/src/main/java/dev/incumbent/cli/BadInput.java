@@ -6,27 +6,29 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Bad input as data. Whoever refuses a value says one sentence, in one of two forms; programs are
- * shown its parts.
+ * Splits a message about bad input into the value and what is allowed, for JSON output. The message
+ * has one of these forms:
  *
- * <pre>
- * WHAT 'VALUE' …: allowed RANGE
- * WHAT VALUE is out of range: allowed RANGE        VALUE is a number, with its unit if it has one
- * </pre>
+ * <p>{@code WHAT 'VALUE' …: allowed RANGE}, {@code WHAT 'VALUE' …: expected FORM}, or {@code WHAT
+ * VALUE is out of range: allowed RANGE}, where the unquoted value is a number with an optional
+ * unit.
  */
 final class BadInput {
-  private static final String ALLOWED = " allowed ";
+  private static final Pattern ALLOWED =
+      Pattern.compile("(?s)(.*)(?: allowed:?|[:;] expected) (.*)");
   private static final Pattern QUOTED = Pattern.compile("'(.*?)'");
   private static final Pattern NUMBER =
-      Pattern.compile("(-?[0-9.]+(?: ms)?) (?:is out of range|is refused|leaves no room)");
+      Pattern.compile(
+          "(-?[0-9.]+(?: ms)?) (?:is out of range|is refused|is invalid|leaves no room)");
 
   private BadInput() {}
 
-  /** What was said, and its parts: empty where it has none. */
+  /** Returns the message with its parts. A missing part is empty. */
   static Failure of(String message) {
-    int at = message.lastIndexOf(ALLOWED);
-    String before = at < 0 ? message : message.substring(0, at);
-    String allowed = at < 0 ? "" : message.substring(at + ALLOWED.length());
+    Matcher parts = ALLOWED.matcher(message);
+    boolean hasAllowed = parts.matches();
+    String before = hasAllowed ? parts.group(1) : message;
+    String allowed = hasAllowed ? parts.group(2) : "";
     return new Failure(FailureCode.REJECTED, message, value(before), allowed);
   }
 

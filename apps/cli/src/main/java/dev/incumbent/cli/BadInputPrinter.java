@@ -5,9 +5,7 @@ import java.util.Arrays;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 
-/**
- * Says what was wrong with the command line, as JSON if the line asked for it, and exits with 2.
- */
+/** Prints a command-line usage error, as JSON if {@code --json} was given, and exits with 2. */
 final class BadInputPrinter implements IParameterExceptionHandler {
   private final GlobalOptions options;
 

@@ -4,7 +4,7 @@ import java.lang.reflect.Constructor;
 import picocli.CommandLine;
 import picocli.CommandLine.IFactory;
 
-/** Makes the commands, giving each the global options it asks for in its constructor. */
+/** Creates the commands, passing the global options to each constructor that takes them. */
 final class CommandFactory implements IFactory {
   private final GlobalOptions options;
   private final IFactory others = CommandLine.defaultFactory();

@@ -2,9 +2,7 @@ package dev.incumbent.cli;
 
 import dev.incumbent.error.Failure;
 
-/**
- * Ends a command with an exit code and, unless it has said everything already, a failure to print.
- */
+/** Ends a command with an exit code and a failure to print. */
 public final class CommandFailedException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 

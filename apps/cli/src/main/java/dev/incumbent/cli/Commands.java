@@ -67,7 +67,7 @@ final class Commands {
 
   private Commands() {}
 
-  /** Ours, and what other jars add. */
+  /** The built-in commands, and those that other jars add. */
   static List<Class<?>> all() {
     List<Class<?>> all = new ArrayList<>(OWN);
     for (CommandSource source : ServiceLoader.load(CommandSource.class)) {
@@ -77,9 +77,8 @@ final class Commands {
   }
 
   /**
-   * Those of which the parser has to know the options to understand these arguments. To learn all
-   * of them takes it longer than most commands run: it is spared that where the first word is a
-   * command's name.
+   * The commands that the parser needs for these arguments. Loading all of them takes longer than
+   * most commands run, so only one is loaded if the first argument names it.
    */
   static List<Class<?>> neededFor(String... args) {
     for (Class<?> command : OWN) {

@@ -30,7 +30,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     Duration duration = ISO.matcher(value).matches() ? iso(value) : parts(value);
     if (duration.compareTo(MAX) > 0) {
       throw new TypeConversionException(
-          "duration '" + value + "' is refused: allowed 0ms to 8760h");
+          "duration '" + value + "' is out of range: allowed 0ms to 8760h");
     }
     return duration;
   }
@@ -39,7 +39,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     try {
       return Duration.parse(value);
     } catch (DateTimeParseException e) {
-      throw refused(value, "is refused");
+      throw refused(value, "is invalid");
     }
   }
 
@@ -52,14 +52,14 @@ public final class DurationConverter implements ITypeConverter<Duration> {
     while (part.find()) {
       long unitNanos = unit(value, part.group(2)).toNanos();
       if (unitNanos >= previousNanos) {
-        throw refused(value, "is refused");
+        throw refused(value, "is invalid");
       }
       nanos = nanos.add(new BigDecimal(part.group(1)).multiply(BigDecimal.valueOf(unitNanos)));
       previousNanos = unitNanos;
       end = part.end();
     }
     if (end == 0 || end < value.length()) {
-      throw refused(value, "is refused");
+      throw refused(value, "is invalid");
     }
     return Duration.ofNanos(nanos.min(BigDecimal.valueOf(Long.MAX_VALUE)).longValue());
   }
@@ -81,7 +81,7 @@ public final class DurationConverter implements ITypeConverter<Duration> {
 
   private static TypeConversionException refused(String value, String how) {
     return new TypeConversionException(
-        "duration '%s' %s: allowed a number and a unit, such as 500ms, 1.5s, 2m, 1h30m or 1d"
+        "duration '%s' %s: expected a number and a unit, such as 500ms, 1.5s, 2m, 1h30m or 1d"
             .formatted(value, how));
   }
 }

@@ -2,7 +2,7 @@ package dev.incumbent.cli;
 
 import dev.incumbent.error.FailureCode;
 
-/** What the command line's exit codes mean; {@code docs/reference/cli.md} says the same to users. */
+/** The exit codes of the command line, as documented in {@code docs/reference/cli.md}. */
 public final class ExitCode {
   /** Done. */
   public static final int DONE = 0;
@@ -10,7 +10,7 @@ public final class ExitCode {
   /** The answer is no: a stale token, no such election or candidate, a compare that failed. */
   public static final int NO = 1;
 
-  /** Bad input, said before anything was contacted where it can be. */
+  /** Bad input. Where possible, it is reported before anything is contacted. */
   public static final int BAD_INPUT = 2;
 
   /** No coordinator, no quorum, or a timeout before a change was sent. */

@@ -13,7 +13,7 @@ import picocli.CommandLine.ParseResult;
 
 /** Turns whatever ended a command into one line and an exit code: never a stack trace. */
 final class FailurePrinter implements IExecutionExceptionHandler {
-  /** A setting as the library's messages name it, in the words of a Java program. */
+  /** Matches a Java API setting in the library's messages. */
   private static final Pattern SETTING = Pattern.compile("\\bNodeConfig\\.([a-zA-Z]+)");
 
   private final GlobalOptions options;
@@ -56,7 +56,7 @@ final class FailurePrinter implements IExecutionExceptionHandler {
         inOptions(refusal.allowed()));
   }
 
-  /** The same text with options of the command line where it names settings of a program. */
+  /** Replaces the names of Java API settings with the matching command-line options. */
   static String inOptions(String text) {
     return SETTING
         .matcher(text.replace("RaiseFloor.forced", "raise-floor --force"))

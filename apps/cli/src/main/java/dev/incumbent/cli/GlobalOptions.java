@@ -20,7 +20,7 @@ public final class GlobalOptions {
   public static final String DEFAULT_COORDINATOR =
       "incumbent://127.0.0.1:7480,127.0.0.1:7481,127.0.0.1:7482";
 
-  /** How long a call may take unless it is said. */
+  /** The default time limit for a call. */
   public static final Duration DEFAULT_TIMEOUT = Duration.ofSeconds(5);
 
   /** The environment variable that names the coordinator. */
@@ -31,16 +31,19 @@ public final class GlobalOptions {
       paramLabel = "URI",
       scope = ScopeType.INHERIT,
       description = {
-        "The coordinator; else $INCUMBENT_COORDINATOR, else " + DEFAULT_COORDINATOR + ".",
-        "Also etcd://, zookeeper:// or consul://HOST:PORT/PATH,",
-        "and a database's jdbc:… (docs/reference/cli.md#coordinators)."
+        "The coordinator's URI. Default: $INCUMBENT_COORDINATOR, or "
+            + DEFAULT_COORDINATOR
+            + " if that is not set.",
+        "Other schemes: jdbc:, etcd:, zookeeper:, kubernetes: and consul:.",
+        "See docs/getting-started/choosing-a-coordinator.md."
       })
   private @Nullable String coordinator;
 
   @Option(
       names = "--json",
       scope = ScopeType.INHERIT,
-      description = "Print answers as JSON, one object a line; errors too, on stderr.")
+      description =
+          "Print results as JSON, one object per line. Errors are printed as JSON on stderr.")
   private boolean json;
 
   @Option(
@@ -48,13 +51,15 @@ public final class GlobalOptions {
       paramLabel = "DURATION",
       scope = ScopeType.INHERIT,
       converter = DurationConverter.class,
-      description = "How long a call may take, 5s unless a command says otherwise.")
+      description =
+          "The time limit for a call to the coordinator. Default: 5s, unless the command "
+              + "states otherwise.")
   private @Nullable Duration timeout;
 
   @Option(
       names = {"-q", "--quiet"},
       scope = ScopeType.INHERIT,
-      description = "Say nothing on stderr but errors and warnings.")
+      description = "Print only errors and warnings on stderr.")
   private boolean quiet;
 
   private Surroundings surroundings = Surroundings.ofProcess();

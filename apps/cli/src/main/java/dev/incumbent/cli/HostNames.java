@@ -3,8 +3,8 @@ package dev.incumbent.cli;
 import java.security.Security;
 
 /**
- * For how long this process believes what a host's name meant: pods come back with new addresses,
- * and the JVM's 30 s would be an outage of 30 s.
+ * Shortens the JVM's DNS cache. Pods restart with new addresses, and the default of 30 s would
+ * cause an outage of 30 s.
  */
 final class HostNames {
   private static final String FOUND = "networkaddress.cache.ttl";
@@ -12,9 +12,7 @@ final class HostNames {
 
   private HostNames() {}
 
-  /**
-   * For a few seconds, unless somebody has set another time. Before the first name is looked up.
-   */
+  /** Caches for a few seconds, unless the user set another time. Call before the first lookup. */
   static void believeBriefly() {
     if (Security.getProperty(FOUND) == null && System.getProperty("sun.net.inetaddr.ttl") == null) {
       Security.setProperty(FOUND, "3");

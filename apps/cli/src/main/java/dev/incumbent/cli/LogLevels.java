@@ -8,7 +8,9 @@ import java.util.logging.Level;
 import java.util.logging.LogManager;
 import java.util.logging.Logger;
 
-/** What this process logs, on stderr: {@code logging.properties} beside this class. */
+/**
+ * Configures this process's logging to stderr, from {@code logging.properties} next to this class.
+ */
 public final class LogLevels {
   /** Kept, because a logger that nobody refers to forgets its level. */
   private static final List<Logger> DETAILS =
@@ -16,7 +18,7 @@ public final class LogLevels {
 
   private LogLevels() {}
 
-  /** As the jar's own file says, unless the JVM was told another. */
+  /** Applies the bundled configuration, unless the JVM was given another. */
   static void configure() {
     if (isConfiguredByUser()) {
       return;
@@ -35,7 +37,7 @@ public final class LogLevels {
         || System.getProperty("java.util.logging.config.class") != null;
   }
 
-  /** From now on details, too, and what the Raft library says. */
+  /** Enables debug details and the Raft library's messages. */
   public static void showDetails() {
     if (!isConfiguredByUser()) {
       DETAILS.get(0).setLevel(Level.FINE);

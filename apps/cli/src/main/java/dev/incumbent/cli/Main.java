@@ -9,10 +9,12 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.ScopeType;
 import picocli.CommandLine.TypeConversionException;
 
-/** The command line's entry. */
+/** The entry point of the command line. */
 @Command(
     name = "incumbent",
-    description = "Elects one leader among replicas, and makes a stale one harmless.",
+    description =
+        "Leader election with fencing tokens: elects one leader among replicas, and rejects "
+            + "writes from stale leaders.",
     synopsisSubcommandLabel = "COMMAND",
     mixinStandardHelpOptions = true,
     versionProvider = Version.class,
@@ -20,8 +22,9 @@ import picocli.CommandLine.TypeConversionException;
     usageHelpAutoWidth = true,
     footer = {
       "",
-      "Exit codes: 0 done, 1 the answer is no, 2 bad input, 3 no coordinator or no quorum,"
-          + " 4 outcome unknown; 'run' passes on its command's. See docs/reference/cli.md."
+      "Exit codes: 0 success, 1 negative result (such as not found or a stale token), 2 "
+          + "bad input, 3 no coordinator or no quorum, 4 outcome unknown. 'run' returns its "
+          + "command's exit code. See docs/reference/cli.md."
     })
 public final class Main {
   @Mixin private GlobalOptions options = new GlobalOptions();

@@ -3,8 +3,8 @@ package dev.incumbent.cli;
 import java.sql.DriverManager;
 
 /**
- * The driver of MariaDB, which serves MySQL, too. It is under a licence of its own, so that it lies
- * beside the runnable jar and not in it.
+ * The MariaDB driver, which also supports MySQL. It has a different licence, so it ships next to
+ * the runnable jar and not inside it.
  */
 public final class MariadbDriver {
   /** What the runnable jar's manifest names. */
@@ -13,16 +13,20 @@ public final class MariadbDriver {
   private MariadbDriver() {}
 
   /**
-   * Looks whether there is a driver; contacts no server.
+   * Checks that a driver is present, without contacting a server.
    *
-   * @throws IllegalArgumentException if the coordinator's URI needs it, and neither it nor MySQL's
-   *     own is there
+   * @throws IllegalArgumentException if the coordinator's URI requires the MariaDB or MySQL driver,
+   *     and neither is present
    */
   static void requireFor(String uri) {
     boolean needed = uri.startsWith("jdbc:mariadb:") || uri.startsWith("jdbc:mysql:");
     if (needed && DriverManager.drivers().noneMatch(it -> isOne(it.getClass().getName()))) {
       throw new IllegalArgumentException(
-          "coordinator '" + uri.split(":", 3)[1] + "' needs " + JAR + " beside incumbent.jar");
+          "coordinator '"
+              + uri.split(":", 3)[1]
+              + "' requires "
+              + JAR
+              + " in the same directory as incumbent.jar");
     }
   }
 

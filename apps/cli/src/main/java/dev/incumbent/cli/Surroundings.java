@@ -7,7 +7,7 @@ import java.nio.charset.StandardCharsets;
 import java.util.Map;
 
 /**
- * What a command meets outside itself: its standard streams and its environment.
+ * A command's standard streams and environment.
  *
  * @param startNanos when the command was started, on {@code System.nanoTime}
  */

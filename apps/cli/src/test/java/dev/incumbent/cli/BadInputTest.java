@@ -55,7 +55,7 @@ class BadInputTest {
             GRANT,
             "--coordinator",
             NOBODY),
-        "token '" + token + "' is refused",
+        "token '" + token + "' is invalid",
         "from 1 to 9007199254740991");
   }
 
@@ -92,7 +92,7 @@ class BadInputTest {
     assertRefused(
         CommandLineRun.of("list", "--timeout=" + duration),
         "duration '" + duration + "'",
-        "allowed");
+        duration.equals("9999h") ? "allowed" : "expected");
   }
 
   @ParameterizedTest
@@ -119,7 +119,8 @@ class BadInputTest {
 
   @Test
   void saysWhyTwoNodesAreRefused() {
-    assertRefused(CommandLineRun.of("dev", "--nodes", "2"), "two voters survive no crash");
+    assertRefused(
+        CommandLineRun.of("dev", "--nodes", "2"), "a two-node cluster cannot survive a crash");
   }
 
   @Test
@@ -163,7 +164,7 @@ class BadInputTest {
     assertRefused(CommandLineRun.of("restore", "f"), "--data");
     assertRefused(
         CommandLineRun.of("raise-floor", "e", "--above", "0", "--coordinator", NOBODY),
-        "token '0' is refused");
+        "token '0' is invalid");
     assertRefused(
         CommandLineRun.of("fence", "retire", "e", " f", "--coordinator", NOBODY), "fence name");
   }
@@ -211,8 +212,8 @@ class BadInputTest {
     "list --timeout 5, 5, 'a number and a unit, such as 500ms, 1.5s, 2m, 1h30m or 1d'",
     "list --coordinator raft://h:1, raft://h:1, 'consul:, etcd:, incumbent:, jdbc:, kubernetes:,"
         + " zookeeper:'",
-    "revoke e --token x, x, a whole number from 1 to 9007199254740991",
-    "dev --nodes 2, 2, '1, 3, 5 or 7; two voters survive no crash'",
+    "revoke e --token x, x, an integer from 1 to 9007199254740991",
+    "dev --nodes 2, 2, '1, 3, 5 or 7; a two-node cluster cannot survive a crash'",
     "run e --priority 1001 -- true, 1001, -1000 to 1000"
   })
   void tellsProgramsTheValueAndWhatIsAllowed(String line, String value, String allowed) {

@@ -53,7 +53,7 @@ class FenceMoveTest {
     CommandLineRun run = move("--to-cluster", "cluster-2");
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(run.out())
-        .isEqualTo("fence scope 'orders' takes the tokens of cluster-2/orders above 6\n");
+        .isEqualTo("fence scope 'orders' now accepts the tokens of cluster-2/orders above 6\n");
     FenceRecord row = fence().findRecord().orElseThrow();
     assertThat(row.space()).isEqualTo(new TokenSpace("cluster-2", new ElectionName("orders")));
     assertThat(row.token()).isEqualTo(6);
@@ -109,7 +109,7 @@ class FenceMoveTest {
             "--to-cluster",
             "cluster-2");
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("jdbc:oracle:x", "allowed jdbc:postgresql:");
+    assertThat(run.err()).contains("jdbc:oracle:x", "expected jdbc:postgresql:");
   }
 
   @Test

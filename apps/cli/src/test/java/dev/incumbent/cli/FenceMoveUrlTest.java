@@ -27,7 +27,7 @@ class FenceMoveUrlTest {
     String move = "fence move --scope orders --to-election orders --to-cluster new --timeout 60s";
     CommandLineRun run = CommandLineRun.with(environment, "", (move + " --url " + url).split(" "));
     assertThat(run.exitCode()).as(run.err()).isZero();
-    assertThat(run.out()).contains("takes the tokens of new/orders");
+    assertThat(run.out()).contains("accepts the tokens of new/orders");
   }
 
   @Test

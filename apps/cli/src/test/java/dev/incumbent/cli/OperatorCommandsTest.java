@@ -122,7 +122,7 @@ class OperatorCommandsTest {
       try (Coordinator coordinator = node.connect(ClientConfig.of("anna"))) {
         Leadership led = lead(coordinator, "orders", fence("ledger", 0));
         coordinator.elections().recordRun(led, Instant.ofEpochMilli(1_700_000_000_000L)).get();
-        done(run(node, "show", "orders"), "last run   began 2023-11-14T22:13:20Z");
+        done(run(node, "show", "orders"), "last run   started 2023-11-14T22:13:20Z");
         assertThat(json(run(node, "show", "orders", "--json")).getAsJsonObject("lastRun"))
             .hasToString("{\"token\":1,\"beganAtMillis\":1700000000000}");
         refused(run(node, "delete-election", "orders"), ExitCode.BAD_INPUT, "once nobody leads it");
@@ -154,7 +154,7 @@ class OperatorCommandsTest {
       assertThat(run(node, "status").out()).doesNotContain("left");
 
       done(run(node, "raise-floor", "orders", "--above", last, "--force"), "above " + last);
-      done(run(node, "status"), "only 1 tokens are left, and nothing", "form a new cluster");
+      done(run(node, "status"), "only 1 tokens are left, and no leader", "form a new cluster");
       lead(coordinator, "last", fence("own", 0));
       done(run(node, "status"), "NO TOKENS ARE LEFT");
       done(run(node, "show", "last"), "attention  only 0 tokens are left");
@@ -168,7 +168,7 @@ class OperatorCommandsTest {
             "--data",
             folder.resolve("new").toString());
     done(restored, "last token 9007199254740991");
-    assertThat(restored.err()).contains("in that cluster NO TOKENS ARE LEFT");
+    assertThat(restored.err()).contains("in the restored cluster, NO TOKENS ARE LEFT");
   }
 
   private static void assertDead(JsonObject shown) {
@@ -189,7 +189,7 @@ class OperatorCommandsTest {
       assertThat(leadership.token().value()).isEqualTo(9_001);
       done(
           run(node, "show", "orders"),
-          "floor raised 1 times of 3 in an hour",
+          "floor raised 1 times in an hour (limit: 3)",
           "promotion-failed: fence 'ledger': token 1 is stale");
       done(run(node, "status"), "floor raised 1 times");
     }
@@ -231,7 +231,7 @@ class OperatorCommandsTest {
 
     done(
         CommandLineRun.of("restore", file.toString(), "--data", data),
-        "will go on from a backup of cluster " + cluster,
+        "restored from a backup of cluster " + cluster,
         "last token 1");
     refused(
         CommandLineRun.of("restore", file.toString(), "--data", data),
@@ -244,7 +244,7 @@ class OperatorCommandsTest {
           "restored",
           "inherits   1 predecessors",
           "fences [ledger]");
-      done(run(node, "status"), "restored: nothing is granted for another");
+      done(run(node, "status"), "restored from a backup: no leader is elected for another");
       assertThat(json(run(node, "status", "--json")).get("heldOffMillis").getAsLong())
           .isBetween(1L, 60_000L);
     }
@@ -256,7 +256,7 @@ class OperatorCommandsTest {
         Coordinator coordinator = node.connect(ClientConfig.of("anna"))) {
       Leadership leadership = lead(coordinator, "orders", fence("ledger", 0));
 
-      done(run(node, "doctor"), "1 of 1 nodes answer", "won and released", "within 1 s");
+      done(run(node, "doctor"), "1 of 1 nodes respond", "won and released", "within 1 s");
       CommandLineRun tooLong = run(node, "doctor", "--ttl", "10m");
       assertThat(tooLong.out()).containsPattern("FAIL +write .*600000");
       assertThat(tooLong.exitCode()).isEqualTo(ExitCode.NO);

@@ -25,8 +25,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(400)
 @ExtendWith(ClassArchive.class)
 class OutageWordsTest {
-  private static final String SERVES_NOT = "incumbent: no coordinator serves: ";
-  private static final String SERVES = "incumbent: the coordinator answers again";
+  private static final String SERVES_NOT = "incumbent: no coordinator is available: ";
+  private static final String SERVES = "incumbent: the coordinator is available again";
 
   @TempDir Path folder;
   private ChildProcesses nodes;

@@ -16,10 +16,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A process that this one has started, here or on a {@link Host}: its lines are handed on, it takes
- * signals, and it ends with this process. A line that was cut off by its end is not handed on.
+ * A child process, started locally or on a {@link Host}. It passes on each complete line of its
+ * stdout, accepts signals, and ends with this process.
  *
- * <p>Threads: safe; the lines are handed on by a thread of its own, in order.
+ * <p>Thread-safe. Lines are delivered in order on a dedicated thread.
  */
 public final class ChildProcess {
   /** A process that has ended is gone for all others a moment before this JVM takes note of it. */
@@ -72,11 +72,11 @@ public final class ChildProcess {
     }
   }
 
-  /** Folders for temporary files are cleaned by many systems, and by people. */
+  /** Many systems clean temporary directories periodically. */
   private static String cause(Path errors, IOException failure) {
     Path folder = errors.toAbsolutePath().getParent();
     return folder != null && Files.notExists(folder)
-        ? "its folder " + folder + " was deleted while it was in use"
+        ? "its directory " + folder + " was deleted while it was in use"
         : String.valueOf(failure.getMessage());
   }
 

@@ -2,7 +2,7 @@ package dev.incumbent.hosts;
 
 import java.util.Map;
 
-/** For how long threads have run, and have had to wait for a CPU. */
+/** How long threads have run, and how long they have waited for a CPU. */
 public record CpuTime(long ranNanos, long waitedNanos) {
   private static final CpuTime NONE = new CpuTime(0, 0);
 

@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.function.Consumer;
 
-/** One host of a lab. Threads: for use by one. */
+/** One host of a lab. Not thread-safe. */
 public final class Host {
   /** The name of its one network interface. */
   public static final String INTERFACE = "eth0";

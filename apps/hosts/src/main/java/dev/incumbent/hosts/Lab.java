@@ -7,11 +7,12 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Hosts that are network namespaces, on a bridge in a namespace of its own: nothing touches the
- * machine's own interfaces, and two runs never meet, because the names carry the run's id. Only a
- * {@linkplain #openReachable reachable} lab gives the machine an interface, which goes with it.
+ * A set of hosts, each a network namespace, connected by a bridge in another namespace. The
+ * machine's own interfaces are not touched, and the names include the run's id, so two runs never
+ * collide. Only a {@linkplain #openReachable reachable} lab adds an interface to the machine, which
+ * is removed with the lab.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class Lab implements AutoCloseable {
   private static final String NETWORKS = "10.77.";
@@ -70,7 +71,8 @@ public final class Lab implements AutoCloseable {
         return network;
       }
     }
-    throw new LabUnavailableException("every network of " + NETWORKS + "0.0/16 is in use here");
+    throw new LabUnavailableException(
+        "every subnet of " + NETWORKS + "0.0/16 is in use on this machine");
   }
 
   private static Lab open(int network) {
@@ -93,7 +95,7 @@ public final class Lab implements AutoCloseable {
   public static void requirePossible() throws LabUnavailableException {
     if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
       throw new LabUnavailableException(
-          "it takes Linux, and this is " + System.getProperty("os.name"));
+          "Linux is required, and this is " + System.getProperty("os.name"));
     }
     for (String tool : TOOLS) {
       if (!Shell.ask(List.of("sh", "-c", "command -v " + tool)).ok()) {
@@ -105,7 +107,7 @@ public final class Lab implements AutoCloseable {
     Shell.Output made = Shell.ask(List.of("ip", "netns", "add", probe));
     if (!made.ok()) {
       throw new LabUnavailableException(
-          "it takes root and the right to make namespaces: " + made.text());
+          "root and permission to create namespaces are required: " + made.text());
     }
     try {
       requireFilter(probe);

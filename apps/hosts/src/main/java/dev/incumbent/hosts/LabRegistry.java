@@ -13,12 +13,11 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What a run has made, written down before it is made: processes (with their start, because ids are
- * given again), hosts, mounts. A companion process reads it when the run is gone, however it went;
- * {@link #cleanAll} is for what even the companion left.
+ * Records a run's resources before they are created: processes (with their start time, because ids
+ * are reused), hosts and mounts. A watchdog process removes them when the run exits for any reason,
+ * and {@link #cleanAll} removes what the watchdog missed.
  *
- * <p>The run's folder is {@code incumbent-faults/RUN} below the folder for temporary files.
- * Threads: safe.
+ * <p>The run's directory is {@code incumbent-faults/RUN} in the temporary directory. Thread-safe.
  */
 public final class LabRegistry implements AutoCloseable {
   private static final String RESOURCES = "resources";
@@ -52,7 +51,7 @@ public final class LabRegistry implements AutoCloseable {
               .start();
       return new LabRegistry(folder, script, companion);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot begin the run's folder " + folder, e);
+      throw new UncheckedIOException("cannot create the run's directory " + folder, e);
     }
   }
 
@@ -82,7 +81,7 @@ public final class LabRegistry implements AutoCloseable {
     try {
       Files.writeString(folder.resolve(RESOURCES), line + "\n", StandardOpenOption.APPEND);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot write down " + line, e);
+      throw new UncheckedIOException("cannot record " + line, e);
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.incumbent.hosts;
 
-/** This machine cannot make a lab; the message says what is missing. */
+/** This machine cannot create a lab. The message states what is missing. */
 public final class LabUnavailableException extends Exception {
   private static final long serialVersionUID = 1;
 

@@ -6,10 +6,10 @@ import java.net.SocketException;
 import java.util.ArrayDeque;
 
 /**
- * Ports that were given to servers which do not listen yet. Other processes see a claim, too: it is
- * a socket of UDP with the port's number, at an address of loopback that no server uses.
+ * Reserves ports for servers that are not listening yet. Other processes see a reservation too: it
+ * is a UDP socket with the same port number, on a loopback address that no server uses.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class PortClaims {
   /** By then the first of them has long been listened at. */

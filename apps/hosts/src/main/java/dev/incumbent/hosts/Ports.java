@@ -11,8 +11,8 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.atomic.AtomicInteger;
 
 /**
- * Ports of loopback for processes that are started next, below those that systems give to outgoing
- * connections: one of these could take the port of a process that is just being started again.
+ * Finds loopback ports for processes that are about to start. They are below the ephemeral range,
+ * so an outgoing connection cannot take the port of a restarting process.
  */
 public final class Ports {
   private static final int MIN = 12_000;
@@ -27,7 +27,7 @@ public final class Ports {
     return free(1).get(0);
   }
 
-  /** Nobody listens there now; all differ, and are no other call's for a long time. */
+  /** Returns distinct ports that are free now, and that no other call returns for a long time. */
   public static List<Integer> free(int count) {
     List<ServerSocket> sockets = new ArrayList<>();
     try {

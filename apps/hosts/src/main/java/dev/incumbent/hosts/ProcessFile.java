@@ -9,7 +9,7 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** What the kernel tells of a process in {@code /proc/PID/stat}. */
+/** Reads a process's state from {@code /proc/PID/stat}. */
 final class ProcessFile {
   /** Places in {@link #stat}, which begins after the name: the state, the CPU time, the start. */
   static final int STATE = 0;

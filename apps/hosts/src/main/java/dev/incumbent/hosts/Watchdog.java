@@ -9,13 +9,13 @@ import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 
 /**
- * Ends child processes when this process is gone, however it went: a shell that holds the other end
- * of a pipe, and kills what it was told of when the pipe closes. Stopped children are ended too.
+ * Kills child processes, including paused ones, when this process exits for any reason. It is a
+ * shell that reads process ids from a pipe, and kills them when the pipe closes.
  *
- * <p>The same shell sends signals: it runs already, so that nothing has to start between a reading
- * of the clock and the signal.
+ * <p>The same shell sends signals. It is already running, so no process has to start between
+ * reading the clock and sending the signal.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 public final class Watchdog implements AutoCloseable {
   private static final String SCRIPT =
@@ -42,7 +42,7 @@ public final class Watchdog implements AutoCloseable {
       shell = new ProcessBuilder("/bin/sh", "-c", SCRIPT).redirectError(Redirect.DISCARD).start();
     } catch (IOException e) {
       throw new UncheckedIOException(
-          "cannot start /bin/sh, which ends child processes: " + e.getMessage(), e);
+          "cannot start /bin/sh to watch child processes: " + e.getMessage(), e);
     }
     orders = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
     answers =
@@ -66,7 +66,7 @@ public final class Watchdog implements AutoCloseable {
     try {
       return "sent".equals(answers.readLine());
     } catch (IOException e) {
-      throw new UncheckedIOException("the shell that sends signals does not answer", e);
+      throw new UncheckedIOException("the shell that sends signals does not respond", e);
     }
   }
 

@@ -1,4 +1,4 @@
-/** Child processes, and hosts as network namespaces that are removed when their owner ends. */
+/** Child processes, and hosts as network namespaces that are removed when their owner exits. */
 @NullMarked
 package dev.incumbent.hosts;
 

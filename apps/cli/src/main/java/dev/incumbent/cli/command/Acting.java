@@ -7,15 +7,15 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.OperatorAct;
 
-/** An operator's act on one election, answered when it was logged and applied. */
+/** Performs an operator action on one election, and prints the result once it is committed. */
 final class Acting {
   private Acting() {}
 
   /**
-   * Does it.
+   * Performs the action.
    *
-   * @param done what people are told when it is done
-   * @param object what programs are told, besides the election
+   * @param done the text to print on success
+   * @param object the JSON to print on success; the election is added to it
    */
   static void run(
       GlobalOptions options, String election, OperatorAct act, String done, JsonObject object) {

@@ -24,9 +24,13 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "backup",
     description =
-        "Writes the coordinator's whole replicated state, as of one log index, to a new file.")
+        "Writes a consistent snapshot of the built-in cluster's replicated state to a "
+            + "new file.")
 public final class BackupCommand implements Runnable {
-  @Parameters(index = "0", paramLabel = "FILE", description = "A new file, or - for stdout.")
+  @Parameters(
+      index = "0",
+      paramLabel = "FILE",
+      description = "The file to create, or - for stdout.")
   private Path file = Path.of("");
 
   private final GlobalOptions options;
@@ -45,10 +49,10 @@ public final class BackupCommand implements Runnable {
     Path folder = target.getParent();
     if (Files.exists(target)) {
       throw CommandFailedException.badInput(
-          "file '" + file + "' exists: allowed a name that does not");
+          "file '" + file + "' already exists: expected the name of a new file");
     }
     if (folder == null || !Files.isDirectory(folder)) {
-      throw CommandFailedException.badInput("file '" + file + "' is in no folder that exists");
+      throw CommandFailedException.badInput("the directory of file '" + file + "' does not exist");
     }
     try (Coordinator coordinator = options.connect()) {
       Bytes bytes = Waiting.on(coordinator.elections().backup());

@@ -9,73 +9,82 @@ import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How {@code run} stands in its election. */
+/** The options that control how {@code run} campaigns. */
 public final class CandidateOptions {
   @Option(
       names = "--priority",
       paramLabel = "N",
-      description = "A higher one is granted first: -1000 to 1000, 0.")
+      description =
+          "Candidates with a higher priority are elected first. Range: -1000 to 1000. Default: 0.")
   private int priority;
 
   @Option(
       names = "--prefer-after",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Take the election from a lower priority after having stood for D; else never.")
+      description =
+          "Take over from a leader with a lower priority after being a candidate for D. "
+              + "Default: never.")
   private @Nullable Duration preferAfter;
 
   @Option(
       names = "--prefer-interval",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Take it only from a leadership that has been seen for D, 5m.")
+      description =
+          "With --prefer-after, take over only from a leader that has been seen leading for "
+              + "at least D. Default: 5m.")
   private Duration preferInterval = Duration.ofMinutes(5);
 
   @Option(
       names = "--metadata",
       paramLabel = "TEXT",
-      description = "What observers are shown, such as an address; at most 4 KiB.")
+      description = "Text shown to observers, such as an address. Maximum: 4 KiB.")
   private String metadata = "";
 
   @Option(
       names = "--max-tenure",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Stop the command and give the election on after D; else never.")
+      description = "Stop the command and release the leadership after D. Default: no limit.")
   private @Nullable Duration maxTenure;
 
   @Option(
       names = "--lock-delay",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Nobody leads for D after an end that nobody confirmed: up to 1h, none.")
+      description =
+          "Wait D before electing a new leader if this one ends without releasing. Maximum: "
+              + "1h. Default: no delay.")
   private Duration lockDelay = Duration.ZERO;
 
   @Option(
       names = "--health",
       paramLabel = "COMMAND",
-      description = "Stand only while this shell command exits with 0.")
+      description = "Campaign only while this shell command exits with 0.")
   private @Nullable String health;
 
   @Option(
       names = "--health-period",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Between two health checks, 5s.")
+      description = "The interval between health checks. Default: 5s.")
   private Duration healthPeriod = Duration.ofSeconds(5);
 
   @Option(
       names = "--health-timeout",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "How long a health check may take, 2s.")
+      description = "The time limit for one health check. Default: 2s.")
   private Duration healthTimeout = Duration.ofSeconds(2);
 
   @Option(
       names = "--health-hold",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "How long it has to be healthy before it stands again, 30s.")
+      description =
+          "How long the health check must pass before the candidate rejoins the election. "
+              + "Default: 30s.")
   private Duration healthHold = Duration.ofSeconds(30);
 
   /** Applies what was given. */

@@ -27,19 +27,22 @@ final class CommandAnswers {
     return CommandFailedException.of(Failure.of(FailureCode.NOT_FOUND, message));
   }
 
-  /** A wait for something that was only read ran out. */
+  /** A wait that changes nothing has timed out. */
   static CommandFailedException waitedInVain(String what, Duration timeout) {
     return CommandFailedException.of(
         Failure.of(FailureCode.UNAVAILABLE, what + " within " + timeout.toMillis() + " ms"));
   }
 
-  /** A wait for a change that was asked for ran out. */
+  /** A wait for a requested change has timed out. */
   static CommandFailedException outcomeUnknown(String what, Duration timeout) {
     return new CommandFailedException(
         ExitCode.UNKNOWN,
         Failure.of(
             FailureCode.OUTCOME_UNKNOWN,
-            what + " was asked for and has not happened within " + timeout.toMillis() + " ms"));
+            what
+                + " was requested but did not complete within "
+                + timeout.toMillis()
+                + " ms; it may still happen"));
   }
 
   static CommandFailedException no(String message) {

@@ -40,7 +40,8 @@ public final class CommandSeparator implements IParameterPreprocessor {
       options
           .output()
           .warn(
-              "warning: %s after the command is read by incumbent, and not passed on. %s"
+              ("warning: %s after the command is read by incumbent and not passed to the "
+                      + "command. %s")
                   .formatted(String.join(", ", taken), REMEDY));
     }
     return false;

@@ -14,7 +14,7 @@ import picocli.CommandLine.Parameters;
       "Load it with: source <(incumbent completion bash)"
     })
 public final class CompletionCommand implements Runnable {
-  /** The shells that the script is for; it is one script, and turns itself to zsh there. */
+  /** The supported shells. Both use the same script, which adapts itself to zsh. */
   enum ShellName {
     BASH,
     ZSH

@@ -13,8 +13,10 @@ import picocli.CommandLine.Parameters;
     name = "confirm-dead",
     description = {
       "Confirms that every process of a leadership is dead.",
-      "The current leadership ends immediately, and the next leader does not fence it.",
-      "Make sure first: a process that still runs could write where there is no fence."
+      "If it is the current leadership, it ends immediately. The next leader does not "
+          + "fence it.",
+      "Verify this first: a process that is still running could write to a resource "
+          + "that has no fence."
     })
 public final class ConfirmDeadCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
 /** {@code delete}: deletes a key under a leadership. */
 @Command(
     name = "delete",
-    description = "Deletes a key under a leadership; prints the version that it had.")
+    description = "Deletes a key as the leader, and prints the version that it had.")
 public final class DeleteCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";

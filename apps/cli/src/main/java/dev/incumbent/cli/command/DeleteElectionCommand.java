@@ -16,17 +16,19 @@ import java.util.concurrent.TimeUnit;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code delete-election}: removes an election in which nobody stands. */
+/** {@code delete-election}: deletes an election that has no candidates. */
 @Command(
     name = "delete-election",
     description = {
-      "Removes an election in which nobody stands, with its history.",
-      "Say it only if none of its former leaders can still write: the next one does not look after",
-      "them. The name is free; no token of it is ever granted again.",
-      "Over a store it first finds out whether the holder and the waiters are dead, in up to a TTL each."
+      "Deletes an election that has no candidates, including its history.",
+      "Use it only if no former leader can still write, because the next leader does "
+          + "not fence them.",
+      "The name can be reused, but no token is ever granted twice.",
+      "On a compare-and-set store, it first checks whether the holder and the waiters "
+          + "are dead, which takes up to one TTL each."
     })
 public final class DeleteElectionCommand implements Runnable {
-  /** More than the longest TTL over a store twice: for the holder, then for the waiters. */
+  /** More than twice the longest TTL on a store: once for the holder, once for the waiters. */
   private static final Duration LONGEST_WATCH = Duration.ofSeconds(150);
 
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
@@ -70,7 +72,9 @@ public final class DeleteElectionCommand implements Runnable {
     }
     listed.ifPresent(this::awaitNextRenewal);
     if (listed.filter(Elections.Listed::stalled).isPresent()) {
-      options.output().aside("'" + name + "' seems blocked by a dead process: watching it");
+      options
+          .output()
+          .aside("'" + name + "' seems blocked by a dead process: waiting for its lease to expire");
     }
     long delayMillis =
         listed

@@ -26,35 +26,42 @@ import picocli.CommandLine.Option;
 @Command(
     name = "dev",
     description = {
-      "Starts a local cluster of real processes on 127.0.0.1:7480 and up, and prints how to reach it.",
-      "They end with this command, even by kill -9; a node that ends before is started again."
+      "Starts a local cluster on 127.0.0.1, from port 7480 up, and prints its URI.",
+      "Each node is a process that stops with this command, even after kill -9. A node "
+          + "that exits earlier is restarted."
     })
 public final class DevCommand implements Runnable {
   private static final int FIRST_PORT = 7480;
   private static final int RAFT_OFFSET = 100;
 
-  /** Long enough that Ctrl-C, which ends the nodes too, is heard first. */
+  /** Long enough to handle Ctrl-C, which also stops the nodes, before restarting one. */
   private static final long RESTART_MILLIS = 1_000;
 
-  @Option(names = "--nodes", paramLabel = "N", description = "1, 3 (default), 5 or 7.")
+  @Option(
+      names = "--nodes",
+      paramLabel = "N",
+      description = "The number of nodes: 1, 3, 5 or 7. Default: 3.")
   private int nodes = 3;
 
   @Option(
       names = "--data",
       paramLabel = "DIR",
-      description = "Where the nodes keep their data; else a temporary folder, deleted at the end.")
+      description =
+          "The directory for the nodes' data. Default: a temporary directory that is "
+              + "deleted on exit.")
   private @Nullable Path data;
 
   @Option(
       names = "--port",
       paramLabel = "P",
-      description = "The first node's port, ${DEFAULT-VALUE}.")
+      description = "The first node's port. Default: ${DEFAULT-VALUE}.")
   private int port = FIRST_PORT;
 
   @Option(
       names = "--hosts",
       description =
-          "Put each node into a network namespace of its own (root, Linux), so that a game day can cut it off.")
+          "Run each node in its own network namespace, so that a game day can partition "
+              + "it. Requires root and Linux.")
   private boolean hosts;
 
   private final GlobalOptions options;
@@ -89,12 +96,12 @@ public final class DevCommand implements Runnable {
       throw CommandFailedException.badInput(
           "--nodes "
               + nodes
-              + " is refused: allowed 1, 3, 5 or 7"
-              + (nodes == 2 ? "; two voters survive no crash" : ""));
+              + " is invalid: allowed 1, 3, 5 or 7"
+              + (nodes == 2 ? "; a two-node cluster cannot survive a crash" : ""));
     }
     if (port < 1 || port + RAFT_OFFSET + nodes > 65_536) {
       throw CommandFailedException.badInput(
-          "--port " + port + " is refused: allowed 1 to " + (65_536 - RAFT_OFFSET - nodes));
+          "--port " + port + " is out of range: allowed 1 to " + (65_536 - RAFT_OFFSET - nodes));
     }
   }
 
@@ -103,7 +110,7 @@ public final class DevCommand implements Runnable {
       return Lab.openReachable();
     } catch (LabUnavailableException e) {
       throw CommandFailedException.badInput(
-          "--hosts is refused: it needs root and Linux's network namespaces; " + e.getMessage());
+          "--hosts requires root and Linux network namespaces: " + e.getMessage());
     }
   }
 
@@ -117,8 +124,9 @@ public final class DevCommand implements Runnable {
     options
         .output()
         .note(
-            "the nodes listen on private addresses, so they get --insecure-network: every process"
-                + " of this machine may talk to them, and nobody beyond it");
+            "the nodes listen on non-loopback addresses, so they run with "
+                + "--insecure-network: every process on this machine can reach them, but no "
+                + "other machine can");
     return LocalCluster.onHosts(children, own, port, port + RAFT_OFFSET, folder);
   }
 
@@ -128,20 +136,20 @@ public final class DevCommand implements Runnable {
       options
           .output()
           .answer(() -> "export INCUMBENT_COORDINATOR=" + cluster.uri(), () -> object(cluster));
-      options.output().note("ready; Ctrl-C ends it");
+      options.output().note("ready; press Ctrl-C to stop");
       keep(cluster);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Starts again what ends by itself, or by somebody's kill. */
+  /** Restarts any node that exits or is killed. */
   private void keep(LocalCluster cluster) throws InterruptedException {
     while (!stopping) {
       Thread.sleep(RESTART_MILLIS);
       for (int node = 0; node < cluster.size(); node++) {
         if (!stopping && !cluster.process(node).isAlive()) {
-          options.output().note("node " + cluster.address(node) + " has ended; starting it again");
+          options.output().note("node " + cluster.address(node) + " exited; restarting it");
           var unused = cluster.start(node);
         }
       }
@@ -153,7 +161,7 @@ public final class DevCommand implements Runnable {
     try {
       return data == null ? temporary.path() : Files.createDirectories(data);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make folder " + data, e);
+      throw new UncheckedIOException("cannot create directory " + data, e);
     }
   }
 

@@ -3,10 +3,10 @@ package dev.incumbent.cli.command;
 import dev.incumbent.cli.fence.FenceMoveCommand;
 import picocli.CommandLine.Command;
 
-/** {@code fence}: what an operator does to fences. */
+/** {@code fence}: groups the commands that manage fences. */
 @Command(
     name = "fence",
-    description = "Changes what the fences of an election take, and which of them are claimed.",
+    description = "Moves or retires the fences of an election.",
     synopsisSubcommandLabel = "COMMAND",
     subcommands = {FenceMoveCommand.class, FenceRetireCommand.class})
 public final class FenceCommand {}

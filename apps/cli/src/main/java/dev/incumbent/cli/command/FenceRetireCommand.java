@@ -11,8 +11,9 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "retire",
     description = {
-      "Confirms that nothing can write through a fence any more.",
-      "Leaders no longer claim it for their predecessors. A candidate that registers it still claims it."
+      "Confirms that nothing can write through a fence any longer.",
+      "Leaders stop claiming it on behalf of their predecessors. A candidate that "
+          + "registers the fence still claims it."
     })
 public final class FenceRetireCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

@@ -18,19 +18,20 @@ import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code get}: reads a key. */
-@Command(name = "get", description = "Reads a key; prints its value and a line break.")
+@Command(name = "get", description = "Reads a key, and prints its value followed by a newline.")
 public final class GetCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "KEY", description = "The key.")
   private String key = "";
 
   @Option(
       names = "--stale",
-      description = "Answer from whatever node is reached, and say on stderr how old that can be.")
+      description =
+          "Read from any reachable node, and print the maximum age of the result on stderr.")
   private boolean stale;
 
   @Option(
       names = "--raw",
-      description = "Print exactly the value's bytes, with no line break added.")
+      description = "Print the exact bytes of the value, without a trailing newline.")
   private boolean raw;
 
   private final GlobalOptions options;

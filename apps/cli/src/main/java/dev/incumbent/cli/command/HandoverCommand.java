@@ -17,10 +17,10 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "handover",
     description = {
-      "Asks the holder to stop its work and hand the election over to a candidate.",
-      "Returns when another candidate leads. Exits with 1 if the named one was passed over."
+      "Asks the leader to stop its work and hand over to another candidate.",
+      "Returns when a new leader is elected. Exits with 1 if that is not the named candidate."
     },
-    footer = "Waits without bound unless --timeout is given; then exits with 4 when it has passed.")
+    footer = "Waits indefinitely by default. Exits with 4 if --timeout expires.")
 public final class HandoverCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
@@ -29,7 +29,7 @@ public final class HandoverCommand implements Runnable {
       names = "--to",
       required = true,
       paramLabel = "NAME",
-      description = "The candidate that is to lead.")
+      description = "The candidate that should become the leader.")
   private String to = "";
 
   private final GlobalOptions options;
@@ -45,7 +45,7 @@ public final class HandoverCommand implements Runnable {
     try (Coordinator coordinator = options.connectWithoutBound();
         HolderWatch watch = new HolderWatch(coordinator, name)) {
       FencingToken asked = Waiting.on(coordinator.elections().requestHandover(name, successor));
-      options.output().note("the holder with token " + asked + " was asked to hand over");
+      options.output().note("asked the leader with token " + asked + " to hand over");
       awaitSuccessor(watch, asked);
       HolderWatch.Holder now =
           watch.holder().orElseThrow(() -> CommandAnswers.noSuchElection(name));
@@ -53,7 +53,7 @@ public final class HandoverCommand implements Runnable {
         throw CommandAnswers.no(
             "'"
                 + to
-                + "' was passed over: '"
+                + "' was not elected: '"
                 + now.candidate()
                 + "' leads with token "
                 + now.token());
@@ -68,7 +68,7 @@ public final class HandoverCommand implements Runnable {
     Optional<Duration> timeout = options.givenTimeout();
     if (!watch.await(h -> h.isPresent() && h.get().token().compareTo(asked) > 0, timeout)) {
       throw CommandAnswers.outcomeUnknown(
-          "the hand-over of '" + election + "'", timeout.orElse(Duration.ZERO));
+          "the handover of '" + election + "'", timeout.orElse(Duration.ZERO));
     }
   }
 

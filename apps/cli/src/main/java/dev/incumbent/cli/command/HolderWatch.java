@@ -15,9 +15,9 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Watches who holds one election, for commands that wait for it to change.
+ * Watches the holder of one election, for commands that wait for it to change.
  *
- * <p>Threads: told by the observer's thread, waited on by the command's.
+ * <p>The observer's thread updates it, and the command's thread waits on it.
  */
 final class HolderWatch implements ElectionObserver, AutoCloseable {
   /** Who holds the election. */
@@ -31,9 +31,7 @@ final class HolderWatch implements ElectionObserver, AutoCloseable {
     observation = coordinator.elections().observe(List.of(election), this);
   }
 
-  /**
-   * Waits until the holder, or that there is none, is as wanted; whether it came to that in time.
-   */
+  /** Waits until the holder, or its absence, matches {@code wanted}. Returns false on timeout. */
   synchronized boolean await(Predicate<Optional<Holder>> wanted, Optional<Duration> atMost)
       throws InterruptedException {
     long start = System.nanoTime();
@@ -47,7 +45,7 @@ final class HolderWatch implements ElectionObserver, AutoCloseable {
     return true;
   }
 
-  /** The holder as last told. */
+  /** The last reported holder. */
   synchronized Optional<Holder> holder() {
     return Optional.ofNullable(holder);
   }

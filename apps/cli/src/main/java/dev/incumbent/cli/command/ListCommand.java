@@ -14,15 +14,20 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code list}: one line an election. */
-@Command(name = "list", description = "Lists elections in order of name, one a line.")
+/** {@code list}: prints one line per election. */
+@Command(name = "list", description = "Lists elections by name, one per line.")
 public final class ListCommand implements Runnable {
   private static final int PAGE = 1_000;
 
-  @Option(names = "--prefix", paramLabel = "P", description = "Only names that begin with P.")
+  @Option(
+      names = "--prefix",
+      paramLabel = "P",
+      description = "List only elections whose names start with P.")
   private String prefix = "";
 
-  @Option(names = "--stale", description = "Answer from whatever node is reached.")
+  @Option(
+      names = "--stale",
+      description = "Read from any reachable node. The result may be out of date.")
   private boolean stale;
 
   private final GlobalOptions options;

@@ -24,15 +24,16 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "observe",
     description = {
-      "Prints the events of the named elections, or of all.",
-      "Events are in order and without a gap; otherwise a 'resync' shows the current state."
+      "Prints the events of the named elections, or of all elections.",
+      "Events are printed in order and without gaps. If any were missed, a 'resync' "
+          + "line shows the current state."
     },
-    footer = "Ends by a signal, or with 0 after --timeout if it is given.")
+    footer = "Runs until it is stopped by a signal. With --timeout, exits with 0 after that time.")
 public final class ObserveCommand implements Runnable {
   @Parameters(
       arity = "0..*",
       paramLabel = "ELECTION",
-      description = "The elections; all if none is named.")
+      description = "The elections to observe. Default: all.")
   private List<String> elections = List.of();
 
   private final GlobalOptions options;

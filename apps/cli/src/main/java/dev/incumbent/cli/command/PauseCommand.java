@@ -16,19 +16,21 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code pause}: grants an election to nobody until it is resumed. */
+/** {@code pause}: stops granting an election until it is resumed. */
 @Command(
     name = "pause",
     description = {
-      "Grants the election to nobody until it is resumed.",
-      "A holder goes on until its leadership ends; --revoke ends it, and waits for that."
+      "Pauses an election: no new leader is elected until it is resumed.",
+      "The current leader continues until its leadership ends, unless you pass --revoke."
     },
-    footer = "With --revoke: without bound unless --timeout is given; then exits with 4.")
+    footer = "With --revoke, waits indefinitely by default, and exits with 4 if --timeout expires.")
 public final class PauseCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
 
-  @Option(names = "--revoke", description = "End the current leadership, too.")
+  @Option(
+      names = "--revoke",
+      description = "Also revoke the current leadership, and wait until it has ended.")
   private boolean revoke;
 
   private final GlobalOptions options;
@@ -71,7 +73,7 @@ public final class PauseCommand implements Runnable {
         Optional<Duration> timeout = options.givenTimeout();
         if (!watch.await(Optional::isEmpty, timeout)) {
           throw CommandAnswers.outcomeUnknown(
-              "the end of token " + token.get(), timeout.orElse(Duration.ZERO));
+              "the revocation of token " + token.get(), timeout.orElse(Duration.ZERO));
         }
       }
     }

@@ -6,6 +6,6 @@ import picocli.CommandLine.Command;
 @Command(
     name = "predecessor",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Changes what is remembered of ended leaderships.",
+    description = "Manages the ended leaderships that a new leader has to fence.",
     subcommands = PredecessorForgetCommand.class)
 public final class PredecessorCommand {}

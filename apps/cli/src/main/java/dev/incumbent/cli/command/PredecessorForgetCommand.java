@@ -13,7 +13,7 @@ import picocli.CommandLine.Parameters;
     name = "forget",
     description = {
       "Confirms that an ended leadership can no longer write.",
-      "Later leaders neither claim its fences nor act against its processes."
+      "Later leaders do not claim its fences or act against its processes."
     })
 public final class PredecessorForgetCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")

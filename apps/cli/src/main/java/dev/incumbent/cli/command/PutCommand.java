@@ -18,8 +18,8 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "put",
     description = {
-      "Writes a key under a leadership; prints its new version.",
-      "Within 'incumbent run' the election, token and grant are known from the environment."
+      "Writes a key as the leader, and prints its new version.",
+      "Under 'incumbent run', the election, token and grant are taken from the environment."
     })
 public final class PutCommand implements Runnable {
   private static final int MAX_VALUE_BYTES = 64 * 1024;
@@ -36,7 +36,8 @@ public final class PutCommand implements Runnable {
   @Option(
       names = "--if-version",
       paramLabel = "V",
-      description = "Write only if the key has this version; 0: only if it does not exist.")
+      description =
+          "Write only if the key has this version. Use 0 to write only if the key does not exist.")
   private @Nullable String ifVersion;
 
   @Mixin private WriterOptions writer = new WriterOptions();

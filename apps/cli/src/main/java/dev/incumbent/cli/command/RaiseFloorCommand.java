@@ -8,14 +8,15 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code raise-floor}: raises the token counter above what a storage has seen. */
+/** {@code raise-floor}: raises the token counter above the tokens that a resource has seen. */
 @Command(
     name = "raise-floor",
     description = {
-      "Raises the coordinator's token counter, so that each later grant has a token above N.",
-      "Say it if a storage has seen larger tokens than the coordinator grants, by more than a",
-      "leader may raise it itself. First make sure that no second cluster has the same id.",
-      "There is no way back: once all tokens, 2^53 - 1, are used up nothing is granted any more."
+      "Raises the coordinator's token counter, so that every later token is greater than N.",
+      "Use it if a fenced resource has seen tokens so far ahead of the coordinator's "
+          + "that a leader cannot raise the counter itself.",
+      "First make sure that no other cluster has the same id.",
+      "This cannot be undone. Once all 2^53 - 1 tokens are used, no leader can be elected."
     })
 public final class RaiseFloorCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
@@ -25,12 +26,12 @@ public final class RaiseFloorCommand implements Runnable {
       names = "--above",
       required = true,
       paramLabel = "N",
-      description = "The largest token that any storage has seen.")
+      description = "The largest token that any fenced resource has seen.")
   private String above = "";
 
   @Option(
       names = "--force",
-      description = "Do it although more than half of the tokens that are left are used up.")
+      description = "Proceed even if this uses up more than half of the remaining tokens.")
   private boolean force;
 
   private final GlobalOptions options;
@@ -48,7 +49,7 @@ public final class RaiseFloorCommand implements Runnable {
         options,
         election,
         new OperatorAct.RaiseFloor(floor.value(), force),
-        "each later token is above " + floor,
+        "every later token will be greater than " + floor,
         object);
   }
 }

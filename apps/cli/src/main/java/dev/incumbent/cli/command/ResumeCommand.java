@@ -6,10 +6,10 @@ import dev.incumbent.election.OperatorAct;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code resume}: grants a paused election again. */
+/** {@code resume}: resumes a paused election. */
 @Command(
     name = "resume",
-    description = {"Grants a paused election again."})
+    description = {"Resumes a paused election."})
 public final class ResumeCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";

@@ -16,10 +16,11 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "revoke",
     description = {
-      "Ends the leadership with the token given: its holder is told to stop; returns when it has ended.",
-      "If the holder does not answer, that is a full TTL later."
+      "Revokes the leadership with the given token, and waits until it has ended.",
+      "The leader is asked to stop. If it does not respond, the leadership ends after a "
+          + "full TTL."
     },
-    footer = "Waits without bound unless --timeout is given; then exits with 4 when it has passed.")
+    footer = "Waits indefinitely by default. Exits with 4 if --timeout expires.")
 public final class RevokeCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
@@ -47,7 +48,7 @@ public final class RevokeCommand implements Runnable {
       Optional<Duration> timeout = options.givenTimeout();
       if (!watch.await(h -> h.map(n -> n.token().compareTo(revoked) > 0).orElse(true), timeout)) {
         throw CommandAnswers.outcomeUnknown(
-            "the end of token " + token, timeout.orElse(Duration.ZERO));
+            "the revocation of token " + token, timeout.orElse(Duration.ZERO));
       }
       options.output().answer(() -> "token " + token + " is revoked", () -> object(revoked));
     } catch (InterruptedException e) {

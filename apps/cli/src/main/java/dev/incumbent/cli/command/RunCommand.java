@@ -35,13 +35,18 @@ import picocli.CommandLine.Parameters;
     customSynopsis = "incumbent run [OPTIONS] ELECTION -- COMMAND [ARGUMENT...]",
     preprocessor = CommandSeparator.class,
     description = {
-      "Runs a command only while this process leads the election, and waits for its turn.",
-      "The command finds INCUMBENT_TOKEN, _GRANT, _ELECTION, _CANDIDATE and _COORDINATOR in its environment."
+      "Waits to be elected, then runs a command only while this process is the leader.",
+      "The command's environment contains INCUMBENT_TOKEN, INCUMBENT_GRANT, "
+          + "INCUMBENT_ELECTION, INCUMBENT_CANDIDATE and INCUMBENT_COORDINATOR."
     },
     footer = {
-      "Exits with the command's code (128+n for a signal). Its own: 124 --max-runtime, or lost with --on-loss exit,",
-      "125 Incumbent failed, 126 cannot execute, 127 not found; 1 --wait or --max-attempts, 3 no coordinator or login rejected.",
-      "Everything about it: docs/guides/commands.md"
+      "%nExits with the command's exit code (128+n for signal n), or with:%n    1  "
+          + "--wait expired, or --max-attempts was reached%n    3  no coordinator is "
+          + "available, or it rejected the login",
+      "  124  --max-runtime expired, or leadership was lost with --on-loss exit%n  125  "
+          + "Incumbent failed%n  126  the command cannot be executed%n  127  the command was "
+          + "not found",
+      "See docs/guides/commands.md."
     })
 public final class RunCommand implements Callable<Integer> {
   /** What to do when the leadership is lost. */
@@ -57,10 +62,13 @@ public final class RunCommand implements Callable<Integer> {
       index = "1..*",
       arity = "1..*",
       paramLabel = "COMMAND",
-      description = "The command, after --.")
+      description = "The command and its arguments, after --.")
   private List<String> command = List.of();
 
-  @Option(names = "--as", paramLabel = "NAME", description = "The candidate's name; else host/pid.")
+  @Option(
+      names = "--as",
+      paramLabel = "NAME",
+      description = "The candidate's name. Default: host/pid.")
   private @Nullable String as;
 
   @Option(
@@ -68,20 +76,25 @@ public final class RunCommand implements Callable<Integer> {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "Wait at most D for another holder, then exit with 1, or with 3 without a coordinator. Default: one period with --every, else no limit.")
+          "Wait at most D for another leader to finish, then exit with 1, or with 3 if "
+              + "no coordinator is available. Default: one period with --every, otherwise no "
+              + "limit.")
   private @Nullable Duration wait;
 
   @Option(
       names = "--on-loss",
       paramLabel = "campaign|exit",
-      description = "After a lost leadership campaign and run again (default), or exit with 124.")
+      description =
+          "What to do after losing leadership: campaign and run the command again "
+              + "(default), or exit with 124.")
   private OnLoss onLoss = OnLoss.CAMPAIGN;
 
   @Option(
       names = "--grace",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "From SIGTERM to SIGKILL, 2s.")
+      description =
+          "The time between SIGTERM and SIGKILL when the command is stopped. Default: 2s.")
   private Duration grace = Duration.ofSeconds(2);
 
   @Option(
@@ -89,8 +102,10 @@ public final class RunCommand implements Callable<Integer> {
       paramLabel = "D",
       converter = DurationConverter.class,
       description = {
-        "The session's time to live, 20s. A host that vanishes blocks the election for so long;",
-        "a coordinator that is gone for nearly so long, less --grace, does not end the command."
+        "The session's time to live. If the leader's host disappears, the election is "
+            + "blocked for this long.",
+        "The command survives a coordinator outage of nearly this long, minus --grace. "
+            + "Default: 20s."
       })
   private Duration ttl = Duration.ofSeconds(20);
 

@@ -19,7 +19,7 @@ import picocli.CommandLine.Option;
 public final class ScheduleOptions {
   private static final Duration DAY = Duration.ofDays(1);
 
-  /** What to do when a run was cut short, so that nobody knows whether it did its work. */
+  /** What to do when the last run was cut short and its outcome is unknown. */
   enum OnUnknown {
     RUN,
     SKIP
@@ -28,7 +28,8 @@ public final class ScheduleOptions {
   @Option(
       names = "--once",
       description =
-          "Run nothing, and exit with 0, if another completed the command (exit code 0) while this one waited.")
+          "Skip the command and exit with 0 if another candidate completed it (exit "
+              + "code 0) while this one was waiting.")
   private boolean once;
 
   @Option(
@@ -36,8 +37,9 @@ public final class ScheduleOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description = {
-        "Run at most once in D, however many hosts start it: nothing, and exit with 0, if a run that",
-        "completed (exit code 0) began less than nine tenths of D ago, or in this period with --at."
+        "Run at most once per period D across all hosts.",
+        "Skip the command and exit with 0 if a successful run started less than nine "
+            + "tenths of D ago or, with --at, in the current period."
       })
   private @Nullable Duration every;
 
@@ -45,8 +47,9 @@ public final class ScheduleOptions {
       names = "--on-unknown",
       paramLabel = "run|skip",
       description = {
-        "With --every, if the last run was cut short (a host that died, say), so that nobody knows whether",
-        "it did its work: run again (default), or skip the period."
+        "With --every, what to do if the last run was cut short and its outcome is "
+            + "unknown, for example because its host died:",
+        "run again (default), or skip the period."
       })
   private OnUnknown onUnknown = OnUnknown.RUN;
 
@@ -54,26 +57,30 @@ public final class ScheduleOptions {
       names = "--at",
       paramLabel = "HH:MM[:SS]",
       description =
-          "Start the periods at this time of day, so that a late or manual run does not move them. Implies --every 1d unless that is given.")
+          "Start each period at this time of day, so that a late or manual run does not "
+              + "shift the schedule. Implies --every 1d unless --every is given.")
   private @Nullable String at;
 
   @Option(
       names = "--zone",
       paramLabel = "ZONE",
-      description = "The time zone of --at, such as Europe/Berlin or UTC. Default: this host's.")
+      description =
+          "The time zone of --at, such as Europe/Berlin or UTC. Default: this host's time zone.")
   private @Nullable String zone;
 
   @Option(
       names = "--force",
       description =
-          "Run even if this period's run has completed. It still waits for another holder.")
+          "Run even if this period's run has completed. It still waits for another "
+              + "leader to finish.")
   private boolean force;
 
   @Option(
       names = "--max-attempts",
       paramLabel = "N",
       description =
-          "Run nothing, and exit with 1, once N runs have failed in this period on all hosts together. Default: no limit.")
+          "Skip the command and exit with 1 once N runs have failed in this period "
+              + "across all hosts. Default: no limit.")
   private @Nullable Integer maxAttempts;
 
   @Option(
@@ -96,19 +103,19 @@ public final class ScheduleOptions {
   private Optional<JobSchedule> schedule() {
     if (zone != null && at == null) {
       throw new IllegalArgumentException(
-          "--zone is refused without --at: allowed with a time of day");
+          "--zone requires --at: expected a time of day, such as --at 02:30");
     }
     if (every == null && at == null) {
       if (overdueAfter != null) {
         throw new IllegalArgumentException(
-            "--overdue-after is refused without --every: allowed with a period");
+            "--overdue-after requires --every: expected a period, such as --every 1d");
       }
       return Optional.empty();
     }
     if (at != null && every != null && every.compareTo(DAY) > 0) {
       throw new IllegalArgumentException(
-          "--at is refused with a period of more than a day. Let cron choose the day, and use"
-              + " --every 1d --overdue-after "
+          "--at cannot be used with a period of more than a day. Let cron choose the "
+              + "day, and use --every 1d --overdue-after "
               + JobSchedule.text(every));
     }
     return Optional.of(
@@ -126,7 +133,7 @@ public final class ScheduleOptions {
               .withResolverStyle(ResolverStyle.STRICT));
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "--at '" + text + "' is not a time of day: allowed 00:00 to 23:59:59, such as 02:30", e);
+          "--at '" + text + "' is not a time of day: expected 00:00 to 23:59:59, such as 02:30", e);
     }
   }
 
@@ -137,7 +144,7 @@ public final class ScheduleOptions {
       throw new IllegalArgumentException(
           "--zone '"
               + zone
-              + "' is not a known time zone: allowed names such as Europe/Berlin or UTC",
+              + "' is not a known time zone: expected a name such as Europe/Berlin or UTC",
           e);
     }
   }

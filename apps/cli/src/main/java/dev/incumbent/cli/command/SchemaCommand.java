@@ -8,19 +8,22 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Parameters;
 
-/** {@code schema}: what to run in a database before elections are held in it. */
+/** {@code schema}: prints the SQL that prepares a database for elections. */
 @Command(
     name = "schema",
     description = {
       "Prints the SQL that creates the election tables.",
-      "These are the statements that run automatically when the tables are missing. Contacts nothing."
+      "These statements also run automatically if the tables are missing. This command "
+          + "does not connect to the database."
     })
 public final class SchemaCommand implements Runnable {
   @Parameters(
       index = "0",
       arity = "0..1",
       paramLabel = "URI",
-      description = "Such as jdbc:postgresql:, jdbc:h2: or jdbc:sqlite: ; else the coordinator's.")
+      description =
+          "The type of database, such as jdbc:postgresql:, jdbc:h2: or jdbc:sqlite:. "
+              + "Default: the coordinator's URI.")
   private @Nullable String uri;
 
   private final GlobalOptions options;
@@ -33,7 +36,7 @@ public final class SchemaCommand implements Runnable {
   public void run() {
     List<String> statements = Coordinators.schema(uri == null ? options.coordinatorUri() : uri);
     if (statements.isEmpty()) {
-      options.output().note("this coordinator keeps nothing that has to be made first");
+      options.output().note("this coordinator requires no schema");
     }
     for (String statement : statements) {
       options.output().answer(() -> statement + ";", () -> object(statement));

@@ -22,12 +22,14 @@ import picocli.CommandLine.Parameters;
 /** {@code show}: one election in full. */
 @Command(
     name = "show",
-    description = "Shows an election: holder, token, since when, lease left, queue, history.")
+    description = "Shows an election's holder, token, lease, queue and history.")
 public final class ShowCommand implements Runnable {
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
 
-  @Option(names = "--stale", description = "Answer from whatever node is reached.")
+  @Option(
+      names = "--stale",
+      description = "Read from any reachable node. The result may be out of date.")
   private boolean stale;
 
   private final GlobalOptions options;

@@ -29,11 +29,12 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code status}: what each node of the coordinator says of itself. */
+/** {@code status}: prints the state that each node of the coordinator reports. */
 @Command(
     name = "status",
     description =
-        "Shows the coordinator's nodes; exits with 0 only if it can hold elections, else 3.")
+        "Shows the state of the coordinator's nodes.%nExits with 0 if the coordinator "
+            + "can hold elections, otherwise with 3.")
 public final class StatusCommand implements Callable<Integer> {
   private static final long POLL_MILLIS = 100;
   private static final int MAX_NOTABLE = 100;
@@ -46,7 +47,7 @@ public final class StatusCommand implements Callable<Integer> {
       fallbackValue = "60s",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Wait until there is a quorum and a ready leader, at most D (60s).")
+      description = "Wait up to D for a quorum and a ready leader. Default for D: 60s.")
   private @Nullable Duration wait;
 
   private final GlobalOptions options;
@@ -78,7 +79,7 @@ public final class StatusCommand implements Callable<Integer> {
     return reports;
   }
 
-  /** The elections that need attention: from whatever node is reached, and none if it fails. */
+  /** The elections that need attention, from any reachable node. Empty if the read fails. */
   private static List<Elections.Listed> notable(Coordinator coordinator) {
     try {
       return Waiting.on(coordinator.elections().notable(MAX_NOTABLE, Freshness.STALE))
@@ -106,8 +107,8 @@ public final class StatusCommand implements Callable<Integer> {
         output.warn(
             "node "
                 + report.address()
-                + " listens beyond loopback WITHOUT transport security: whoever reaches it can do"
-                + " anything");
+                + " listens on a non-loopback address WITHOUT transport security: anyone who "
+                + "can reach it has full access");
       }
     }
   }
@@ -132,7 +133,9 @@ public final class StatusCommand implements Callable<Integer> {
     text.append(attention(notable));
     long heldOff = heldOffMillis(reports);
     text.append(
-        heldOff == 0 ? "" : "restored: nothing is granted for another " + heldOff + " ms\n");
+        heldOff == 0
+            ? ""
+            : "restored from a backup: no leader is elected for another " + heldOff + " ms\n");
     tokensLeft(reports)
         .filter(left -> left < FencingToken.FEW)
         .ifPresent(left -> text.append(TokensLeft.warning(left)).append('\n'));
@@ -146,7 +149,7 @@ public final class StatusCommand implements Callable<Integer> {
         .orElse(0L);
   }
 
-  /** The fewest that a node knows of; empty if none tells, as over a database. */
+  /** The lowest count that a node reports. Empty if none does, as with a database. */
   private static Optional<Long> tokensLeft(List<NodeReport> reports) {
     return reports.stream()
         .flatMap(r -> r.view().stream())
@@ -159,7 +162,9 @@ public final class StatusCommand implements Callable<Integer> {
         readyLeader(reports).map(l -> "ready leader " + l.address()).orElse("NO READY LEADER");
     long silent = reports.stream().filter(r -> r.view().isEmpty()).count();
     String degraded =
-        silent == 0 ? "" : ", degraded: " + silent + " of " + reports.size() + " nodes silent";
+        silent == 0
+            ? ""
+            : ", degraded: " + silent + " of " + reports.size() + " nodes not responding";
     return (hasQuorum(reports) ? "quorum" : "NO QUORUM") + ", " + leader + degraded;
   }
 

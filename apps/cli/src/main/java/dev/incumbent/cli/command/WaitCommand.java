@@ -24,16 +24,18 @@ import picocli.CommandLine.Parameters;
 /** {@code wait}: returns when an election is held. */
 @Command(
     name = "wait",
-    description =
-        "Waits until an election is held, by anybody or by the candidate named; prints who.",
-    footer = "Waits without bound unless --timeout is given; then exits with 3 when it has passed.")
+    description = "Waits until an election has a leader, and prints its name and token.",
+    footer = "Waits indefinitely by default. Exits with 3 if --timeout expires.")
 public final class WaitCommand implements Runnable {
   private static final long LOOK_MILLIS = 200;
 
   @Parameters(index = "0", paramLabel = "ELECTION", description = "The election.")
   private String election = "";
 
-  @Option(names = "--holder", paramLabel = "NAME", description = "The candidate that must hold it.")
+  @Option(
+      names = "--holder",
+      paramLabel = "NAME",
+      description = "Wait until this candidate is the leader.")
   private @Nullable String holder;
 
   private final GlobalOptions options;
@@ -61,7 +63,7 @@ public final class WaitCommand implements Runnable {
     }
   }
 
-  /** A renewal is no event, so an overdue holder is looked at again and again. */
+  /** A renewal produces no event, so an overdue holder is polled. */
   private Elections.Listed await(
       Coordinator coordinator, HolderWatch watch, ElectionName name, Optional<CandidateName> wanted)
       throws InterruptedException {
@@ -95,7 +97,7 @@ public final class WaitCommand implements Runnable {
         "election '"
             + election
             + "' was not held by "
-            + wanted.map(w -> "'" + w + "'").orElse("anybody")
+            + wanted.map(w -> "'" + w + "'").orElse("any candidate")
             + (overdue.isEmpty() ? "" : " that renews its lease"),
         options.givenTimeout().orElse(Duration.ZERO));
   }

@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
 /**
- * Under which leadership a command writes: given, or as {@code incumbent run} set the environment.
+ * Identifies the leadership under which a command writes, from options or from the environment that
+ * {@code incumbent run} sets.
  */
 final class WriterOptions {
   static final String ELECTION_VARIABLE = "INCUMBENT_ELECTION";
@@ -29,19 +30,19 @@ final class WriterOptions {
   @Option(
       names = "--election",
       paramLabel = "E",
-      description = "The election; else $" + ELECTION_VARIABLE + ".")
+      description = "The election. Default: $" + ELECTION_VARIABLE + ".")
   private @Nullable String election;
 
   @Option(
       names = "--token",
       paramLabel = "N",
-      description = "The leadership's fencing token; else $" + TOKEN_VARIABLE + ".")
+      description = "The leadership's fencing token. Default: $" + TOKEN_VARIABLE + ".")
   private @Nullable String token;
 
   @Option(
       names = "--grant",
       paramLabel = "G",
-      description = "The leadership's grant id; else $" + GRANT_VARIABLE + ".")
+      description = "The leadership's grant id. Default: $" + GRANT_VARIABLE + ".")
   private @Nullable String grant;
 
   FencedStore.Writer resolve(Map<String, String> environment) {
@@ -63,7 +64,7 @@ final class WriterOptions {
         : OptionalLong.of(number("version", text, 0, Long.MAX_VALUE));
   }
 
-  /** Refuses a key that keeps not the rule of names. */
+  /** Rejects a key that is not a valid name. */
   static void requireKey(String key) {
     Names.require("key", key);
   }
@@ -86,9 +87,9 @@ final class WriterOptions {
 
   private static CommandFailedException neverGranted(Failure lost) {
     String message =
-        "token '%s' is larger than any granted. If it was granted, the coordinator went back to an"
-            + " earlier state: stop, and be granted the election anew. Else: allowed %s, the last"
-            + " one granted";
+        "token '%s' is larger than any granted so far. If it really was granted, the "
+            + "coordinator has rolled back to an earlier state: stop and campaign again. "
+            + "Otherwise: expected %s, the last token granted";
     return CommandFailedException.of(
         new Failure(
             FailureCode.REJECTED,
@@ -106,7 +107,7 @@ final class WriterOptions {
   }
 
   private static long number(String what, String text, long min, long max) {
-    String allowed = ": allowed a whole number from " + min + " to " + max;
+    String allowed = ": expected an integer from " + min + " to " + max;
     try {
       long number = Long.parseLong(text);
       if (number >= min && number <= max) {
@@ -115,7 +116,7 @@ final class WriterOptions {
     } catch (NumberFormatException e) {
       // Said below, with what is allowed.
     }
-    throw CommandFailedException.badInput(what + " '" + text + "' is refused" + allowed);
+    throw CommandFailedException.badInput(what + " '" + text + "' is invalid" + allowed);
   }
 
   private static String required(
@@ -123,7 +124,7 @@ final class WriterOptions {
     String value = given != null ? given : environment.get(variable);
     if (value == null) {
       throw CommandFailedException.badInput(
-          option + " is missing: give it, or set " + variable + " as 'incumbent run' does");
+          option + " is missing: pass it, or set " + variable + " as 'incumbent run' does");
     }
     return value;
   }

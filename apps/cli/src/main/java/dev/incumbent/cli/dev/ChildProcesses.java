@@ -22,10 +22,10 @@ import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 
 /**
- * The child processes of this one: JVMs with the class path of this JVM, each ending with it at the
- * latest.
+ * Starts child processes, usually JVMs with this JVM's class path. They end with this process at
+ * the latest.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 public final class ChildProcesses implements AutoCloseable {
   /** The launcher's option for the archive of the jar's classes: it halves a child's start. */
@@ -49,7 +49,7 @@ public final class ChildProcesses implements AutoCloseable {
   private final Consumer<ChildProcess> onStart;
   private String classPath = System.getProperty("java.class.path");
 
-  /** No children yet; the stderr of each goes to a file of its name in {@code folder}. */
+  /** Appends each child's stderr to a file named after it in {@code folder}. */
   public ChildProcesses(Path folder) {
     this(folder, child -> {});
   }

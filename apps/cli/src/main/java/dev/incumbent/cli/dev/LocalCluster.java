@@ -19,9 +19,9 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * A cluster of {@code server} processes on loopback, or each on a host of its own.
+ * A cluster of {@code server} processes, on loopback or each in its own network namespace.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class LocalCluster {
   /**
@@ -33,8 +33,8 @@ public final class LocalCluster {
       List.of("-XX:TieredStopAtLevel=1", "-XX:CompileThresholdScaling=0.1", "-Xmn32m");
 
   /**
-   * The options of a node's JVM, unless somebody knows better: the nodes share one machine with
-   * what is tried on them.
+   * The default JVM options of a node, which shares one machine with the other nodes and their
+   * clients.
    */
   public static final List<String> VM_OPTIONS =
       Stream.concat(Stream.of("-Xmx512m"), FEW_PROCESSORS.stream()).toList();
@@ -82,7 +82,7 @@ public final class LocalCluster {
     return new LocalCluster(children, VM_OPTIONS, seats, folder);
   }
 
-  /** Starts every node and waits until each has said that it is ready. */
+  /** Starts every node and waits until all are ready. */
   public void startAll() throws InterruptedException {
     List<CompletableFuture<Void>> ready = new ArrayList<>();
     for (int node = 0; node < seats.size(); node++) {
@@ -93,9 +93,7 @@ public final class LocalCluster {
     }
   }
 
-  /**
-   * Starts one node again, on the folder that it had; completes when it has said that it is ready.
-   */
+  /** Starts one node on its data directory. The result completes when the node is ready. */
   public CompletableFuture<Void> start(int node) {
     CompletableFuture<Void> ready = new CompletableFuture<>();
     ChildProcess child =
@@ -112,7 +110,7 @@ public final class LocalCluster {
             .thenRun(
                 () ->
                     ready.completeExceptionally(
-                        new IllegalStateException("ended before it was ready")));
+                        new IllegalStateException("exited before it was ready")));
     return ready;
   }
 

@@ -13,14 +13,14 @@ import java.nio.file.SimpleFileVisitor;
 import java.nio.file.attribute.BasicFileAttributes;
 import org.jspecify.annotations.Nullable;
 
-/** A folder of this process's own, deleted with all that is in it when closed. */
+/** A temporary directory that is deleted with its contents when closed. */
 public final class TemporaryFolder implements AutoCloseable {
   private final Path path;
 
   /**
-   * Makes one.
+   * Creates the directory.
    *
-   * @throws CommandFailedException if it cannot be made
+   * @throws CommandFailedException if it cannot be created
    */
   public TemporaryFolder(String prefix) {
     try {
@@ -30,11 +30,11 @@ public final class TemporaryFolder implements AutoCloseable {
           ExitCode.FAILED,
           Failure.of(
               FailureCode.UNAVAILABLE,
-              "cannot make a folder in "
+              "cannot create a temporary directory in "
                   + System.getProperty("java.io.tmpdir")
                   + " ("
                   + e
-                  + "): name another by JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=FOLDER"));
+                  + "). Choose another location with JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR"));
     }
   }
 

@@ -1,7 +1,4 @@
-/**
- * Local clusters of real processes, which end with the process that started them, and what is seen
- * of them.
- */
+/** Local clusters of real processes, which end with the process that started them. */
 @NullMarked
 package dev.incumbent.cli.dev;
 

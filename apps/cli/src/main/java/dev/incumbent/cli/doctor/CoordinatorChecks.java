@@ -46,11 +46,11 @@ final class CoordinatorChecks {
     List<String> silent =
         nodes.stream().filter(it -> it.view().isEmpty()).map(NodeReport::address).toList();
     String answers =
-        "%d of %d nodes answer%s"
+        "%d of %d nodes respond%s"
             .formatted(
                 nodes.size() - silent.size(),
                 nodes.size(),
-                silent.isEmpty() ? "" : "; silent: " + String.join(", ", silent));
+                silent.isEmpty() ? "" : "; not responding: " + String.join(", ", silent));
     String remedy = "Check the addresses and the firewall, and start the missing nodes.";
     if (silent.size() == nodes.size()) {
       findings.accept(Finding.fail(Check.REACHABLE, coordinator.health().why(), remedy));
@@ -85,7 +85,8 @@ final class CoordinatorChecks {
           Finding.fail(
               Check.REACHABLE,
               cause(e),
-              "Check the URI and the firewall, and that the server runs and accepts writes."));
+              "Check the URI and the firewall, and that the server is running and "
+                  + "accepts writes."));
       return;
     }
     clockAhead = report.clock().map(at -> TimingChecks.offset(before, at, Instant.now()));

@@ -18,8 +18,8 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Connections of whichever driver on the class path takes the URL; pools nothing. Open for one that
- * does.
+ * A data source that uses whichever driver on the class path accepts the URL. It does not pool
+ * connections, but a subclass can.
  */
 public class DriverDataSource implements DataSource {
   private static final Pattern MYSQL_SERVERS =
@@ -34,10 +34,10 @@ public class DriverDataSource implements DataSource {
   private final String password;
 
   /**
-   * Connects to nothing yet.
+   * Creates the data source without connecting.
    *
-   * @param user empty to say none
-   * @throws IllegalArgumentException if no driver takes the URL
+   * @param user empty to send no user name
+   * @throws IllegalArgumentException if no driver accepts the URL
    */
   public DriverDataSource(String url, String user, String password) {
     // As for a coordinator, MariaDB's driver serves MySQL unless MySQL's own is there.
@@ -46,9 +46,10 @@ public class DriverDataSource implements DataSource {
       throw new IllegalArgumentException(
           "database URL '"
               + CoordinatorUri.of(url)
-              + "' has no driver: allowed jdbc:postgresql:, jdbc:h2:, jdbc:sqlite:, and with "
+              + "' has no driver: expected jdbc:postgresql:, jdbc:h2: or jdbc:sqlite:, or "
+              + "jdbc:mariadb: or jdbc:mysql: with "
               + MariadbDriver.JAR
-              + " beside incumbent.jar jdbc:mariadb: and jdbc:mysql:");
+              + " next to incumbent.jar");
     }
     this.user = user;
     this.password = password;
@@ -145,7 +146,7 @@ public class DriverDataSource implements DataSource {
 
   @Override
   public <T> T unwrap(Class<T> type) throws SQLException {
-    throw new SQLException("wraps nothing");
+    throw new SQLException("this data source is not a wrapper");
   }
 
   @Override

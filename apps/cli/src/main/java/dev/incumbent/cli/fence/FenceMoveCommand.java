@@ -21,15 +21,15 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code fence move}: has a fence take the tokens of another election or coordinator (S-1). */
+/** {@code fence move}: makes a fence accept the tokens of another election or coordinator (S-1). */
 @Command(
     name = "move",
     description = {
       "Moves a fence in a SQL database to another election or coordinator.",
-      "Its scope then accepts only that election's tokens, above a floor higher than all earlier ones."
+      "The fence then accepts only that election's tokens, above a floor that is higher "
+          + "than every earlier token."
     },
-    footer =
-        "The password, if there is one, is taken from $" + FenceMoveCommand.PASSWORD + "[_FILE].")
+    footer = "The database password is read from $" + FenceMoveCommand.PASSWORD + "[_FILE].")
 public final class FenceMoveCommand implements Runnable {
   static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 
@@ -37,38 +37,42 @@ public final class FenceMoveCommand implements Runnable {
       names = "--url",
       required = true,
       paramLabel = "JDBC-URL",
-      description = "The database, as a JDBC URL of a form that --coordinator accepts.")
+      description = "The database's JDBC URL, in any form that --coordinator accepts.")
   private String url = "";
 
-  @Option(names = "--user", paramLabel = "NAME", description = "Who to connect as.")
+  @Option(names = "--user", paramLabel = "NAME", description = "The database user.")
   private @Nullable String user;
 
   @Option(
       names = "--schema",
       paramLabel = "NAME",
-      description = "The schema of the fence's table; else the connection's current schema.")
+      description = "The schema of the fence's table. Default: the connection's current schema.")
   private @Nullable String schema;
 
-  @Option(names = "--scope", required = true, paramLabel = "SCOPE", description = "The fence.")
+  @Option(
+      names = "--scope",
+      required = true,
+      paramLabel = "SCOPE",
+      description = "The scope of the fence to move.")
   private String scope = "";
 
   @Option(
       names = "--to-election",
       required = true,
       paramLabel = "ELECTION",
-      description = "The election whose tokens it takes from now on.")
+      description = "The election whose tokens the fence should accept.")
   private String election = "";
 
   @Option(
       names = "--to-cluster",
       paramLabel = "ID",
-      description = "The id of that election's cluster; else that of --coordinator is asked for.")
+      description = "The cluster id of that election. Default: the id that --coordinator reports.")
   private @Nullable String cluster;
 
   @Option(
       names = "--floor",
       paramLabel = "N",
-      description = "The floor; else one above the fence's high-water token.")
+      description = "The new floor. Default: the fence's high-water token plus 1.")
   private @Nullable Long floor;
 
   private final GlobalOptions options;
@@ -111,7 +115,9 @@ public final class FenceMoveCommand implements Runnable {
             .orElse(""));
   }
 
-  /** That of the coordinator, and the name under which it has or will have the election. */
+  /**
+   * The coordinator's token space, with the name under which it stores or will store the election.
+   */
   private TokenSpace spaceOf(ElectionName name) {
     try (Coordinator coordinator = options.connect()) {
       String id =
@@ -120,7 +126,8 @@ public final class FenceMoveCommand implements Runnable {
                   () ->
                       Failure.of(
                               FailureCode.UNAVAILABLE,
-                              "no node of the coordinator tells its cluster id: say --to-cluster")
+                              "no node of the coordinator reported its cluster id: pass "
+                                  + "--to-cluster")
                           .toException());
       ElectionName stored =
           Waiting.on(coordinator.elections().find(name, Freshness.STALE))
@@ -132,7 +139,7 @@ public final class FenceMoveCommand implements Runnable {
   }
 
   private String text(TokenSpace to, long set) {
-    return "fence scope '" + scope + "' takes the tokens of " + to + " above " + set;
+    return "fence scope '" + scope + "' now accepts the tokens of " + to + " above " + set;
   }
 
   private JsonObject object(TokenSpace to, long set) {

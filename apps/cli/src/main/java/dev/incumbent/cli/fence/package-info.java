@@ -1,4 +1,4 @@
-/** The commands that reach a fence in its own storage, and not through a coordinator. */
+/** Commands that access a fence directly in its database, not through a coordinator. */
 @NullMarked
 package dev.incumbent.cli.fence;
 

@@ -4,9 +4,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The one way to end a play early: the first reason stands, and the playing thread is interrupted.
+ * Aborts a scenario: keeps the first reason, and interrupts the thread that runs it.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 final class AbortSignal {
   private final Thread player;

@@ -10,14 +10,14 @@ import java.util.Optional;
 import java.util.TreeSet;
 
 /**
- * The processes of one candidate on this machine: the one that its incarnation names, its children
- * (for {@code run}, the companion), and their work: the descendants of those, with the rest of the
- * process groups that they lead.
+ * The processes of one candidate on this machine: the process that its incarnation names, that
+ * process's children (for {@code run}, the watchdog), and their work, which is their descendants
+ * and the process groups that those lead.
  *
- * <p>It is found by host, process id <em>and</em> start time, never by a name: a process id that
- * was given to another since is refused.
+ * <p>The candidate is identified by host, process id <em>and</em> start time, never by name, so a
+ * reused process id is rejected.
  *
- * <p>NOT guaranteed: that it finds what left the job's process group and whose parent ended.
+ * <p>A process that left the job's process group and whose parent has exited may not be found.
  */
 record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
   /** What it consists of now. */
@@ -43,14 +43,13 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
    */
   static CandidateProcesses require(String text) {
     Incarnation incarnation =
-        Incarnation.find(text)
-            .orElseThrow(() -> refused(text, "it names no process that could be told from others"));
+        Incarnation.find(text).orElseThrow(() -> refused(text, "it does not identify a process"));
     String here = ThisHost.name();
     if (!incarnation.host().equals(here)) {
-      throw refused(text, "it runs on host " + incarnation.host() + ", and this is " + here);
+      throw refused(text, "it runs on host " + incarnation.host() + ", but this host is " + here);
     }
     if (!ProcessEntry.isSupported()) {
-      throw refused(text, "processes are looked up in /proc, which this machine does not have");
+      throw refused(text, "this machine has no /proc in which to look up processes");
     }
     Optional<ProcessHandle> handle = ProcessHandle.of(incarnation.pid());
     Optional<Instant> start = handle.flatMap(found -> found.info().startInstant());
@@ -62,7 +61,8 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
           text,
           "process "
               + incarnation.pid()
-              + " started at another time: it is not the candidate, or the wall clock was set");
+              + " has a different start time: either it is not the candidate, or the wall "
+              + "clock was changed");
     }
     return new CandidateProcesses(incarnation, entry).requireNotThisProcess();
   }
@@ -70,14 +70,14 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
   private CandidateProcesses requireNotThisProcess() {
     long own = ProcessHandle.current().pid();
     if (parts().all().stream().anyMatch(entry -> entry.pid() == own)) {
-      throw refused(incarnation.toString(), "this game day itself runs in it");
+      throw refused(incarnation.toString(), "this game day is one of its processes");
     }
     return this;
   }
 
   private static CommandFailedException refused(String incarnation, String why) {
     return CommandFailedException.badInput(
-        "no process is touched: incarnation '" + incarnation + "': " + why);
+        "cannot act on incarnation '" + incarnation + "': " + why);
   }
 
   /** Looks again. */

@@ -7,7 +7,7 @@ import dev.incumbent.session.NodeView;
 import java.util.List;
 import java.util.Optional;
 
-/** Whether an election went on while a node of the coordinator was lost. */
+/** Checks whether an election continues while a coordinator node is down. */
 final class Continuity {
   private Continuity() {}
 
@@ -17,7 +17,7 @@ final class Continuity {
     String address = config.node().or(() -> survey.leader().map(NodeView::address)).orElse("");
     if (!known.contains(address)) {
       throw CommandFailedException.badInput(
-          "node '" + address + "' is refused: allowed " + String.join(", ", known));
+          "node '" + address + "' is unknown: expected one of " + String.join(", ", known));
     }
     return address;
   }
@@ -25,8 +25,9 @@ final class Continuity {
   /** Whether a majority is left without one node. */
   static Precondition majority(InitialState survey) {
     int nodes = survey.nodes().size();
-    String left = nodes >= 3 ? "a majority still" : "none; needs 3 or more";
-    return new Precondition("majority", nodes >= 3, nodes + " nodes: one less is " + left);
+    String left =
+        nodes >= 3 ? "a majority remains" : "no majority remains; at least 3 nodes are required";
+    return new Precondition("majority", nodes >= 3, nodes + " nodes: without one, " + left);
   }
 
   /** Waits for a write that is acknowledged, and judges L-2. */
@@ -40,7 +41,7 @@ final class Continuity {
         RuleResult.of(
             "L-2",
             written,
-            written ? "a write was acknowledged" : "no write was acknowledged any more"));
+            written ? "a write was acknowledged" : "no further write was acknowledged"));
   }
 
   /** Judges L-3: the leadership that was held before the fault is held still. */
@@ -49,8 +50,8 @@ final class Continuity {
     boolean kept = now.filter(h -> h.token().equals(before.token())).isPresent();
     long gap = stage.unavailable().worst().toMillis();
     String words =
-        (kept ? "'" + before.candidate() + "' leads still" : "the leadership changed")
-            + "; longest without an acknowledged write "
+        (kept ? "'" + before.candidate() + "' is still the leader" : "the leadership changed")
+            + "; longest time without an acknowledged write: "
             + gap
             + " ms";
     // Half a lease is surely less than what is left to a deadline; more may have been too long.

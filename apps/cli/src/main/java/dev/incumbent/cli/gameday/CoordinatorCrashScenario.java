@@ -8,8 +8,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code coordinator-crash}: a node of the coordinator, its leader unless another is named, is
- * ended by SIGKILL; leaderships go on (L-3), and the node comes back.
+ * {@code coordinator-crash}: kills a coordinator node, by default the Raft leader, with SIGKILL.
+ * Leaderships must continue (L-3), and the node should return.
  */
 final class CoordinatorCrashScenario implements ScenarioRun {
   private static final long LOOK_MILLIS = 100;
@@ -48,9 +48,9 @@ final class CoordinatorCrashScenario implements ScenarioRun {
                 .isPresent();
     if (!dev) {
       throw CommandFailedException.badInput(
-          "who starts the node again is not known: give --restart COMMAND");
+          "nothing is known to restart the node: pass --restart COMMAND");
     }
-    return "'incumbent dev' starts it again";
+    return "'incumbent dev' restarts it";
   }
 
   private String address(InitialState survey) {
@@ -60,15 +60,15 @@ final class CoordinatorCrashScenario implements ScenarioRun {
   @Override
   public List<String> plan(InitialState survey) {
     return List.of(
-        "write a key of its own with the leader's token over and over",
-        "SIGKILL to process " + found().pid() + ", node " + address(survey),
-        "wait for the next acknowledged write, and until the node is back: " + whoRestarts(),
-        "look whether '" + survey.holder().candidate() + "' leads still");
+        "write a test key repeatedly with the leader's token",
+        "send SIGKILL to process " + found().pid() + ", node " + address(survey),
+        "wait for the next acknowledged write, and for the node to return: " + whoRestarts(),
+        "check whether '" + survey.holder().candidate() + "' is still the leader");
   }
 
   private ProcessEntry found() {
     if (process == null) {
-      throw new IllegalStateException("its checks come first");
+      throw new IllegalStateException("the preconditions have not been checked");
     }
     return process;
   }
@@ -79,7 +79,7 @@ final class CoordinatorCrashScenario implements ScenarioRun {
     ElectionView.Holder holder = stage.survey().holder();
     ProbeWriter writing = new ProbeWriter(stage, holder);
     if (!writing.once("before the crash")) {
-      stage.rule(RuleResult.notJudged("L-3", "no write was acknowledged before anything was done"));
+      stage.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
       return;
     }
     long fault = System.nanoTime();
@@ -109,7 +109,7 @@ final class CoordinatorCrashScenario implements ScenarioRun {
             TimelineEvent.Kind.NOTE,
             "",
             0,
-            "node " + node + " is NOT back: start it again yourself");
+            "node " + node + " did NOT return: restart it manually");
   }
 
   private boolean isBack(List<NodeReport> nodes, String node) {

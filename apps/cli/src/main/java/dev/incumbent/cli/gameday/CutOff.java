@@ -6,7 +6,8 @@ import dev.incumbent.session.NodeView;
 import java.util.List;
 
 /**
- * What a node that is cut off says of itself, and who leads the others. Threads: for use by one.
+ * Tracks what a partitioned node reports about itself, and which node leads the others. Not
+ * thread-safe.
  */
 final class CutOff {
   private final GameDayContext stage;
@@ -41,7 +42,7 @@ final class CutOff {
   }
 
   private void tellLeader(NodeView leader) {
-    String words = "node " + leader.address() + " leads in Raft, term " + leader.term();
+    String words = "node " + leader.address() + " is the Raft leader in term " + leader.term();
     if (!words.equals(leaderTold)) {
       if (leaderTold.isEmpty()) {
         stage.measure("cutToRaftLeader", System.nanoTime() - faultNanos);
@@ -58,25 +59,27 @@ final class CutOff {
       stage.measure("cutToNoQuorum", System.nanoTime() - faultNanos);
       stage
           .timeline()
-          .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " says that it has no quorum");
+          .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " reports that it has no quorum");
     } else if (own.quorum() && knew) {
-      relapse = "node " + node + " said in term " + own.term() + " that it has a quorum again";
+      relapse = "node " + node + " reported a quorum again in term " + own.term();
     }
   }
 
   /** S-10: once the others serve, the node says that it does not. */
   RuleResult ruling(long droppedPackets) {
     if (droppedPackets == 0) {
-      return RuleResult.notJudged("S-10", "nothing was sent that could have been cut");
+      return RuleResult.notJudged("S-10", "the partition dropped no packets");
     }
     if (!answered) {
-      return RuleResult.notJudged("S-10", "the node that was cut off could not be asked");
+      return RuleResult.notJudged("S-10", "the partitioned node could not be queried");
     }
     if (!relapse.isEmpty()) {
       return RuleResult.of("S-10", false, relapse);
     }
     String said =
-        knew ? "said that it has no quorum" : "never said that it has no quorum; at last: " + last;
-    return RuleResult.of("S-10", knew, "cut off, node " + node + " " + said);
+        knew
+            ? "reported that it has no quorum"
+            : "never reported that it has no quorum; last state: " + last;
+    return RuleResult.of("S-10", knew, "while partitioned, node " + node + " " + said);
   }
 }

@@ -15,13 +15,13 @@ import java.util.Map;
 import java.util.function.Consumer;
 
 /**
- * Plays one scenario, watches it, undoes what it did, and judges.
+ * Runs one scenario, observes it, rolls back its fault, and checks the rules.
  *
- * <p>It is aborted by INT, TERM or HUP, and as soon as an SLO is broken; whatever was stopped is
- * continued then, and what was cut off connected, before the report is made, and by a process of
- * its own if this one is killed.
+ * <p>It aborts on SIGINT, SIGTERM or SIGHUP, and as soon as an SLO is violated. Paused processes
+ * are resumed and partitions are healed before the report is written, or by a separate process if
+ * this one is killed.
  *
- * <p>Threads: {@link #play} blocks the calling thread, and may be called once in a process.
+ * <p>{@link #play} blocks the calling thread, and may be called once per process.
  */
 final class GameDay {
   private static final Duration START_PATIENCE = Duration.ofSeconds(10);
@@ -35,7 +35,7 @@ final class GameDay {
   private final AbortSignal abort = new AbortSignal(Thread.currentThread());
   private final String run = HexFormat.of().formatHex(random());
 
-  /** What was looked at and found good. */
+  /** The preconditions and steps of a scenario. */
   record Plan(
       InitialState survey, ScenarioRun play, List<Precondition> checks, List<String> steps) {}
 
@@ -124,7 +124,7 @@ final class GameDay {
         .heal()
         .ifPresent(
             dropped -> {
-              String words = "undone: connected again; " + dropped + " packets were dropped";
+              String words = "rolled back: partition healed; " + dropped + " packets were dropped";
               TimelineEvent unused = timeline.add(TimelineEvent.Kind.HEALED, "", 0, words);
             });
     int resumed = stage.stopper().resumeAll();
@@ -134,7 +134,7 @@ final class GameDay {
           stage.mark(
               TimelineEvent.Kind.HEALED,
               plan.survey().holder(),
-              "undone: SIGCONT to " + resumed + " processes");
+              "rolled back: SIGCONT to " + resumed + " processes");
     }
     timeline
         .holding()

@@ -13,9 +13,9 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * Where a scenario is played, and what it finds out.
+ * The environment of a running scenario, and its findings.
  *
- * <p>Threads: for use by the play's thread, but for {@link #unavailable}.
+ * <p>Only the scenario's thread may use it, except for {@link #unavailable}.
  */
 final class GameDayContext {
   /** What a game day works with. */
@@ -130,7 +130,9 @@ final class GameDayContext {
     if (granted.isEmpty()) {
       rule(
           RuleResult.of(
-              "L-1", false, "nobody followed within " + config.patience().toMillis() + " ms"));
+              "L-1",
+              false,
+              "no successor was elected within " + config.patience().toMillis() + " ms"));
       return false;
     }
     long toGrant = granted.get().atNanos() - faultNanos;
@@ -151,16 +153,16 @@ final class GameDayContext {
     String words =
         "replaced after "
             + toGrantNanos / 1_000_000
-            + " ms; bound: lease "
+            + " ms; limit: a lease of "
             + old.ttlMillis()
-            + " ms and "
+            + " ms plus an allowance of "
             + config.allowance().toMillis()
-            + " ms allowance";
+            + " ms";
     boolean inTime = toGrantNanos <= bound.toNanos();
     if (!inTime && InitialState.term(coordinator().nodes()) != InitialState.term(survey.nodes())) {
-      rule(RuleResult.notJudged("L-1", words + "; the coordinator failed over meanwhile"));
+      rule(RuleResult.notJudged("L-1", words + "; the coordinator failed over in the meantime"));
     } else if (!inTime && delayed()) {
-      rule(RuleResult.notJudged("L-1", words + "; a lock delay is counted on top of it"));
+      rule(RuleResult.notJudged("L-1", words + "; a lock delay adds to the limit"));
     } else {
       rule(RuleResult.of("L-1", inTime, words));
     }

@@ -5,7 +5,9 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.output.Output;
 import java.util.List;
 
-/** A game day as programs read it; fields are documented in {@code docs/operations/game-days.md}. */
+/**
+ * Formats a game day as JSON. The fields are documented in {@code docs/operations/game-days.md}.
+ */
 final class GameDayJson {
   private GameDayJson() {}
 

@@ -12,8 +12,8 @@ import java.util.Locale;
 import java.util.Map;
 
 /**
- * A game day as one page that stands by itself: no script, no font, nothing that is fetched. It is
- * well-formed XML too.
+ * Formats a game day as a self-contained HTML page, without scripts, fonts or external resources.
+ * The page is also well-formed XML.
  */
 final class GameDayPage {
   private final GameDayReport report;
@@ -46,7 +46,7 @@ final class GameDayPage {
   private static String style() {
     try (InputStream in = GameDayPage.class.getResourceAsStream("report.css")) {
       if (in == null) {
-        throw new IllegalStateException("report.css is not packed");
+        throw new IllegalStateException("the resource report.css is missing");
       }
       return new String(in.readAllBytes(), StandardCharsets.UTF_8);
     } catch (IOException e) {
@@ -70,13 +70,13 @@ final class GameDayPage {
   }
 
   private void banners() {
-    report.aborted().ifPresent(a -> banner("Aborted and undone: " + a.words()));
+    report.aborted().ifPresent(a -> banner("Aborted and rolled back: " + a.words()));
     report.slos().stream()
         .filter(Slos.Outcome::broken)
         .forEach(
             slo ->
                 banner(
-                    "SLO broken: "
+                    "SLO violated: "
                         + slo.name()
                         + " took "
                         + slo.worst().toMillis()
@@ -109,7 +109,7 @@ final class GameDayPage {
 
   private void rules() {
     html.append("<section>\n<h2>Rules and objectives</h2>\n<table>\n");
-    html.append("<tr><th>Rule</th><th>Came out</th><th>What was seen</th></tr>\n");
+    html.append("<tr><th>Rule</th><th>Result</th><th>Observation</th></tr>\n");
     for (RuleResult ruling : report.rulings()) {
       row(ruling.rule(), Output.word(ruling.state()), ruling.words());
     }
@@ -131,11 +131,11 @@ final class GameDayPage {
   }
 
   private void plan() {
-    html.append("<section>\n<h2>What was done, and to whom</h2>\n<ol>\n");
+    html.append("<section>\n<h2>Plan and preconditions</h2>\n<ol>\n");
     report
         .plan()
         .forEach(step -> html.append("<li>").append(Markup.escape(step)).append("</li>\n"));
-    html.append("</ol>\n<table>\n<tr><th>Precondition</th><th>Before</th></tr>\n");
+    html.append("</ol>\n<table>\n<tr><th>Precondition</th><th>Initial state</th></tr>\n");
     for (Precondition check : report.checks()) {
       html.append("<tr><td>").append(Markup.escape(check.what())).append("</td><td>");
       html.append(Markup.escape(check.words())).append("</td></tr>\n");
@@ -161,7 +161,7 @@ final class GameDayPage {
   }
 
   private void footer() {
-    html.append("<footer>Times are those at which this was seen by the game day, on one monotonic");
+    html.append("<footer>Times show when the game day observed each event, on one monotonic");
     html.append(" clock. Rules: docs/spec.md. ");
     html.append(
         Markup.escape(report.checks().stream().findFirst().map(Precondition::words).orElse("")));

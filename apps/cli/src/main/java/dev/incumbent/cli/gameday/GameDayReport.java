@@ -10,11 +10,11 @@ import java.util.Optional;
 import java.util.SortedMap;
 
 /**
- * All that a game day found out.
+ * The results of a game day.
  *
- * @param startedAt on this machine's wall clock, for people
- * @param frame from the first mark to the last, on {@code System.nanoTime}
- * @param leaseEnds where each leadership's lease would have ended, by token
+ * @param startedAt on this machine's wall clock, for display
+ * @param frame from the first event to the last, on {@code System.nanoTime}
+ * @param leaseEnds when each leadership's lease would have expired, by token
  */
 record GameDayReport(
     String run,

@@ -6,7 +6,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 
-/** What the marks say about the rules that hold in every scenario. */
+/** Checks the timeline against the rules that apply to every scenario. */
 final class GameDayRules {
   private GameDayRules() {}
 
@@ -47,17 +47,17 @@ final class GameDayRules {
         held = mark.token();
       } else if (mark.kind() == TimelineEvent.Kind.ENDED && held != mark.token()) {
         return RuleResult.of(
-            "C-1", false, "token " + mark.token() + " ended while " + held + " held");
+            "C-1", false, "token " + mark.token() + " ended while " + held + " was held");
       } else if (mark.kind() == TimelineEvent.Kind.ENDED) {
         held = 0;
       }
     }
-    return RuleResult.of("C-1", true, "each leadership had its end before the next began");
+    return RuleResult.of("C-1", true, "each leadership ended before the next one started");
   }
 
   /**
-   * What was left of the lease before anything was done must have passed before an unconfirmed end.
-   * This can convict, since it was seen later than it was; that it does not proves little.
+   * An unconfirmed end must not precede the lease expiry that was seen before the fault. Events are
+   * observed late, so this check can detect a violation, but passing it proves little.
    */
   private static Optional<RuleResult> leaseRespected(
       InitialState survey, List<TimelineEvent> marks) {
@@ -77,8 +77,12 @@ final class GameDayRules {
                   "S-2",
                   early <= 0,
                   early <= 0
-                      ? "it ended " + -early / 1_000_000 + " ms after the lease first seen"
-                      : "it ended " + early / 1_000_000 + " ms before the lease first seen");
+                      ? "it ended "
+                          + -early / 1_000_000
+                          + " ms after the initially observed lease expiry"
+                      : "it ended "
+                          + early / 1_000_000
+                          + " ms before the initially observed lease expiry");
             });
   }
 }

@@ -6,14 +6,14 @@ import java.util.stream.Collectors;
 
 /** What a game day does to a running election. */
 enum GameDayScenario {
-  LEADER_CRASH("leader-crash", "ends every process of the leader by SIGKILL"),
-  LEADER_PAUSE("leader-pause", "stops every process of the leader for a while, then continues it"),
+  LEADER_CRASH("leader-crash", "kills every process of the leader with SIGKILL"),
+  LEADER_PAUSE("leader-pause", "pauses every process of the leader, then resumes them"),
   HANDOVER("handover", "asks the leader to hand over"),
-  COORDINATOR_CRASH("coordinator-crash", "ends one node of the coordinator by SIGKILL"),
-  PARTITION("partition", "cuts a node of the coordinator off from the others, then connects it"),
+  COORDINATOR_CRASH("coordinator-crash", "kills one coordinator node with SIGKILL"),
+  PARTITION("partition", "partitions one coordinator node from the others, then reconnects it"),
   SPLIT_BRAIN_ATTEMPT(
       "split-brain-attempt",
-      "stops the leader past its lease, continues it, and looks at its write");
+      "pauses the leader past its lease, resumes it, and checks that its write is rejected");
 
   private final String word;
   private final String summary;
@@ -41,7 +41,7 @@ enum GameDayScenario {
                 CommandFailedException.badInput(
                     "scenario '"
                         + word
-                        + "' is refused: allowed "
+                        + "' is unknown: expected one of "
                         + Arrays.stream(values())
                             .map(GameDayScenario::word)
                             .collect(Collectors.joining(", "))));

@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 
-/** A game day as people read it. */
+/** Formats a game day as text. */
 final class GameDayText {
   private GameDayText() {}
 
@@ -38,18 +38,18 @@ final class GameDayText {
 
   static String full(GameDayReport report) {
     StringBuilder text = new StringBuilder(plan(report.config(), report.checks(), report.plan()));
-    text.append("what happened\n");
+    text.append("timeline\n");
     for (TimelineEvent mark : report.marks()) {
       text.append(mark(report.frame().fromNanos(), mark)).append('\n');
     }
-    text.append("figures\n");
+    text.append("measurements\n");
     for (Map.Entry<String, Long> figure : report.figures().entrySet()) {
       text.append("  ").append(pad(figure.getKey(), 28)).append(figure.getValue()).append(" ms\n");
     }
     rulings(text, report);
     report
         .aborted()
-        .ifPresent(a -> text.append("ABORTED and undone: ").append(a.words()).append('\n'));
+        .ifPresent(a -> text.append("ABORTED and rolled back: ").append(a.words()).append('\n'));
     return text.append(verdict(report)).toString();
   }
 
@@ -60,7 +60,7 @@ final class GameDayText {
       text.append(pad(Output.word(ruling.state()), 12)).append(ruling.words()).append('\n');
     }
     for (Slos.Outcome slo : report.slos()) {
-      text.append("  SLO  ").append(pad(slo.broken() ? "BROKEN" : "kept", 12)).append(slo.name());
+      text.append("  SLO  ").append(pad(slo.broken() ? "VIOLATED" : "met", 12)).append(slo.name());
       text.append(": ").append(slo.worst().toMillis()).append(" ms, allowed ");
       text.append(slo.allowed().toMillis()).append(" ms\n");
     }
@@ -73,7 +73,7 @@ final class GameDayText {
     return "verdict  "
         + Output.word(report.verdict())
         + (report.violations().isEmpty() ? "" : ": " + String.join(", ", report.violations()))
-        + (report.sloBroken() ? ", an SLO is broken" : "");
+        + (report.sloBroken() ? ", an SLO was violated" : "");
   }
 
   private static String pad(String text, int width) {

@@ -13,24 +13,30 @@ import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code gameday}: a fault made on purpose in a running election, watched, undone and judged. */
+/**
+ * {@code gameday}: injects a fault into a running election, rolls it back, and reports the outcome.
+ */
 @Command(
     name = "gameday",
     description = {
-      "Disturbs a running election on purpose, undoes that, and reports the outcome.",
-      "The report shows who led when, and whether each rule held. Without --yes it only prints the plan."
+      "Injects a fault into a running election, rolls it back, and reports the outcome.",
+      "The report shows who led when, and whether each guarantee held. Without --yes, "
+          + "it only prints the plan."
     },
     footer = {
       "",
-      "Scenarios: leader-crash, leader-pause, handover, coordinator-crash, partition,",
-      "split-brain-attempt. Exits with 0 if clean, 1 if a rule was violated, could not be judged, or",
-      "an SLO broken, 2 if refused, 3 without a coordinator. See docs/operations/game-days.md."
+      "Scenarios: leader-crash, leader-pause, handover, coordinator-crash, partition, "
+          + "split-brain-attempt.",
+      "Exits with 0 if the result is clean, 1 if a rule or an SLO was violated or a "
+          + "rule could not be checked, 2 if a precondition fails, and 3 if no coordinator is "
+          + "available.",
+      "See docs/operations/game-days.md."
     })
 public final class GamedayCommand implements Callable<Integer> {
-  @Parameters(index = "0", paramLabel = "SCENARIO", description = "What is done.")
+  @Parameters(index = "0", paramLabel = "SCENARIO", description = "The scenario to run.")
   private String scenario = "";
 
-  @Option(names = "--yes", description = "Do it; else only say what would be done.")
+  @Option(names = "--yes", description = "Run the scenario. Default: only print the plan.")
   private boolean yes;
 
   @Mixin private final GamedayOptions how = new GamedayOptions();
@@ -60,7 +66,9 @@ public final class GamedayCommand implements Callable<Integer> {
   }
 
   private static String end(boolean refused) {
-    return refused ? "refused: nothing was done" : "dry run: nothing was done; --yes does it";
+    return refused
+        ? "refused: nothing was done"
+        : "dry run: nothing was done; pass --yes to run the scenario";
   }
 
   private static GameDay.Plan look(GamedayConfig config, Coordinator coordinator) {
@@ -90,6 +98,6 @@ public final class GamedayCommand implements Callable<Integer> {
 
   private void write(java.nio.file.Path file, GameDayReport report) {
     PageFile.write(file, new GameDayPage(report).html());
-    options.output().note("the page is " + file);
+    options.output().note("wrote the report to " + file);
   }
 }

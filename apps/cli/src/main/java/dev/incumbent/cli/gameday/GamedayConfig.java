@@ -6,16 +6,15 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * What a game day was asked for.
+ * The settings of a game day.
  *
- * @param pause for how long a leader is stopped, or a node cut off; empty for what the scenario
- *     takes
- * @param headStart how much earlier a stopped leader's work goes on than what looks after it
- * @param patience how long each thing that must happen is waited for
- * @param allowance what is added to a bound for what a machine takes to notice and to answer
- * @param to the successor of a hand-over; empty for the next in the queue
- * @param node the coordinator's node to crash or to cut off, by address; empty for its leader
- * @param restart the command that starts again what a crash ended
+ * @param pause how long a leader is paused or a node partitioned; empty for the scenario's default
+ * @param headStart how much earlier a paused leader's work resumes than its supervisor
+ * @param patience how long to wait for each expected event
+ * @param allowance added to each time limit, for detection and response latency
+ * @param to the successor in a handover; empty for the next in the queue
+ * @param node the address of the coordinator node to crash or partition; empty for the Raft leader
+ * @param restart the command that restarts a crashed process
  */
 record GamedayConfig(
     ElectionName election,

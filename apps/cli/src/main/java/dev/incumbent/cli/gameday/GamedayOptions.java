@@ -11,7 +11,7 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** How a game day is held. */
+/** The options of {@code gameday}. */
 final class GamedayOptions {
   private static final Duration MAX_PAUSE = Duration.ofHours(1);
 
@@ -19,21 +19,21 @@ final class GamedayOptions {
       names = "--election",
       required = true,
       paramLabel = "E",
-      description = "The election that is disturbed.")
+      description = "The election to test.")
   private String election = "";
 
   @Option(
       names = "--slo-leaderless",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Abort and undo when nobody has led for longer.")
+      description = "Abort and roll back if there is no leader for longer than D.")
   private @Nullable Duration leaderless;
 
   @Option(
       names = "--slo-promotion",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Abort and undo when a grant is not promoted within D.")
+      description = "Abort and roll back if a new leader is not promoted within D.")
   private @Nullable Duration promotion;
 
   @Option(
@@ -41,7 +41,8 @@ final class GamedayOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "Abort and undo when no write was acknowledged for D (coordinator-crash, partition).")
+          "Abort and roll back if no write is acknowledged for D (coordinator-crash, "
+              + "partition).")
   private @Nullable Duration unavailable;
 
   @Option(
@@ -49,46 +50,58 @@ final class GamedayOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "How long a leader is stopped, or a node cut off; else what the scenario takes.")
+          "How long the leader is paused or the node is partitioned. Default: depends "
+              + "on the scenario.")
   private @Nullable Duration pause;
 
   @Option(
       names = "--head-start",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "How much earlier its work goes on than what would stop it, 2s.")
+      description =
+          "How long the paused leader's work runs again before its supervisor is resumed "
+              + "(split-brain-attempt). Default: 2s.")
   private Duration headStart = Duration.ofSeconds(2);
 
   @Option(
       names = "--patience",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "How long each thing that must happen is waited for, 60s.")
+      description = "How long to wait for each expected event. Default: 60s.")
   private Duration patience = Duration.ofSeconds(60);
 
   @Option(
       names = "--allowance",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "Added to each bound for what noticing and answering take, 1s.")
+      description =
+          "Extra time added to each limit, for detection and response latency. Default: 1s.")
   private Duration allowance = Duration.ofSeconds(1);
 
-  @Option(names = "--to", paramLabel = "NAME", description = "handover: to whom; else the next.")
+  @Option(
+      names = "--to",
+      paramLabel = "NAME",
+      description = "The successor (handover). Default: the next candidate in the queue.")
   private @Nullable String to;
 
   @Option(
       names = "--node",
       paramLabel = "HOST:PORT",
-      description = "coordinator-crash, partition: which node; else its leader.")
+      description =
+          "The node to crash or partition (coordinator-crash, partition). Default: the Raft "
+              + "leader.")
   private @Nullable String node;
 
   @Option(
       names = "--restart",
       paramLabel = "COMMAND",
-      description = "A shell command that starts again what a crash ended.")
+      description = "A shell command that restarts the crashed process.")
   private @Nullable String restart;
 
-  @Option(names = "--html", paramLabel = "FILE", description = "Write a page for the ticket, too.")
+  @Option(
+      names = "--html",
+      paramLabel = "FILE",
+      description = "Also write the report as an HTML page.")
   private @Nullable Path html;
 
   GamedayConfig config(GameDayScenario scenario) {
@@ -115,7 +128,7 @@ final class GamedayOptions {
     for (Duration given : new Duration[] {pause == null ? headStart : pause, headStart}) {
       if (given.compareTo(MAX_PAUSE) > 0) {
         throw CommandFailedException.badInput(
-            "a pause of " + given.toMillis() + " ms is refused: allowed up to 1h");
+            "a pause of " + given.toMillis() + " ms is out of range: allowed up to 1h");
       }
     }
   }

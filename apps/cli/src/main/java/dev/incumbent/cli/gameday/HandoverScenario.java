@@ -26,8 +26,8 @@ final class HandoverScenario implements ScenarioRun {
             "successor",
             named == 1,
             named == 1
-                ? "'" + successor(survey) + "' stands"
-                : named + " candidates '" + successor(survey) + "' stand: allowed 1"));
+                ? "'" + successor(survey) + "' is a candidate"
+                : named + " candidates are named '" + successor(survey) + "': expected exactly 1"));
   }
 
   private String successor(InitialState survey) {
@@ -45,7 +45,7 @@ final class HandoverScenario implements ScenarioRun {
             + "' to stop its work and hand over to '"
             + successor(survey)
             + "'",
-        "wait until that one leads");
+        "wait until the successor leads");
   }
 
   @Override
@@ -76,9 +76,9 @@ final class HandoverScenario implements ScenarioRun {
         .orElse(
             RuleResult.notJudged(
                 "L-4",
-                "nobody followed within "
+                "no successor was elected within "
                     + config.patience().toMillis()
-                    + " ms: the work has not returned"));
+                    + " ms: the leader's work has not returned"));
   }
 
   private static RuleResult ofEnd(GameDayContext stage, ElectionView.Holder old) {
@@ -86,6 +86,6 @@ final class HandoverScenario implements ScenarioRun {
         .filter(m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == old.token().value())
         .findFirst()
         .map(m -> RuleResult.of("S-5", m.text().contains("handed-over"), m.text()))
-        .orElse(RuleResult.notJudged("S-5", "its work has not returned"));
+        .orElse(RuleResult.notJudged("S-5", "the leader's work has not returned"));
   }
 }

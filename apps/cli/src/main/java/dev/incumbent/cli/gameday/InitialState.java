@@ -15,9 +15,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The coordinator and the election as they are before anything is done.
+ * The state of the coordinator and the election before the fault.
  *
- * @param askedNanos before the election was read: its lease goes on at least from then
+ * @param askedNanos just before the election was read; the remaining lease counts from here at the
+ *     earliest
  */
 record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed listed) {
   private static final String REFUSED_WRITES = "writes.stale.refused";
@@ -39,7 +40,9 @@ record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed li
             .orElseThrow(
                 () ->
                     CommandFailedException.badInput(
-                        "election '" + election + "' does not exist: nobody ever stood in it"));
+                        "election '"
+                            + election
+                            + "' does not exist: it has never had a candidate"));
     return new InitialState(coordinator.nodes(), asked, listed);
   }
 

@@ -21,14 +21,18 @@ final class LeaderCrashScenario implements ScenarioRun {
   @Override
   public List<String> plan(InitialState survey) {
     List<String> plan = new ArrayList<>();
-    plan.add("SIGKILL to " + LeaderProcesses.words(leader.candidate().parts()));
+    plan.add("send SIGKILL to " + LeaderProcesses.words(leader.candidate().parts()));
     plan.add(
-        "wait until another leads: within the lease of " + survey.holder().ttlMillis() + " ms");
+        "wait for a new leader, expected within the lease of "
+            + survey.holder().ttlMillis()
+            + " ms");
     plan.add(
         config
             .restart()
-            .map(command -> "start it again: " + command)
-            .orElse("a crash cannot be undone: start that candidate again yourself"));
+            .map(command -> "restart it: " + command)
+            .orElse(
+                "leave the candidate stopped: a crash cannot be rolled back, so restart it "
+                    + "manually"));
     return plan;
   }
 
@@ -42,14 +46,15 @@ final class LeaderCrashScenario implements ScenarioRun {
     stage.mark(TimelineEvent.Kind.FAULT, old, "SIGKILL to " + ProcessStopper.ids(all));
     boolean unused = stage.awaitSuccessor(old, fault);
     if (leader.candidate().isAlive()) {
-      throw new IllegalStateException("process " + leader.candidate().main().pid() + " lives on");
+      throw new IllegalStateException(
+          "process " + leader.candidate().main().pid() + " survived SIGKILL");
     }
-    stage.mark(TimelineEvent.Kind.NOTE, old, "its process is gone");
+    stage.mark(TimelineEvent.Kind.NOTE, old, "its process has exited");
     config.restart().ifPresent(command -> restart(stage, command));
   }
 
   private static void restart(GameDayContext stage, String command) {
     RestartCommand.start(command, "");
-    stage.mark(TimelineEvent.Kind.HEALED, stage.survey().holder(), "started again: " + command);
+    stage.mark(TimelineEvent.Kind.HEALED, stage.survey().holder(), "restarted: " + command);
   }
 }

@@ -6,7 +6,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code leader-pause}: the leader stands still for a while, shorter than its lease by default. */
+/** {@code leader-pause}: pauses the leader, by default for less than its lease. */
 final class LeaderPauseScenario implements ScenarioRun {
   private static final int DEFAULT_PART_OF_LEASE = 5;
 
@@ -31,9 +31,9 @@ final class LeaderPauseScenario implements ScenarioRun {
   @Override
   public List<String> plan(InitialState survey) {
     return List.of(
-        "SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
-        "SIGCONT to all of them after " + pause(survey).toMillis() + " ms",
-        "look whether it leads still, or another was granted the election");
+        "send SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
+        "send SIGCONT to all of them after " + pause(survey).toMillis() + " ms",
+        "check whether it is still the leader, or another candidate was elected");
   }
 
   @Override
@@ -61,11 +61,17 @@ final class LeaderPauseScenario implements ScenarioRun {
                 m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == old.token().value(),
                 Duration.ofMillis(old.ttlMillis()));
     if (ended.isPresent()) {
-      stage.mark(TimelineEvent.Kind.NOTE, old, "the pause cost it the leadership");
+      stage.mark(TimelineEvent.Kind.NOTE, old, "it lost the leadership during the pause");
       boolean unused = stage.awaitSuccessor(old, fault);
     } else {
-      String policy = old.revocation() == Revocation.AFTER_LEASE ? "its lease" : "the detector";
-      stage.mark(TimelineEvent.Kind.NOTE, old, "it leads still: the pause was within " + policy);
+      String policy =
+          old.revocation() == Revocation.AFTER_LEASE
+              ? "its lease"
+              : "the failure detector's timeout";
+      stage.mark(
+          TimelineEvent.Kind.NOTE,
+          old,
+          "it is still the leader: the pause was shorter than " + policy);
     }
   }
 }

@@ -15,7 +15,7 @@ final class LeaderProcesses {
 
   private String describe(InitialState survey) {
     if (survey.view().holder().isEmpty()) {
-      throw CommandFailedException.badInput("nobody leads");
+      throw CommandFailedException.badInput("the election has no leader");
     }
     CandidateProcesses found = CandidateProcesses.require(survey.holder().incarnation());
     ProcessStopper.requireRights(found.parts().all());
@@ -25,7 +25,7 @@ final class LeaderProcesses {
 
   CandidateProcesses candidate() {
     if (candidate == null) {
-      throw new IllegalStateException("its checks come first");
+      throw new IllegalStateException("the preconditions have not been checked");
     }
     return candidate;
   }

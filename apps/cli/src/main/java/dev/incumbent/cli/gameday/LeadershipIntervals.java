@@ -5,7 +5,7 @@ import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Predicate;
 
-/** Who led from when to when, as the marks tell it. */
+/** Derives from the timeline who led when. */
 final class LeadershipIntervals {
   private LeadershipIntervals() {}
 
@@ -37,7 +37,7 @@ final class LeadershipIntervals {
                     .filter(ended)
                     .findFirst()
                     .map(TimelineEvent::text)
-                    .orElse("goes on")));
+                    .orElse("still leading")));
       }
     }
     return all;
@@ -61,8 +61,7 @@ final class LeadershipIntervals {
                     && m.candidate().equals(mark.candidate())
                     && m.atNanos() > mark.atNanos();
         Timeline.Span span = new Timeline.Span(mark.atNanos(), until(report, healed));
-        all.add(
-            new Held(mark.candidate(), mark.token(), span, OptionalLong.empty(), "stands still"));
+        all.add(new Held(mark.candidate(), mark.token(), span, OptionalLong.empty(), "paused"));
       }
     }
     return all;

@@ -10,9 +10,9 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
- * Looks every quarter of a second at how much of the lease is left, as the coordinator counts it.
+ * Samples the remaining lease, as the coordinator counts it, four times a second.
  *
- * <p>Threads: runs on one of its own until it is interrupted; what it found may be asked by any.
+ * <p>Runs on its own thread until it is interrupted. Any thread can read the results.
  */
 final class LeaseSampler implements Runnable {
   /** How the mark of a lock delay begins. */

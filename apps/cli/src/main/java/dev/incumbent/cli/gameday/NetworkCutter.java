@@ -13,12 +13,11 @@ import java.util.stream.Collectors;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Cuts a node off from others, in both directions, and sees to it that it does not stay so: a small
- * shell makes the rules, in a chain of the game day's own, and takes them away once this process
- * wants it, or is gone, however it went.
+ * Partitions a node from the others in both directions, and ensures that the partition is removed.
+ * A small shell creates the rules in a dedicated iptables chain, and deletes them when this process
+ * asks it to or exits for any reason.
  *
- * <p>NOT guaranteed: anything if the shell is killed too; the chain's name then says whose it is.
- * Threads: safe.
+ * <p>If the shell is killed too, the rules remain; the chain's name identifies them. Thread-safe.
  */
 final class NetworkCutter implements AutoCloseable {
   private static final String DONE = "cut";
@@ -68,10 +67,11 @@ final class NetworkCutter implements AutoCloseable {
       told = lines;
       String first = lines.readLine();
       if (!DONE.equals(first)) {
-        throw new IllegalStateException("nothing could be cut on " + node.words() + ": " + first);
+        throw new IllegalStateException(
+            "cannot create the partition on " + node.words() + ": " + first);
       }
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start /bin/sh, which filters packets", e);
+      throw new UncheckedIOException("cannot start /bin/sh to filter packets", e);
     }
   }
 
@@ -92,7 +92,8 @@ final class NetworkCutter implements AutoCloseable {
       cutting.getOutputStream().close();
       long dropped = lines.lines().mapToLong(NetworkCutter::dropped).sum();
       if (cutting.onExit().join().exitValue() != 0) {
-        throw new IllegalStateException("look for rules that are left: iptables -S " + chain);
+        throw new IllegalStateException(
+            "packet filter rules may be left over; check with: iptables -S " + chain);
       }
       return OptionalLong.of(dropped);
     } catch (IOException e) {

@@ -20,8 +20,8 @@ import java.util.stream.Stream;
 record NodeNetwork(String ip, List<String> iptables, String words) {
   /** What it takes to cut a node off. */
   static final String NEEDS =
-      "partition needs root, and a node with a network stack of its own: real hosts (play it on the"
-          + " node's own), or a local cluster of 'incumbent dev --hosts'";
+      "partition requires root and a node with its own network stack: a real host (run "
+          + "the game day on that host), or a local cluster from 'incumbent dev --hosts'";
 
   NodeNetwork {
     iptables = List.copyOf(iptables);
@@ -34,14 +34,15 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
     }
     InetAddress ip = ip(node);
     if (ip.isLoopbackAddress()) {
-      throw CommandFailedException.badInput(NEEDS + "; node " + node + " shares its own");
+      throw CommandFailedException.badInput(NEEDS + "; node " + node + " listens on loopback");
     }
     NodeNetwork network = find(node, ip);
     if (!Shell.ask(network.command("-w", "-n", "-L", "OUTPUT")).ok()) {
-      throw CommandFailedException.badInput("partition needs iptables");
+      throw CommandFailedException.badInput("partition requires iptables");
     }
     if (others.stream().anyMatch(other -> ip(other).equals(ip))) {
-      throw CommandFailedException.badInput(NEEDS + "; another node has the address of " + node);
+      throw CommandFailedException.badInput(
+          NEEDS + "; another node has the same IP address as " + node);
     }
     return network;
   }
@@ -65,7 +66,7 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
       return new NodeNetwork(address, List.of("iptables"), "this machine");
     }
     throw CommandFailedException.badInput(
-        NEEDS + "; node " + node + " is on none that is known for sure to this machine");
+        NEEDS + "; the network stack of node " + node + " cannot be identified on this machine");
   }
 
   private static Stream<String> namespaces() {
@@ -97,9 +98,10 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
         return ip;
       }
       throw CommandFailedException.badInput(
-          "partition: node " + node + " is refused: allowed an IPv4 address");
+          "cannot partition node " + node + ": expected an IPv4 address");
     } catch (IOException e) {
-      throw CommandFailedException.badInput("partition: node " + node + " has no known address");
+      throw CommandFailedException.badInput(
+          "cannot partition node " + node + ": its host name cannot be resolved");
     }
   }
 

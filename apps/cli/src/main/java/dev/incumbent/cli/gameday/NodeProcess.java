@@ -41,11 +41,11 @@ final class NodeProcess {
             .toList();
     if (found.size() != 1) {
       throw CommandFailedException.badInput(
-          "no process is touched: "
+          "cannot identify the node's process: "
               + found.size()
-              + " processes of this machine, as far as this user can see, listen on "
+              + " processes visible to this user listen on "
               + address
-              + ": allowed 1");
+              + "; expected exactly 1");
     }
     return found.get(0);
   }
@@ -60,13 +60,13 @@ final class NodeProcess {
           .orElseThrow(
               () ->
                   CommandFailedException.badInput(
-                      "no process is touched: node "
+                      "cannot identify the process of node "
                           + address
-                          + " runs on another machine, or in a network namespace that this user"
-                          + " may not look into (root may)"));
+                          + ": it runs on another machine, or in a network namespace that "
+                          + "only root can inspect"));
     } catch (IOException e) {
       throw CommandFailedException.badInput(
-          "no process is touched: node " + address + " has no address that is known here");
+          "cannot identify the process of node " + address + ": its host name cannot be resolved");
     }
   }
 

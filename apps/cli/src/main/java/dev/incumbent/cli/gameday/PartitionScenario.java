@@ -9,9 +9,9 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * {@code partition}: a node of the coordinator, its leader unless another is named, is cut off from
- * the other nodes, and from nobody else; clients reach it, and it must serve them nothing (S-10).
- * The others elect a leader, leaderships go on (L-3), and the node comes back.
+ * {@code partition}: isolates a coordinator node, by default the Raft leader, from the other nodes
+ * only. Clients still reach it, and it must not serve them (S-10). The others elect a Raft leader,
+ * leaderships continue (L-3), and the node returns.
  */
 final class PartitionScenario implements ScenarioRun {
   private static final long LOOK_MILLIS = 50;
@@ -36,17 +36,17 @@ final class PartitionScenario implements ScenarioRun {
     String node = Continuity.node(config, survey);
     NodeNetwork found = NodeNetwork.require(node, others(survey));
     network = found;
-    return "node " + node + " has " + found.words() + " for itself";
+    return "node " + node + " is the only node on " + found.words();
   }
 
   private String addresses(InitialState survey) {
     others(survey).forEach(NodeNetwork::ip);
-    return "the others are " + String.join(", ", others(survey));
+    return "the other nodes are " + String.join(", ", others(survey));
   }
 
   private NodeNetwork network() {
     if (network == null) {
-      throw new IllegalStateException("its checks come first");
+      throw new IllegalStateException("the preconditions have not been checked");
     }
     return network;
   }
@@ -66,16 +66,17 @@ final class PartitionScenario implements ScenarioRun {
   @Override
   public List<String> plan(InitialState survey) {
     return List.of(
-        "write a key of its own with the leader's token over and over",
+        "write a test key repeatedly with the leader's token",
         "drop all packets between node "
             + Continuity.node(config, survey)
             + " and "
             + String.join(", ", others(survey))
-            + ", by a chain of iptables on "
+            + ", using an iptables chain on "
             + network().words(),
-        "look who leads in Raft, and whether the cut off node says that it has no quorum",
-        "take the chain away after " + hold().toMillis() + " ms, and wait until the node is back",
-        "look whether '" + survey.holder().candidate() + "' leads still");
+        "check which node is the Raft leader, and whether the partitioned node reports "
+            + "that it has no quorum",
+        "remove the chain after " + hold().toMillis() + " ms, and wait for the node to return",
+        "check whether '" + survey.holder().candidate() + "' is still the leader");
   }
 
   @Override
@@ -83,13 +84,13 @@ final class PartitionScenario implements ScenarioRun {
     ElectionView.Holder holder = stage.survey().holder();
     String node = Continuity.node(config, stage.survey());
     ProbeWriter writing = new ProbeWriter(stage, holder);
-    if (!writing.once("before the cut")) {
-      stage.rule(RuleResult.notJudged("L-3", "no write was acknowledged before anything was done"));
+    if (!writing.once("before the partition")) {
+      stage.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
       return;
     }
     long fault = System.nanoTime();
     stage.cutter().cut(network(), others(stage.survey()).stream().map(NodeNetwork::ip).toList());
-    stage.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "cut off: node " + node);
+    stage.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "partitioned: node " + node);
     Continuity.awaitWrite(stage, writing, "cutToAcknowledgedWrite", fault);
     CutOff cutOff = new CutOff(stage, node, fault);
     watch(stage, cutOff, fault, writing);
@@ -112,7 +113,7 @@ final class PartitionScenario implements ScenarioRun {
   /** Returns how many packets were dropped. */
   private static long heal(GameDayContext stage, String node) {
     long dropped = stage.cutter().heal().orElse(0);
-    String words = "connected: node " + node + "; " + dropped + " packets were dropped";
+    String words = "reconnected: node " + node + "; " + dropped + " packets were dropped";
     stage.timeline().add(TimelineEvent.Kind.HEALED, "", 0, words);
     return dropped;
   }
@@ -126,13 +127,13 @@ final class PartitionScenario implements ScenarioRun {
         stage.measure("healToNodeBack", System.nanoTime() - healed);
         stage
             .timeline()
-            .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " is in touch with all");
-        stage.rule(RuleResult.of("L-2", true, "the node that was cut off is back"));
+            .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " has rejoined the cluster");
+        stage.rule(RuleResult.of("L-2", true, "the partitioned node returned"));
         return;
       }
       Thread.sleep(LOOK_MILLIS);
     }
-    stage.rule(RuleResult.of("L-2", false, "the node that was cut off did not come back"));
+    stage.rule(RuleResult.of("L-2", false, "the partitioned node did not return"));
   }
 
   /** In touch with a majority, in the term of the node that leads. */

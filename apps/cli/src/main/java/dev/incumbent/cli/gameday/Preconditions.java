@@ -8,7 +8,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.Collectors;
 
-/** What must be so before anything is done, whatever the scenario. */
+/** The preconditions of every scenario. */
 final class Preconditions {
   private Preconditions() {}
 
@@ -52,7 +52,7 @@ final class Preconditions {
         ok,
         silent.isEmpty()
             ? survey.nodes().size() + " nodes, " + leader
-            : leader + "; silent already: " + String.join(", ", silent));
+            : leader + "; not responding: " + String.join(", ", silent));
   }
 
   private static Precondition holder(InitialState survey) {
@@ -74,8 +74,8 @@ final class Preconditions {
                         + h.ttlMillis()
                         + " ms"
                         + (h.promoted() ? "" : ", not promoted yet")
-                        + (h.withdrawn().isEmpty() ? "" : ", withdrawn already")))
-        .orElseGet(() -> new Precondition("holder", false, "nobody leads"));
+                        + (h.withdrawn().isEmpty() ? "" : ", already withdrawn")))
+        .orElseGet(() -> new Precondition("holder", false, "the election has no leader"));
   }
 
   private static Precondition standing(InitialState survey) {
@@ -84,7 +84,7 @@ final class Preconditions {
         "standing",
         !queue.isEmpty(),
         queue.isEmpty()
-            ? "nobody else stands: start a second candidate first"
+            ? "there is no other candidate: start a second one first"
             : queue.stream()
                 .limit(10)
                 .map(w -> "'" + w.candidate() + "'")
@@ -96,6 +96,8 @@ final class Preconditions {
     return new Precondition(
         "grants",
         !blocked,
-        blocked ? "the election is paused or held off: nobody would follow" : "not held off");
+        blocked
+            ? "the election is paused or held off, so no successor would be elected"
+            : "not held off");
   }
 }

@@ -4,7 +4,7 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.FencedStore;
 import java.time.Duration;
 
-/** Writes of the game day's own under a leadership, to see when the coordinator answers. */
+/** Writes a test key under a leadership, to detect when the coordinator responds. */
 final class ProbeWriter {
   private static final long PAUSE_MILLIS = 20;
 

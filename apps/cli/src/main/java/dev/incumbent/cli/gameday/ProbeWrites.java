@@ -12,9 +12,9 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 
 /**
- * Writes to one key of the game day's own in the election, under whatever leadership it is told.
+ * Reads and writes the game day's test key, under a given leadership.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class ProbeWrites {
   private final Coordinator coordinator;

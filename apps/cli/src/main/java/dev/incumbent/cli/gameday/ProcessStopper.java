@@ -11,12 +11,12 @@ import java.util.List;
 import java.util.stream.Collectors;
 
 /**
- * Sends signals to processes, and sees to it that none stays stopped: a small shell holds the list
- * of those that are, and continues them if this process is gone, however it went.
+ * Sends signals to processes, and ensures that none stays paused. A small shell keeps the list of
+ * paused processes, and resumes them if this process exits for any reason.
  *
- * <p>Each process is looked at again, by id and start, just before it is signalled.
+ * <p>Each process is verified by id and start time just before it is signalled.
  *
- * <p>NOT guaranteed: anything if the shell is killed too. Threads: safe.
+ * <p>If the shell is killed too, processes can stay paused. Thread-safe.
  */
 final class ProcessStopper implements AutoCloseable {
   /**
@@ -50,7 +50,7 @@ final class ProcessStopper implements AutoCloseable {
               .redirectError(Redirect.DISCARD)
               .start();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start /bin/sh, which continues what was stopped", e);
+      throw new UncheckedIOException("cannot start /bin/sh to resume paused processes", e);
     }
     orders = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
   }
@@ -59,7 +59,9 @@ final class ProcessStopper implements AutoCloseable {
   static void requireRights(List<ProcessEntry> entries) {
     if (!kill("0", entries)) {
       throw CommandFailedException.badInput(
-          "this user may not signal processes " + ids(entries) + ": run it as theirs, or as root");
+          "this user is not permitted to signal processes "
+              + ids(entries)
+              + ": run the game day as their owner or as root");
     }
   }
 
@@ -77,7 +79,8 @@ final class ProcessStopper implements AutoCloseable {
       now.addAll(fresh);
       kill("STOP", fresh);
     }
-    throw new IllegalStateException("it makes processes faster than they can be stopped");
+    throw new IllegalStateException(
+        "the candidate starts processes faster than they can be paused");
   }
 
   private boolean isStopped(ProcessEntry entry) {
@@ -119,7 +122,7 @@ final class ProcessStopper implements AutoCloseable {
       boolean taken = kill.waitFor() == 0;
       return taken || there.stream().noneMatch(ProcessEntry::isAlive);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start /bin/sh, which sends signals", e);
+      throw new UncheckedIOException("cannot start /bin/sh to send signals", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;

@@ -7,7 +7,7 @@ import java.io.UncheckedIOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.util.List;
 
-/** The user's command that starts again what a game day ended. */
+/** The user's command that restarts a crashed process. */
 final class RestartCommand {
   private RestartCommand() {}
 
@@ -22,7 +22,7 @@ final class RestartCommand {
     try {
       Process unused = builder.start();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot start /bin/sh, which starts again what was ended", e);
+      throw new UncheckedIOException("cannot start /bin/sh to run the restart command", e);
     }
   }
 }

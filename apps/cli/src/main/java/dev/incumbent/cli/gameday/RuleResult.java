@@ -1,6 +1,6 @@
 package dev.incumbent.cli.gameday;
 
-/** What a rule of {@code docs/spec.md} came to. */
+/** The result for one rule of {@code docs/spec.md}. */
 record RuleResult(String rule, State state, String words) {
   /** How it came out. */
   enum State {

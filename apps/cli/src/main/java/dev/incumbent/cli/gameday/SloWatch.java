@@ -3,7 +3,7 @@ package dev.incumbent.cli.gameday;
 import dev.incumbent.cli.ExitCode;
 import java.time.Duration;
 
-/** Aborts the game day as soon as an SLO is broken. Threads: runs on one of its own. */
+/** Aborts the game day as soon as an SLO is violated. Runs on its own thread. */
 final class SloWatch implements Runnable {
   private static final long LOOK_MILLIS = 20;
 
@@ -42,7 +42,11 @@ final class SloWatch implements Runnable {
         .ifPresent(
             slo ->
                 abort.abort(
-                    "SLO " + slo.name() + " of " + slo.allowed().toMillis() + " ms is broken",
+                    "the "
+                        + slo.name()
+                        + " SLO of "
+                        + slo.allowed().toMillis()
+                        + " ms was violated",
                     ExitCode.NO));
   }
 }

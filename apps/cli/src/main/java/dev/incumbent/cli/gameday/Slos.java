@@ -6,7 +6,7 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the user promises others: a game day that breaks one is aborted and undone.
+ * The user's service level objectives. A game day that violates one is aborted and rolled back.
  *
  * @param leaderless the longest time without a working leader
  * @param promotion the longest time from a grant to its promotion

@@ -7,13 +7,13 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * {@code split-brain-attempt}: the leader stands still until its lease is over and another leads,
- * then goes on, and what it writes is refused (S-3).
+ * {@code split-brain-attempt}: pauses the leader until its lease has expired and another candidate
+ * leads, then resumes it. Its writes must be rejected (S-3).
  *
- * <p>Two proofs, and the report says which were seen. The game day writes to a key of its own with
- * the old leader's token and grant: accepted before, refused after. And the work itself, continued
- * before what would stop it, writes as it did: the coordinator's count of refused writes, less the
- * game day's own.
+ * <p>The report states which of two proofs were seen. First, the game day writes a test key with
+ * the old leader's token and grant, which is accepted before the fault and rejected after it.
+ * Second, the leader's work resumes before its supervisor and writes as usual, which shows in the
+ * coordinator's count of rejected writes.
  */
 final class SplitBrainScenario implements ScenarioRun {
   private static final Duration RETURN_PATIENCE = Duration.ofSeconds(10);
@@ -33,15 +33,17 @@ final class SplitBrainScenario implements ScenarioRun {
   @Override
   public List<String> plan(InitialState survey) {
     return List.of(
-        "write a key of its own with the leader's token " + survey.holder().token() + ": accepted",
-        "SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
-        "wait until another leads, at least for the lease of "
+        "write a test key with the leader's token "
+            + survey.holder().token()
+            + ", which must be accepted",
+        "send SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
+        "wait for a new leader, and at least for the lease of "
             + survey.holder().ttlMillis()
             + " ms",
-        "write the key with the old token: must be refused",
-        "SIGCONT to its work, and "
+        "write the key with the old token, which must be rejected",
+        "send SIGCONT to its work, and "
             + config.headStart().toMillis()
-            + " ms later to the rest: whatever it writes must be refused");
+            + " ms later to its other processes; every write must be rejected");
   }
 
   @Override
@@ -58,13 +60,13 @@ final class SplitBrainScenario implements ScenarioRun {
     boolean followed = stage.awaitSuccessor(old, fault);
     outlastLease(old, fault);
     if (followed) {
-      stale.offer("while it stands still");
+      stale.offer("while it is paused");
     }
     resume(stage, old, stopped);
     stage.measure("paused", System.nanoTime() - fault);
     awaitReturn(stage, old);
     if (followed) {
-      stale.offer("after it went on");
+      stale.offer("after it resumed");
       stale.conclude();
     }
   }
@@ -112,7 +114,7 @@ final class SplitBrainScenario implements ScenarioRun {
       stage.mark(
           TimelineEvent.Kind.NOTE,
           old,
-          lives ? "it lives and does not stand again" : "its process has ended");
+          lives ? "it is running but has not rejoined the election" : "its process has exited");
     }
   }
 
@@ -142,7 +144,7 @@ final class SplitBrainScenario implements ScenarioRun {
           old,
           "write to '" + stage.offers().key() + "' before: " + control.words());
       if (!control.accepted()) {
-        stage.rule(RuleResult.notJudged("S-3", "the leader changed before anything was done"));
+        stage.rule(RuleResult.notJudged("S-3", "the leader changed before the fault"));
       }
       return control.accepted();
     }
@@ -165,7 +167,7 @@ final class SplitBrainScenario implements ScenarioRun {
         stage.mark(
             TimelineEvent.Kind.REFUSED,
             old,
-            byItself + " more stale writes refused, as the nodes count");
+            "the nodes report " + byItself + " more rejected stale writes");
       }
       boolean unchanged =
           stage
@@ -177,19 +179,20 @@ final class SplitBrainScenario implements ScenarioRun {
       boolean held = !accepted && unchanged;
       stage.rule(
           held && refusedOwn == 0
-              ? RuleResult.notJudged("S-3", "no stale write was answered")
+              ? RuleResult.notJudged("S-3", "no stale write received a response")
               : RuleResult.of("S-3", held, words(byItself, unchanged)));
       stage.proof(words(byItself, unchanged));
     }
 
     private String words(long byItself, boolean unchanged) {
       return refusedOwn
-          + " stale writes offered by the game day refused"
+          + " stale writes by the game day were rejected"
           + (byItself > 0
-              ? ", "
+              ? ", and "
                   + byItself
-                  + " by others meanwhile (the resumed leader's work, if nobody else's)"
-              : ", none by the resumed leader itself was seen")
+                  + " by other clients (the resumed leader's work, unless another client was "
+                  + "writing)"
+              : "; none was seen from the resumed leader")
           + (unchanged ? "; the value is unchanged" : "; THE VALUE HAS CHANGED");
     }
   }

@@ -13,13 +13,13 @@ import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
- * All that happened in a game day, in the order in which it was seen here, and who leads now.
+ * The events of a game day in the order in which they were observed, and the current leader.
  *
- * <p>A leader that is stopped or cut off does not lead for as long: the time without a leader
- * counts from then, or from the end of a leadership, until the next promotion, or until the old
- * leader goes on.
+ * <p>A paused or partitioned leader does not count as leading. The time without a leader runs from
+ * the fault, or from the end of a leadership, until the next promotion or until the old leader
+ * resumes.
  *
- * <p>Threads: safe; told by the observer's thread and the play's.
+ * <p>Thread-safe. The observer's thread and the scenario's thread update it.
  */
 final class Timeline implements ElectionObserver {
   /** More than any game day has; what is beyond is not kept, and counted. */
@@ -160,7 +160,7 @@ final class Timeline implements ElectionObserver {
     if (holding == null) {
       leaderDown();
     }
-    String who = held.map(h -> "'" + h.candidate() + "' leads").orElse("nobody leads");
+    String who = held.map(h -> "'" + h.candidate() + "' leads").orElse("no leader");
     TimelineEvent unused =
         add(
             TimelineEvent.Kind.RESYNC,

@@ -8,8 +8,9 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * The timeline as SVG: a lane a candidate with its leaderships, lease ends and stale writes, and
- * above them what was done and when nobody led. Its classes are those of {@code report.css}.
+ * Draws the timeline as SVG: one lane per candidate with its leaderships, lease ends and stale
+ * writes, and above them the faults and the periods without a leader. Its classes are defined in
+ * {@code report.css}.
  */
 final class TimelineSvg {
   private static final int WIDTH = 1080;
@@ -41,7 +42,7 @@ final class TimelineSvg {
 
   String svg() {
     int height = TOP + lanes.size() * LANE + 84;
-    svg.append("<title>Who led when, by token; lease ends, faults, refused writes</title>\n");
+    svg.append("<title>Who led when, by token; lease ends, faults, rejected writes</title>\n");
     svg.append("<defs><pattern id=\"hatch\" width=\"8\" height=\"8\"");
     svg.append(" patternUnits=\"userSpaceOnUse\" patternTransform=\"rotate(45)\">");
     svg.append("<path class=\"hatching\" d=\"M0 0V8\"/></pattern></defs>\n");
@@ -190,18 +191,18 @@ final class TimelineSvg {
     svg.rect("t0", x, y - 10, 26, 12, "");
     svg.text("soft", x + 32, y, "leads, by token");
     svg.rect("stood", x + 135, y - 10, 26, 12, "");
-    svg.text("soft", x + 167, y, "stands still");
+    svg.text("soft", x + 167, y, "paused");
     svg.rect("down", x + 250, y - 10, 26, 12, "");
     svg.text("soft", x + 282, y, "no leader");
     svg.line("leaseline", x + 358, y - 11, x + 358, y + 3);
     svg.text("soft", x + 366, y, "lease would end");
     svg.path("refusedmark", "M" + (x + 480) + " " + (y - 11) + "l7 7l-7 7l-7 -7z", "");
-    svg.text("soft", x + 492, y, "stale write refused");
+    svg.text("soft", x + 492, y, "stale write rejected");
     svg.path("goodmark", "M" + (x + 622) + " " + (y - 11) + "l7 7l-7 7l-7 -7z", "");
     svg.text("soft", x + 634, y, "write accepted");
     svg.path("faultmark", "M" + (x + 740) + " " + (y + 2) + "l-7 -13h14z", "");
     svg.text("soft", x + 752, y, "fault");
     svg.path("healmark", "M" + (x + 800) + " " + (y - 11) + "l-7 13h14z", "");
-    svg.text("soft", x + 812, y, "undone");
+    svg.text("soft", x + 812, y, "healed");
   }
 }

@@ -3,9 +3,9 @@ package dev.incumbent.cli.gameday;
 import java.time.Duration;
 
 /**
- * For how long no write was acknowledged, while somebody writes.
+ * Measures the longest time without an acknowledged write.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 final class Unavailability {
   private long lastNanos;

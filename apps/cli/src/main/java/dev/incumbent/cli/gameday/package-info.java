@@ -1,5 +1,6 @@
 /**
- * Game days: a fault made on purpose in a running election, watched, undone, judged and reported.
+ * Game days: inject a fault into a running election, observe it, roll it back, check the rules, and
+ * report.
  */
 @NullMarked
 package dev.incumbent.cli.gameday;

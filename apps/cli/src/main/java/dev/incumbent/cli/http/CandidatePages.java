@@ -25,10 +25,10 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * A coordinator that shows over HTTP how one candidate stands in one election. It sees the campaign
- * pass, and changes nothing about it.
+ * Wraps a coordinator to expose one candidate's state over HTTP. It observes the campaign without
+ * changing it.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class CandidatePages implements Coordinator {
   private static final double NANOS_PER_SECOND = 1e9;
@@ -78,7 +78,7 @@ final class CandidatePages implements Coordinator {
   private HttpPage alive() {
     CoordinatorHealth health = coordinator.health();
     boolean overdue = health.problem() == CoordinatorHealth.Problem.OVERDUE;
-    return HttpPage.verdict(true, "this process runs" + (overdue ? "; " + health.why() : ""));
+    return HttpPage.verdict(true, "this process is running" + (overdue ? "; " + health.why() : ""));
   }
 
   private HttpPage ready() {
@@ -87,8 +87,7 @@ final class CandidatePages implements Coordinator {
       return HttpPage.verdict(false, health.why());
     }
     String obstacle = health.why();
-    return HttpPage.verdict(
-        true, obstacle.isEmpty() ? "the coordinator serves this candidate" : obstacle);
+    return HttpPage.verdict(true, obstacle.isEmpty() ? "the coordinator is available" : obstacle);
   }
 
   private HttpPage leader() {
@@ -113,17 +112,23 @@ final class CandidatePages implements Coordinator {
     long left = leads.map(Leadership::remaining).orElse(Duration.ZERO).toNanos();
     PrometheusText text =
         new PrometheusText()
-            .gauge("incumbent_leading", "1 while it leads.", leads.isPresent() ? 1 : 0, who)
+            .gauge(
+                "incumbent_leading",
+                "1 while this candidate is the leader.",
+                leads.isPresent() ? 1 : 0,
+                who)
             .gauge(
                 "incumbent_lease_left_seconds",
-                "Time until it has to stop unless the coordinator answers; 0 while it waits.",
+                "Time until the leader must stop unless its lease is renewed; 0 while "
+                    + "it is not the leader.",
                 left / NANOS_PER_SECOND,
                 who)
-            .counter("incumbent_grants_total", "Leaderships that it began.", grants, who);
+            .counter(
+                "incumbent_grants_total", "Leaderships granted to this candidate.", grants, who);
     for (EndReason reason : EndReason.values()) {
       text.counter(
           "incumbent_leadership_ends_total",
-          "Leaderships of it that ended, by reason.",
+          "Leaderships of this candidate that ended, by reason.",
           ends.getOrDefault(reason, 0L),
           "election",
           election.value(),
@@ -141,7 +146,7 @@ final class CandidatePages implements Coordinator {
             election.value())
         .gauge(
             "incumbent_coordinator_available",
-            "1 while a coordinator serves this candidate.",
+            "1 while the coordinator is available to this candidate.",
             coordinator.health().state() == CoordinatorHealth.State.AVAILABLE ? 1 : 0);
   }
 

@@ -14,7 +14,8 @@ public final class HttpOptions {
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
       description =
-          "Serve /leader (200 while it leads, else 503), /health, /ready and /metrics there.")
+          "Serve /leader (200 while leading, otherwise 503), /health, /ready and "
+              + "/metrics at this address.")
   private @Nullable Address http;
 
   /**

@@ -2,7 +2,7 @@ package dev.incumbent.cli.http;
 
 import java.nio.charset.StandardCharsets;
 
-/** An answer over HTTP: its status, what kind of text it is, and the text. */
+/** An HTTP response: status, content type and body. */
 public record HttpPage(int status, String contentType, String text) {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;

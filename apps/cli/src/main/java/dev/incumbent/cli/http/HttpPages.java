@@ -19,14 +19,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * A few pages that are made anew for each request, by the JDK's own HTTP server. They can be read
- * only, and by whoever reaches the port.
+ * Serves a few read-only pages with the JDK's HTTP server, rendering them for each request. Anyone
+ * who can reach the port can read them.
  *
  * <p>Bounds: a request has 5 s to arrive and 5 s to be read, and holds a thread meanwhile. When all
  * {@value #THREADS} are taken, a new request evicts the oldest, so slow clients cannot starve a
  * probe.
  *
- * <p>Threads: pages are made on threads of the server's own, several at a time.
+ * <p>Pages are rendered concurrently on the server's threads.
  */
 public final class HttpPages implements AutoCloseable {
   private static final int THREADS = 64;
@@ -55,9 +55,9 @@ public final class HttpPages implements AutoCloseable {
   }
 
   /**
-   * Serves pages by their paths until it is closed.
+   * Serves the pages at their paths until the result is closed.
    *
-   * @throws CommandFailedException if the address cannot be had
+   * @throws CommandFailedException if the address cannot be bound
    */
   public static HttpPages serve(Address at, SortedMap<String, Supplier<HttpPage>> pages) {
     boundSlowClients();
@@ -70,15 +70,15 @@ public final class HttpPages implements AutoCloseable {
       return serving;
     } catch (IOException | RuntimeException e) {
       throw CommandFailedException.badInput(
-          "--http '"
+          "cannot listen on --http '"
               + at
-              + "' cannot be listened at ("
+              + "' ("
               + e.getMessage()
-              + "): allowed a free port of an address of this host");
+              + "): expected a free port on an address of this host");
     }
   }
 
-  /** Who says nothing would keep a thread for ever by default. */
+  /** By default, a client that sends nothing would hold a thread forever. */
   private static void boundSlowClients() {
     for (String bound : new String[] {"maxReqTime", "maxRspTime"}) {
       System.getProperties().putIfAbsent("sun.net.httpserver." + bound, "5");
@@ -120,12 +120,13 @@ public final class HttpPages implements AutoCloseable {
   private HttpPage page(String path) {
     Supplier<HttpPage> page = pages.get(path);
     if (page == null) {
-      return HttpPage.line(NOT_FOUND, "there are " + String.join(", ", pages.keySet()));
+      return HttpPage.line(
+          NOT_FOUND, "not found; available paths: " + String.join(", ", pages.keySet()));
     }
     try {
       return page.get();
     } catch (RuntimeException e) {
-      return HttpPage.line(FAILED, "this page could not be made: " + e);
+      return HttpPage.line(FAILED, "cannot render this page: " + e);
     }
   }
 

@@ -5,10 +5,10 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 
 /**
- * Metrics in Prometheus's text format, version 0.0.4: a family is described once, before its first
- * sample, and its samples stand together.
+ * Builds metrics in the Prometheus text format, version 0.0.4. Each family is described once, and
+ * its samples are grouped.
  *
- * <p>Threads: for one.
+ * <p>Not thread-safe.
  */
 public final class PrometheusText {
   static final String CONTENT_TYPE = "text/plain; version=0.0.4; charset=utf-8";

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.OptionalLong;
 
 /**
- * How long one election had no leader, each time: from when this process heard of a leadership's
- * end to when it heard of the next grant.
+ * Measures how long an election has no leader, from the end of one leadership to the next grant, as
+ * observed by this process.
  *
- * <p>Threads: told by an observer's, read by any.
+ * <p>The observer's thread updates it, and any thread can read it.
  */
 final class VacancyClock implements ElectionObserver {
   private final MonotonicClock clock;

@@ -1,4 +1,4 @@
-/** What probes, load balancers and Prometheus read over HTTP. */
+/** HTTP endpoints for probes, load balancers and Prometheus. */
 @NullMarked
 package dev.incumbent.cli.http;
 

@@ -7,7 +7,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;
 
-/** The exporter's metrics; {@code docs/operations/monitoring.md} lists them. */
+/** The exporter's metrics; {@code docs/reference/metrics.md} lists them. */
 final class ElectionMetrics {
   private static final double MILLIS_PER_SECOND = 1_000;
 

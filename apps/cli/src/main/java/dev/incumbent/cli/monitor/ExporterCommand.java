@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "exporter",
     description = "Serves Prometheus metrics for each election and scheduled job.",
-    footer = "Metrics and alert rules: docs/operations/monitoring.md")
+    footer = "Metrics: docs/reference/metrics.md%nAlert rules: docs/operations/monitoring.md")
 public final class ExporterCommand implements Callable<Integer> {
   private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
 
@@ -35,7 +35,7 @@ public final class ExporterCommand implements Callable<Integer> {
   @Option(
       names = "--prefix",
       paramLabel = "P",
-      description = "Only elections whose names start with P.")
+      description = "Export only elections whose names start with P.")
   private String prefix = "";
 
   @Option(
@@ -55,7 +55,7 @@ public final class ExporterCommand implements Callable<Integer> {
   public Integer call() throws InterruptedException {
     if (interval.compareTo(MIN_INTERVAL) < 0) {
       throw new IllegalArgumentException(
-          "--interval '" + interval.toMillis() + "ms' is refused: allowed 100ms or more");
+          "--interval '" + interval.toMillis() + "ms' is too short: allowed 100ms or more");
     }
     Output output = options.output();
     try (Coordinator coordinator = options.connect()) {
@@ -72,7 +72,7 @@ public final class ExporterCommand implements Callable<Integer> {
             output.warn(
                 problem
                     .map(why -> "cannot read the elections: " + why)
-                    .orElse("the coordinator answers again"));
+                    .orElse("the coordinator is available again"));
           }
           TimeUnit.NANOSECONDS.sleep(interval.toNanos());
         }
@@ -84,7 +84,7 @@ public final class ExporterCommand implements Callable<Integer> {
     SortedMap<String, Supplier<HttpPage>> routes = new TreeMap<>();
     routes.put(
         "/metrics", () -> HttpPage.metrics(ElectionMetrics.of(monitor.overview(), Instant.now())));
-    routes.put("/health", () -> HttpPage.verdict(true, "this process runs"));
+    routes.put("/health", () -> HttpPage.verdict(true, "this process is running"));
     routes.put(
         "/ready",
         () -> {

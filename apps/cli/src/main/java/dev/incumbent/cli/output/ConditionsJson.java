@@ -6,7 +6,7 @@ import com.google.gson.JsonObject;
 import dev.incumbent.election.Conditions;
 import java.util.List;
 
-/** What keeps an election from being granted, and what operators did to it, as JSON. */
+/** Formats an election's conditions and operator actions as JSON. */
 final class ConditionsJson {
   private ConditionsJson() {}
 

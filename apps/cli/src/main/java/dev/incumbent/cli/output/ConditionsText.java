@@ -6,7 +6,7 @@ import dev.incumbent.fencing.FencingToken;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How people are shown what keeps an election from being granted, and what operators did to it. */
+/** Formats an election's conditions and operator actions as text. */
 public final class ConditionsText {
   private ConditionsText() {}
 
@@ -30,7 +30,7 @@ public final class ConditionsText {
                 words.add("lock delay of " + delay.millis() + " ms after token " + delay.token()));
     conditions.failedPromotion().ifPresent(failed -> words.add(failedPromotion(failed)));
     if (conditions.raises() > 0) {
-      words.add("floor raised " + conditions.raises() + " times of 3 in an hour");
+      words.add("floor raised " + conditions.raises() + " times in an hour (limit: 3)");
     }
     return String.join("; ", words);
   }
@@ -54,7 +54,7 @@ public final class ConditionsText {
       text.append(
           inherited.mergedFences().isEmpty()
               ? ""
-              : "  older ones' fences " + inherited.mergedFences() + "\n");
+              : "  fences of older predecessors " + inherited.mergedFences() + "\n");
     }
     if (!conditions.notes().isEmpty()) {
       text.append("operators  newest first\n");

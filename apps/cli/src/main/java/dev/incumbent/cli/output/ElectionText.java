@@ -10,7 +10,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
 
-/** How people are shown elections and their events. */
+/** Formats elections and their events as text. */
 public final class ElectionText {
   private static final int MAX_SHOWN_BYTES = 200;
   private static final int REPLACEMENT = 0xfffd;
@@ -56,7 +56,7 @@ public final class ElectionText {
     view.lastRun()
         .ifPresent(
             run ->
-                text.append("last run   began ")
+                text.append("last run   started ")
                     .append(time(run.beganAtMillis()))
                     .append(", completed with token ")
                     .append(run.token())
@@ -129,13 +129,13 @@ public final class ElectionText {
     return event.election()
         + "  "
         + switch (event.kind()) {
-          case JOINED -> who + " waits" + shown(event.metadata());
+          case JOINED -> who + " joined the queue" + shown(event.metadata());
           case LEFT -> who + " left the queue";
           case GRANTED -> "granted to " + who + shown(event.metadata());
           case PROMOTED -> "promoted: " + who;
           case WITHDRAWN -> "withdrawn from " + who + reason(event);
           case ENDED -> "ended: " + who + reason(event);
-          case UPDATED -> who + " is shown" + shown(event.metadata());
+          case UPDATED -> who + " is now shown" + shown(event.metadata());
         };
   }
 

@@ -24,8 +24,8 @@ import java.util.Base64;
 import java.util.OptionalLong;
 
 /**
- * The JSON form of each answer. Fields are documented in {@code docs/reference/cli.md} and only ever added
- * to.
+ * The JSON form of each result. Fields are documented in {@code docs/reference/json.md} and are
+ * never removed.
  */
 public final class Json {
   private Json() {}

@@ -3,13 +3,13 @@ package dev.incumbent.cli.output;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.session.NodeView;
 
-/** How people are shown a node. */
+/** Formats a node's state as text. */
 public final class NodeText {
   private static final int BITS_OF_MIB = 20;
 
   private NodeText() {}
 
-  /** One line a node. */
+  /** One line per node. */
   public static String line(NodeReport report) {
     return report.address()
         + "  "

@@ -11,10 +11,10 @@ import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 
 /**
- * Where a command's words go: its answer to stdout, as text or as one JSON object a line;
- * everything else to stderr, unless it was told to be quiet.
+ * Writes a command's result to stdout, as text or as one JSON object per line, and everything else
+ * to stderr.
  *
- * <p>Threads: safe for use by any thread; each line is written whole.
+ * <p>Thread-safe. Each line is written whole.
  */
 public final class Output {
   private static final Gson GSON =
@@ -61,7 +61,7 @@ public final class Output {
     }
   }
 
-  /** Says something that is not the answer. */
+  /** Prints an informational line on stderr, unless {@code --quiet} was given. */
   public void note(String line) {
     if (!quiet) {
       println(err, "incumbent: " + redact(line));
@@ -75,12 +75,12 @@ public final class Output {
     }
   }
 
-  /** Says what must be heard, even by those who asked for quiet. */
+  /** Prints a line on stderr, even with {@code --quiet}. */
   public void warn(String line) {
     println(err, "incumbent: " + redact(line));
   }
 
-  /** Says why a command failed. */
+  /** Prints why a command failed. */
   public void failure(Failure failure) {
     Failure shown =
         new Failure(

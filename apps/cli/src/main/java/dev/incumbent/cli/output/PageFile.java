@@ -20,7 +20,7 @@ public final class PageFile {
     Path folder = file.toAbsolutePath().getParent();
     if (Files.isDirectory(file) || folder == null || !Files.isWritable(folder)) {
       throw CommandFailedException.badInput(
-          option + " " + file + " is refused: allowed a file in a folder that can be written to");
+          "cannot write " + option + " " + file + ": expected a file in a writable directory");
     }
   }
 

@@ -1,6 +1,6 @@
 package dev.incumbent.cli.output;
 
-/** How people are told that the fencing tokens run out. */
+/** The warning that fencing tokens are running out. */
 public final class TokensLeft {
   private TokensLeft() {}
 
@@ -8,8 +8,8 @@ public final class TokensLeft {
   public static String warning(long left) {
     String what =
         left == 0
-            ? "NO TOKENS ARE LEFT, and nothing is granted any more"
-            : "only " + left + " tokens are left, and nothing is granted after the last one";
+            ? "NO TOKENS ARE LEFT, so no leader can be elected"
+            : "only " + left + " tokens are left, and no leader can be elected after the last one";
     return what + ": form a new cluster, with new fence scopes";
   }
 }

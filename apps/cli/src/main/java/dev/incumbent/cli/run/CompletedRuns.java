@@ -30,12 +30,12 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
 
 /**
- * What the election keeps of completed runs, and so whether another one is due.
+ * Reads and records an election's completed runs, to decide whether another run is due.
  *
- * <p>Guarantees: while a leadership is valid nobody else records a run, so that what its holder is
- * told stays true. NOT guaranteed: a period among hosts whose wall clocks differ by a tenth of it.
+ * <p>While a leadership is valid, no other candidate can record a run, so what the leader reads
+ * stays true. The period is not guaranteed between hosts whose wall clocks differ by a tenth of it.
  *
- * <p>Threads: safe for use by any thread; what takes a leadership blocks while that is valid.
+ * <p>Thread-safe. Methods that take a leadership may block for as long as it is valid.
  */
 final class CompletedRuns {
   private static final long RETRY_MILLIS = 200;
@@ -55,7 +55,7 @@ final class CompletedRuns {
     this.repetition = repetition;
   }
 
-  /** The election as it is; empty if nobody ever stood in it. */
+  /** Reads the election. Empty if it has never had a candidate. */
   CompletableFuture<Optional<ElectionView>> look() {
     return elections
         .find(election, Freshness.LINEARIZABLE)
@@ -63,10 +63,10 @@ final class CompletedRuns {
   }
 
   /**
-   * Begins to wait: what is completed from here on {@code --once} need not run.
+   * Starts the wait. With {@code --once}, a run that completes after this call is not repeated.
    *
-   * @throws CommandFailedException if the last run is recorded so far ahead of this host's clock
-   *     that none would be due for long
+   * @throws CommandFailedException if the last run is recorded more than a period ahead of this
+   *     host's clock
    */
   void begin(Optional<ElectionView> view) {
     Optional<ElectionView.Run> last = view.flatMap(ElectionView::lastRun);
@@ -89,20 +89,21 @@ final class CompletedRuns {
                   + election
                   + "' is recorded at "
                   + text(ahead.get())
-                  + ", over a period ahead of this host's clock: set the clock that is wrong, and"
-                  + " if it was that of the run, let 'incumbent delete-election' forget it"));
+                  + ", more than a period ahead of this host's clock. Correct whichever clock "
+                  + "is wrong. If the recorded time is wrong, remove it with 'incumbent "
+                  + "delete-election'"));
     }
   }
 
-  /** That leadership is this process's own, which knows how its runs went. */
+  /** Marks a leadership as this process's own, so the outcome of its run is known. */
   void leads(Leadership leadership) {
     own.add(leadership.token());
   }
 
   /**
-   * The election as its leader sees it.
+   * Reads the election as its leader.
    *
-   * @throws LeadershipLostException if it was not to be had before the leadership had to stop
+   * @throws LeadershipLostException if the leadership was told to stop before the read succeeded
    */
   Optional<ElectionView> look(Leadership leadership) throws InterruptedException {
     while (leadership.stopSignal().cause().isEmpty()) {
@@ -113,7 +114,9 @@ final class CompletedRuns {
       }
     }
     throw new LeadershipLostException(
-        Failure.of(FailureCode.LEADERSHIP_LOST, "told to stop before it was known what ran last"));
+        Failure.of(
+            FailureCode.LEADERSHIP_LOST,
+            "the leadership was stopped before the last run could be read"));
   }
 
   /**
@@ -135,7 +138,7 @@ final class CompletedRuns {
     }
     Optional<ElectionView.Run> last = view.flatMap(ElectionView::lastRun);
     if (repetition.once() && last.filter(r -> r.token().value() > tokenAtStart).isPresent()) {
-      String why = "another has completed '" + election + "' meanwhile: nothing to run";
+      String why = "another candidate completed '" + election + "' in the meantime: nothing to run";
       return Optional.of(new Settled(why, true));
     }
     if (last.filter(run -> isRecent(run.beganAtMillis())).isPresent()) {
@@ -155,7 +158,8 @@ final class CompletedRuns {
         .filter(failed -> failed.count() >= repetition.maxAttempts().orElse(Integer.MAX_VALUE))
         .map(
             failed ->
-                "'%s' is not run: %d of %d attempts have failed in this period (the last one %s). The next period starts at %s; --force runs it now"
+                ("'%s' was not run: %d of %d attempts have failed in this period (the "
+                        + "last one %s). The next period starts at %s; use --force to run it now")
                     .formatted(
                         election,
                         failed.count(),
@@ -185,7 +189,7 @@ final class CompletedRuns {
     }
   }
 
-  /** A run that began within the period, and of which nobody said how it went. */
+  /** Describes a run that started in this period and whose outcome was never recorded. */
   Optional<String> findUnknown(ElectionView view) {
     long completed = view.lastRun().map(run -> run.token().value()).orElse(0L);
     return view.history().stream()
@@ -198,7 +202,7 @@ final class CompletedRuns {
                     + election
                     + "' was cut short ("
                     + Output.word(past.reason())
-                    + "), which began "
+                    + "); it started "
                     + at(past.grantedAtMillis(), past.token()));
   }
 
@@ -257,7 +261,7 @@ final class CompletedRuns {
         + text(began)
         + " with token "
         + token
-        + ", the next is due at "
+        + "; the next run is due at "
         + text(schedule.anchor().isPresent() ? schedule.nextStart(began) : schedule.dueAt(began));
   }
 

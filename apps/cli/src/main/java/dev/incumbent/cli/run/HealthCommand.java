@@ -10,10 +10,10 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A health check that is a shell command: healthy if it exits with 0 in time.
+ * A health check that runs a shell command, and passes if it exits with 0 in time.
  *
- * <p>It reads nothing, and what it prints is not kept. When its time is over it and its children
- * are ended by SIGKILL, so that the next check can begin.
+ * <p>The command has no input, and its output is discarded. On timeout it is killed with its
+ * children, so that the next check can start.
  */
 public final class HealthCommand implements HealthCheck {
   private final String command;

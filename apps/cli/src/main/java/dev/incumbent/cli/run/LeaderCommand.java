@@ -71,7 +71,7 @@ final class LeaderCommand implements LeaderTask {
   private volatile boolean announced;
   private volatile int lostRuns;
 
-  /** Whether it may still be called off: nobody does that to a command that may have begun. */
+  /** Whether the wait can still be cancelled. It cannot once the command may have started. */
   private enum Turn {
     AWAITED,
     TAKEN,
@@ -94,7 +94,7 @@ final class LeaderCommand implements LeaderTask {
   private record Completion(JobRun run, Instant began) {}
 
   /**
-   * @param settled is told why there is nothing to run
+   * @param settled receives the reason when there is nothing to run
    */
   LeaderCommand(
       RunConfig config,
@@ -128,7 +128,7 @@ final class LeaderCommand implements LeaderTask {
     return turn.get() == Turn.TAKEN;
   }
 
-  /** Whether it leads and has said so: there was something to run. */
+  /** Whether it leads and has announced that, which it does only if there is something to run. */
   boolean isAnnounced() {
     return announced;
   }
@@ -191,7 +191,7 @@ final class LeaderCommand implements LeaderTask {
       Instant began = runs.beginning(view);
       conclude(supervise(leadership), leadership, began, read);
     } catch (LeadershipLostException e) {
-      leadership.endsAs(EndReason.LOST, "it was over before the command could start");
+      leadership.endsAs(EndReason.LOST, "the leadership ended before the command could start");
       outcome = Optional.of(Outcome.LOST_BEFORE);
     }
   }
@@ -207,7 +207,8 @@ final class LeaderCommand implements LeaderTask {
     }
     Optional<CompletedRuns.Settled> why = runs.findSettled(view);
     if (why.isEmpty()) {
-      view.flatMap(runs::findUnknown).ifPresent(unknown -> output.note(unknown + ": runs again"));
+      view.flatMap(runs::findUnknown)
+          .ifPresent(unknown -> output.note(unknown + ". Running it again"));
       return false;
     }
     settled.accept(why.get());
@@ -224,7 +225,9 @@ final class LeaderCommand implements LeaderTask {
       return recorded;
     } catch (IncumbentException refused) {
       output.warn(
-          "the command is complete, but others will run it again: " + refused.failure().message());
+          "the command completed, but that could not be recorded, so other candidates "
+              + "will run it again: "
+              + refused.failure().message());
       unrecorded = Optional.empty();
       return true;
     }
@@ -250,7 +253,7 @@ final class LeaderCommand implements LeaderTask {
     String why = lost ? StopWords.of(end, leadership, config.timings(), watched.clocks()) : "";
     if (completed) {
       lost = !isRecorded(leadership, new Completion(run, began));
-      why = lost ? "the command is complete, which could not be recorded in time" : "";
+      why = lost ? "the command completed, but that could not be recorded in time" : "";
     }
     // It is no failure of a service to be stopped.
     boolean counts =
@@ -274,7 +277,7 @@ final class LeaderCommand implements LeaderTask {
       new CountDownLatch(1).await();
     }
     if (bySignal) {
-      leadership.endsAs(EndReason.CLOSED, "'run' got SIG" + forwarded.orElseThrow());
+      leadership.endsAs(EndReason.CLOSED, "'run' received SIG" + forwarded.orElseThrow());
     } else if (lost && !planned) {
       leadership.endsAs(EndReason.LOST, why);
     }
@@ -301,7 +304,7 @@ final class LeaderCommand implements LeaderTask {
   /** Why a command that kept its leadership has not succeeded; empty if it ended by itself. */
   private String stopNotice(Watched watched, boolean interrupted) {
     if (watched.timedOut()) {
-      return "stopped since it exceeded --max-runtime "
+      return "stopped because it exceeded --max-runtime "
           + JobSchedule.text(config.maxRuntime().orElseThrow())
           + ", which counts as a failure";
     }
@@ -312,7 +315,7 @@ final class LeaderCommand implements LeaderTask {
         : "";
   }
 
-  /** To many programs HUP is but the word to read their configuration again. */
+  /** Many programs treat SIGHUP only as a request to reload their configuration. */
   private boolean isEndedBySignal(CommandEnd end) {
     return forwarded
         .filter(it -> it != ForwardedSignal.HUP || end.exitCode() == it.exitCode())
@@ -359,8 +362,8 @@ final class LeaderCommand implements LeaderTask {
       output.warn(
           "giving up: the lease could not be renewed during "
               + lostRuns
-              + " runs in a row. Check whether the command blocks the coordinator; run a dump of"
-              + " its database with --single-transaction");
+              + " runs in a row. Check whether the command blocks the coordinator. If it "
+              + "dumps the coordinator's database, use --single-transaction");
       turn.set(Turn.CALLED_OFF);
       over.complete(CommandEnd.LEADERSHIP_LOST);
     }
@@ -477,12 +480,14 @@ final class LeaderCommand implements LeaderTask {
     String words =
         end.match(
             exited -> "the command exited with " + exited.code(),
-            signalled -> "the command was ended by signal " + signalled.signal(),
+            signalled -> "the command was killed by signal " + signalled.signal(),
             notExecuted -> "cannot run '" + config.command().get(0) + "': " + notExecuted.reason(),
-            notStarted -> "the leadership was over before the command could start",
+            notStarted -> "the leadership ended before the command could start",
             stuck ->
-                "processes " + stuck.pids() + " survived SIGKILL: the lease is left to run out",
-            unsupervised -> "the companion process failed: " + unsupervised.reason());
+                "processes "
+                    + stuck.pids()
+                    + " survived SIGKILL, so the lease is not released and will expire",
+            unsupervised -> "the watchdog process failed: " + unsupervised.reason());
     boolean notRun = end.exitCode() >= CommandEnd.FAILED && end.exitCode() <= CommandEnd.NOT_FOUND;
     if (!why.isEmpty()) {
       output.warn(words + "; " + why);

@@ -27,11 +27,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs a command only while leading: campaigns, waits for its turn, and turns what happened into an
- * exit code. Where a run can be left out because of another it looks first, and again whenever a
- * leadership ends.
+ * Runs a command only while leading: campaigns, waits to be elected, and maps the outcome to an
+ * exit code. If another candidate's run can make this one unnecessary, it checks that first, and
+ * again whenever a leadership ends.
  *
- * <p>Threads: {@link #run} blocks the calling thread; signals come on the JVM's own.
+ * <p>{@link #run} blocks the calling thread. Signals arrive on the JVM's signal thread.
  */
 public final class LeaderCommandRunner {
   private static final long RETRY_MILLIS = 200;
@@ -187,7 +187,7 @@ public final class LeaderCommandRunner {
   private Failure waitedInVain(Duration patience) {
     CoordinatorHealth health = coordinator.health();
     String what =
-        "'" + config.election() + "' is not run: not granted within " + JobSchedule.text(patience);
+        "'" + config.election() + "' was not run: not elected within " + JobSchedule.text(patience);
     return switch (health.state()) {
       case AVAILABLE -> Failure.of(FailureCode.NOT_FOUND, what + limit.obstacle());
       case DEGRADED -> Failure.of(FailureCode.NO_QUORUM, what + ": " + health.why());

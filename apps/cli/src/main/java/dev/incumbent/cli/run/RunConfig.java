@@ -11,13 +11,13 @@ import java.util.Optional;
 import java.util.OptionalInt;
 
 /**
- * What {@code run} was asked for.
+ * The settings of {@code run}.
  *
- * @param campaign how it stands; it finishes after a loss if {@code exitOnLoss}
+ * @param campaign how it campaigns; the campaign finishes after a loss if {@code exitOnLoss}
  * @param patience how long to wait
  * @param exitOnLoss exit with 124 when the leadership is lost, instead of campaigning again
- * @param repetition when a run is left out because of another
- * @param maxRuntime after which the command is stopped and has failed
+ * @param repetition when a run is skipped because of another
+ * @param maxRuntime the time after which the command is stopped and counts as failed
  */
 public record RunConfig(
     CampaignConfig campaign,
@@ -32,7 +32,7 @@ public record RunConfig(
     command = List.copyOf(command);
     timings.requireGrace(grace);
     if (maxRuntime.filter(Duration::isZero).isPresent()) {
-      throw new IllegalArgumentException("--max-runtime '0' is refused: allowed 1ms to 365d");
+      throw new IllegalArgumentException("--max-runtime '0' is out of range: allowed 1ms to 365d");
     }
   }
 
@@ -70,13 +70,13 @@ public record RunConfig(
     public Repetition {
       if (skipsUnknown && schedule.isEmpty()) {
         throw new IllegalArgumentException(
-            "--on-unknown 'skip' is refused without --every: allowed with a period");
+            "--on-unknown 'skip' requires --every: expected a period, such as --every 1d");
       }
       if (maxAttempts.isPresent() && (schedule.isEmpty() || maxAttempts.getAsInt() < 1)) {
         throw new IllegalArgumentException(
             "--max-attempts '"
                 + maxAttempts.getAsInt()
-                + "' is refused: allowed 1 or more, with --every");
+                + "' is invalid: expected 1 or more, together with --every");
       }
     }
 

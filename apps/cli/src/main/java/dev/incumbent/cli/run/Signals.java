@@ -6,10 +6,10 @@ import java.lang.reflect.Proxy;
 import java.util.function.Consumer;
 
 /**
- * Takes the signals that end a process away from the JVM and gives them to somebody else.
+ * Replaces the JVM's handling of termination signals with a callback.
  *
- * <p>The JDK has this in {@code sun.misc.Signal} only, which the compiler warns of; so it is called
- * by reflection. Threads: the receiver is called on the JVM's signal thread and must not block.
+ * <p>The JDK offers this only in {@code sun.misc.Signal}, which causes a compiler warning, so it is
+ * called by reflection. The receiver runs on the JVM's signal thread and must not block.
  */
 public final class Signals {
   private Signals() {}
@@ -43,7 +43,7 @@ public final class Signals {
         signalType.getMethod("handle", signalType, handlerType).invoke(null, name, ignored);
       }
     } catch (ReflectiveOperationException e) {
-      throw new IllegalStateException("this JVM hands over no signals", e);
+      throw new IllegalStateException("this JVM does not support signal handlers", e);
     }
   }
 

@@ -12,7 +12,7 @@ import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.Optional;
 
-/** Who stopped a command and why, in the words of the log and of the election's history. */
+/** Describes why a command was stopped, for the log and the election's history. */
 final class StopWords {
   private StopWords() {}
 
@@ -28,7 +28,7 @@ final class StopWords {
     boolean leaseOver = cause.filter(it -> it != StopSignal.Cause.LOST).isEmpty();
     if (end.stopCause().filter(it -> it == StopCause.WALL_CLOCK).isPresent()
         || (leaseOver && gainedNanos > timings.margin().toNanos())) {
-      return "stopped since the wall clock was set forward, or the machine was suspended";
+      return "stopped because the wall clock jumped forward or the machine was suspended";
     }
     if (end instanceof CommandEnd.NotStarted
         && cause.isEmpty()
@@ -46,24 +46,22 @@ final class StopWords {
     return campaign
         .maxTenure()
         .filter(it -> reason == EndReason.RESIGNED || reason == EndReason.CLOSED)
-        .map(it -> "stopped since its maximum tenure of " + JobSchedule.text(it) + " is over")
+        .map(it -> "stopped because it reached its maximum tenure of " + JobSchedule.text(it))
         .orElseGet(() -> of(StopSignal.Cause.HANDOVER));
   }
 
   private static String of(StopSignal.Cause cause) {
     return switch (cause) {
-      case LOST -> "stopped since the coordinator ended or did not renew its leadership";
-      case WITHDRAWN -> "stopped since an operator revoked its leadership";
-      case HANDOVER -> "stopped since the election is handed over";
-      case CLOSING -> "stopped since 'run' ends";
-      case UNHEALTHY -> "stopped since its health check failed";
+      case LOST -> "stopped because the coordinator ended or did not renew its leadership";
+      case WITHDRAWN -> "stopped because an operator revoked its leadership";
+      case HANDOVER -> "stopped because the leadership is being handed over";
+      case CLOSING -> "stopped because 'run' is exiting";
+      case UNHEALTHY -> "stopped because its health check failed";
     };
   }
 
   private static String outage(Leadership leadership, LeaseTimings timings) {
     Duration unanswered = Duration.ofNanos(timings.deadlineNanos(0)).minus(leadership.remaining());
-    return "stopped since no coordinator had renewed its leadership for "
-        + unanswered.toSeconds()
-        + " s";
+    return "stopped because its lease could not be renewed for " + unanswered.toSeconds() + " s";
   }
 }

@@ -100,7 +100,7 @@ final class TurnLimit {
       output.note(
           "'"
               + config.election()
-              + "' seems blocked by a dead process: waiting beyond the limit to take over");
+              + "' seems blocked by a dead process: waiting past the limit to take over");
     }
     long delayMillis = view.conditions().lockDelay().map(Conditions.LockDelay::millis).orElse(0L);
     return beyond.compareTo(STALLED.plusMillis(delayMillis)) < 0;

@@ -18,10 +18,10 @@ import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Says what {@code run} waits for: for the end of another's leadership in one line, for a
- * coordinator in one line at once and one a minute. Schedulers mail each of them.
+ * Reports what {@code run} is waiting for: one line for another leader, and for a missing
+ * coordinator one line at first and then one per minute. Schedulers mail every line.
  *
- * <p>Threads: looks on one of its own, until it is closed; the rest by any.
+ * <p>Polls on its own thread until it is closed. Other methods can be called from any thread.
  */
 final class WaitNotices implements ElectionObserver, AutoCloseable {
   private static final long LOOK_MILLIS = 200;
@@ -187,7 +187,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
             CommandFailedException.of(
                 Failure.of(
                     FailureCode.UNAVAILABLE,
-                    "'" + config.election() + "' is not run: " + health.why())));
+                    "'" + config.election() + "' was not run: " + health.why())));
       }
     }
   }
@@ -198,7 +198,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
     }
     if (health.state() == CoordinatorHealth.State.AVAILABLE) {
       if (saidOutageNanos.isPresent()) {
-        output.note("the coordinator answers again");
+        output.note("the coordinator is available again");
       }
       saidOutageNanos = OptionalLong.empty();
       served = true;
@@ -212,7 +212,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
       saidOutageNanos = OptionalLong.of(now);
       output.warn(
           "no coordinator "
-              + (first ? "serves" : "has served for " + outage.toMinutes() + " min")
+              + (first ? "is available" : "has been available for " + outage.toMinutes() + " min")
               + ": "
               + health.why());
     }
@@ -239,7 +239,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
     return CommandFailedException.of(
         Failure.of(
             FailureCode.UNAVAILABLE,
-            "no coordinator served within " + bound.toMillis() + " ms: " + health.why()));
+            "no coordinator became available within " + bound.toMillis() + " ms: " + health.why()));
   }
 
   @Override

@@ -15,16 +15,15 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * The text of a configuration file as an editor may have left it: in UTF-8 or UTF-16, with tabs
- * where YAML wants spaces, and with comments in any encoding. What cannot be taken as meant is
- * refused with its place.
+ * Reads the text of a configuration file. It accepts UTF-8 or UTF-16, tabs in place of spaces, and
+ * comments in any encoding. Anything ambiguous is rejected with its line and column.
  */
 final class ConfigText {
   private static final int LAST_ASCII = 127;
   private static final int MAX_BYTES = 1 << 18;
   private static final String TYPOGRAPHIC_QUOTES = "“”„‘’‚«»";
 
-  /** An encoding, and the mark with which a file in it begins, a character a byte. */
+  /** An encoding and its byte order mark, one character per byte. */
   private record Mark(String bytes, Charset charset) {
     /** The longer mark before the one that it begins with. */
     private static final List<Mark> ALL =
@@ -46,7 +45,7 @@ final class ConfigText {
     this.unknownEncoding = unknownEncoding;
   }
 
-  /** What YAML is to read: no comments, and each line and column as in the file. */
+  /** Returns the text without comments, with the line and column positions of the file. */
   static String read(Path file) {
     ConfigText read = decode(file, bytes(file));
     StringBuilder lines = new StringBuilder();
@@ -58,7 +57,7 @@ final class ConfigText {
     }
     if (lines.toString().isBlank()) {
       throw CommandFailedException.badInput(
-          "file '" + file + "' is empty: allowed the settings of a node, at least listen and data");
+          "file '" + file + "' is empty: expected the node's settings, at least listen and data");
     }
     return lines.toString();
   }
@@ -70,7 +69,7 @@ final class ConfigText {
       if (bytes.length <= MAX_BYTES) {
         return bytes;
       }
-      problem = "is too large for a configuration";
+      problem = "is too large for a configuration file";
     } catch (NoSuchFileException e) {
       problem = "does not exist";
     } catch (AccessDeniedException e) {
@@ -79,7 +78,7 @@ final class ConfigText {
       problem = "cannot be read (" + e.getMessage() + ")";
     }
     throw CommandFailedException.badInput(
-        "file '%s' %s: allowed a readable YAML file of at most %d KiB"
+        "file '%s' %s: expected a readable YAML file of at most %d KiB"
             .formatted(file, problem, MAX_BYTES >> 10));
   }
 
@@ -114,7 +113,8 @@ final class ConfigText {
       if (quote == 0) {
         requirePlain(c, number, i + 1);
         if (mayBegin && TYPOGRAPHIC_QUOTES.indexOf(c) >= 0) {
-          throw refused("has the typographic quote " + c, number, i + 1, "plain quotes, \" or '");
+          throw refused(
+              "contains the typographic quote " + c, number, i + 1, "plain quotes, \" or '");
         }
         quote = mayBegin && (c == '"' || c == '\'') ? c : 0;
       } else if (c == quote) {
@@ -128,23 +128,23 @@ final class ConfigText {
   private void requireKnown(char c, int line, int column) {
     if (unknownEncoding && c > LAST_ASCII) {
       throw refused(
-          "is not in UTF-8: it has the byte " + Integer.toHexString(c),
+          "is not valid UTF-8: it contains the byte " + Integer.toHexString(c),
           line,
           column,
-          "UTF-8, or UTF-16 with its mark");
+          "UTF-8, or UTF-16 with a byte order mark");
     }
   }
 
-  /** A space that looks like one, and is none to YAML, would become a part of the value. */
+  /** YAML would make a character that only looks like a space part of the value. */
   private void requirePlain(char c, int line, int column) {
     boolean looksLikeNone = Character.getType(c) == Character.FORMAT;
     if (c != ' ' && (Character.isSpaceChar(c) || looksLikeNone)) {
       String name = String.valueOf(Character.getName(c)).toLowerCase(Locale.ROOT);
       throw refused(
-          String.format(Locale.ROOT, "has a %s (U+%04X)", name, (int) c),
+          String.format(Locale.ROOT, "contains a %s (U+%04X)", name, (int) c),
           line,
           column,
-          "plain spaces, and others within quotes only");
+          "plain spaces outside quotes");
     }
   }
 
@@ -158,7 +158,7 @@ final class ConfigText {
             + line
             + ", column "
             + column
-            + ": allowed "
+            + ": expected "
             + allowed);
   }
 }

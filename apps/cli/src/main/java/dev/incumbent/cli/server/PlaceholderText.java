@@ -62,7 +62,7 @@ final class PlaceholderText {
       throw new IllegalArgumentException(
           "the environment variable '"
               + name
-              + "' is not set: allowed a variable that is, or ${"
+              + "' is not set: expected a value for it, or a default as in ${"
               + name
               + ":-default}");
     }

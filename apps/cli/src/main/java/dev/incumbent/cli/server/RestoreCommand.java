@@ -12,28 +12,32 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code restore}: lets a new node's cluster go on from a backup. */
+/** {@code restore}: prepares a new node's data directory from a backup. */
 @Command(
     name = "restore",
     description = {
-      "Puts a backup into the data directory of a new node.",
-      "Do this for every node with the same file, then start all with 'server --bootstrap'.",
-      "The new cluster has the backup's id and no sessions, and raises every counter by 2^32.",
-      "It grants nothing for the maximum TTL. An existing cluster is never overwritten."
+      "Restores a backup into the data directory of a new node.",
+      "Restore the same file on every node, then start all nodes with 'server --bootstrap'.",
+      "The new cluster has the backup's cluster id and no sessions, and raises every "
+          + "counter by 2^32.",
+      "It grants no leadership until the maximum TTL has passed. An existing cluster is "
+          + "never overwritten."
     },
-    footer = "First make sure that no node of the old cluster runs any more.")
+    footer = "Before you restore, make sure that every node of the old cluster has stopped.")
 public final class RestoreCommand implements Runnable {
   @Parameters(
       index = "0",
       paramLabel = "FILE",
-      description = "What 'incumbent backup' wrote, or - for stdin.")
+      description = "A file written by 'incumbent backup', or - for stdin.")
   private Path file = Path.of("");
 
   @Option(
       names = "--data",
       required = true,
       paramLabel = "DIR",
-      description = "The data folder of a node that has no cluster; made if it is missing.")
+      description =
+          "The data directory of a node that does not belong to a cluster. Created if it "
+              + "does not exist.")
   private Path data = Path.of("");
 
   private final GlobalOptions options;
@@ -48,20 +52,20 @@ public final class RestoreCommand implements Runnable {
     Restore.Summary summary = Restore.prepare(source, data);
     options.output().answer(() -> text(summary), () -> object(summary));
     if (tokensLeft(summary) < FencingToken.FEW) {
-      options.output().warn("in that cluster " + TokensLeft.warning(tokensLeft(summary)));
+      options.output().warn("in the restored cluster, " + TokensLeft.warning(tokensLeft(summary)));
     }
   }
 
-  /** What the raise of the counter leaves. */
+  /** The number of tokens left after the counter is raised. */
   private static long tokensLeft(Restore.Summary summary) {
     return Math.max(0, FencingToken.left(summary.lastToken()) - Backup.RAISE);
   }
 
   private String text(Restore.Summary summary) {
     return data
-        + ": will go on from a backup of cluster "
+        + ": restored from a backup of cluster "
         + summary.cluster()
-        + " of "
+        + " taken at "
         + Instant.ofEpochMilli(summary.madeAtMillis())
         + " (log index "
         + summary.index()

@@ -19,12 +19,13 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code server}: runs one node until it is told to stop. */
+/** {@code server}: runs one node until it is stopped. */
 @Command(
     name = "server",
     description = {
-      "Runs one node of a coordinator of 1, 3, 5 or 7; prints one line on stdout when it is ready.",
-      "SIGTERM hands Raft leadership over, tells clients to move, and ends it within 5 s, with 0."
+      "Runs one node of the built-in cluster, which has 1, 3, 5 or 7 nodes.",
+      "Prints one line on stdout when it is ready. On SIGTERM it hands over Raft "
+          + "leadership, redirects its clients, and exits with 0 within 5 s."
     })
 public final class ServerCommand implements Runnable {
   private static final Duration POLL = Duration.ofHours(1);
@@ -32,55 +33,59 @@ public final class ServerCommand implements Runnable {
   @Option(
       names = "--config",
       paramLabel = "FILE",
-      description = "Read the settings from a YAML file; options beside it count before it.")
+      description = "Read settings from a YAML file. Command-line options override the file.")
   private @Nullable Path config;
 
   @Option(
       names = "--listen",
       paramLabel = "HOST:PORT",
-      description = "Where clients and peers reach this node.")
+      description = "The address at which clients and peers reach this node.")
   private @Nullable String listen;
 
   @Option(
       names = "--raft-port",
       paramLabel = "P",
-      description = "Where Raft listens; else the port plus 100.")
+      description = "The port for Raft traffic. Default: the port of --listen plus 100.")
   private @Nullable Integer raftPort;
 
   @Option(
       names = "--peers",
       split = ",",
       paramLabel = "HOST:PORT",
-      description = "All nodes, this one included, the same list everywhere.")
+      description =
+          "The addresses of all nodes, including this one. Use the same list on every node.")
   private List<String> peers = List.of();
 
-  @Option(names = "--data", paramLabel = "DIR", description = "The node's own data folder.")
+  @Option(names = "--data", paramLabel = "DIR", description = "This node's data directory.")
   private @Nullable Path data;
 
-  @Option(names = "--bootstrap", description = "Form a new cluster if the data folder is empty.")
+  @Option(names = "--bootstrap", description = "Form a new cluster if the data directory is empty.")
   private boolean bootstrap;
 
   @Option(
       names = "--insecure-network",
       description =
-          "Allow a private address beyond loopback, where whoever reaches it can do anything.")
+          "Allow a non-loopback address. Anyone who can reach it has full access to the "
+              + "cluster.")
   private boolean insecureNetwork;
 
   @Option(
       names = "--max-ttl",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "The longest time to live of a session, 60s; the same at all nodes.")
+      description =
+          "The longest session TTL that a client may request. Use the same value on every "
+              + "node. Default: 60s.")
   private @Nullable Duration maxTtl;
 
   @Option(
       names = "--http",
       paramLabel = "HOST:PORT",
       converter = AddressConverter.class,
-      description = "Serve /health, /ready and /metrics (Prometheus) there.")
+      description = "Serve /health, /ready and /metrics (Prometheus) at this address.")
   private @Nullable Address http;
 
-  @Option(names = "--verbose", description = "Log details, and what the Raft library says.")
+  @Option(names = "--verbose", description = "Log debug details and the Raft library's messages.")
   private boolean verbose;
 
   @Option(
@@ -137,7 +142,7 @@ public final class ServerCommand implements Runnable {
         () -> object);
   }
 
-  /** Returns when the node was told to stop, and has. */
+  /** Returns when the node has stopped on request. */
   private void serve(Node node, ServerStop stop) {
     Output output = options.output();
     try {
@@ -157,7 +162,7 @@ public final class ServerCommand implements Runnable {
     }
   }
 
-  /** What the options say, and the file where they say nothing. */
+  /** Merges the options with the file. Options take precedence. */
   private ServerSettings settings() {
     ServerSettings given =
         new ServerSettings(
@@ -175,7 +180,7 @@ public final class ServerCommand implements Runnable {
         : given.orElse(ServerFile.read(config, options.surroundings().environment()));
   }
 
-  /** A flag can only be given, not taken away. */
+  /** An absent flag does not override the file. */
   private static Optional<Boolean> given(boolean flag) {
     return flag ? Optional.of(true) : Optional.empty();
   }

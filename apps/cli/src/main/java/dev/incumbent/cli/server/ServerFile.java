@@ -100,7 +100,7 @@ final class ServerFile {
 
   /** What the value of a setting may be. */
   static String form(String key) {
-    return key.equals("peers") ? "a list of host:port" : "one value";
+    return key.equals("peers") ? "a list of host:port addresses" : "a single value";
   }
 
   /** A list, or all in one line with commas or spaces between. */
@@ -128,7 +128,7 @@ final class ServerFile {
         key,
         text -> {
           if (!text.matches("-?[0-9]{1,9}")) {
-            throw refused(key, text, "a whole number");
+            throw refused(key, text, "an integer");
           }
           return Integer.valueOf(text);
         });
@@ -170,6 +170,6 @@ final class ServerFile {
 
   private CommandFailedException refused(String key, String value, String allowed) {
     return CommandFailedException.badInput(
-        "'" + key + "' in file '" + file + "' is " + value + ": allowed " + allowed);
+        "'" + key + "' in file '" + file + "' is " + value + ": expected " + allowed);
   }
 }

@@ -9,7 +9,8 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A node's state and counters as Prometheus reads them; {@code docs/operations/monitoring.md} has the names.
+ * A node's state and counters in Prometheus format. {@code docs/reference/metrics.md} lists the
+ * names.
  */
 final class ServerMetrics {
   private static final double MILLIS_PER_SECOND = 1_000;
@@ -18,44 +19,46 @@ final class ServerMetrics {
   /** What the node counts, by the node's own name for it. */
   private enum Counted {
     GRANTS(
-        "grants", "grants_total", "Leaderships granted in the cluster, as this node applied them."),
+        "grants", "grants_total", "Leaderships granted in the cluster, as applied by this node."),
     STALE_WRITES(
         "writes.stale.refused",
         "",
-        "Writes to the cluster's own storage that came with an older token, refused while this node led."),
+        "Writes to the cluster's key-value store that were rejected for a stale token "
+            + "while this node was the Raft leader."),
     RENEWALS(
-        "renewals.acknowledged",
-        "renewals_total",
-        "Renewals of leases that this node acknowledged."),
+        "renewals.acknowledged", "renewals_total", "Lease renewals acknowledged by this node."),
     RENEWALS_REFUSED(
-        "renewals.refused", "renewals_refused_total", "Renewals of leases that this node refused."),
+        "renewals.refused", "renewals_refused_total", "Lease renewals rejected by this node."),
     SUSPICIONS_CLOSED(
         "suspicions.closed",
         "suspicions_closed_total",
-        "Leaderships ended early because their client's side had closed its connections."),
+        "Leaderships ended early because the client's connections were closed."),
     SUSPICIONS_SILENT(
         "suspicions.silent",
         "suspicions_silent_total",
-        "Leaderships ended early because their client had fallen silent."),
+        "Leaderships ended early because the client stopped sending heartbeats."),
     LATE(
         "wakeups.late",
         "late_wakeups_total",
-        "Times at which this node ran too late to suspect anybody."),
+        "Times this node woke up too late to run failure detection."),
     RESYNCS(
         "observers.resyncs",
         "observer_resyncs_total",
-        "Observers that were too slow and began anew."),
+        "Observers that fell behind and were resynchronized."),
     SNAPSHOTS_FAILED(
         "snapshots.failed", "snapshots_failed_total", "Snapshots that could not be written."),
     SESSIONS("sessions", "sessions", "Sessions in the cluster."),
-    STREAMS("streams", "streams", "Streams that the node serves."),
-    CLIENTS("streams.clients", "client_streams", "Connections of clients."),
-    PROPOSALS("queue.proposals", "waiting_proposals", "Changes that wait for the log."),
-    LOOP("queue.loop", "waiting_tasks", "Tasks that wait for the node to decide."),
+    STREAMS("streams", "streams", "Open streams on this node."),
+    CLIENTS("streams.clients", "client_streams", "Open client connections."),
+    PROPOSALS("queue.proposals", "waiting_proposals", "Changes waiting to be appended to the log."),
+    LOOP("queue.loop", "waiting_tasks", "Tasks waiting for the node's event loop."),
     TOKENS_LEFT("tokens.left", "tokens_left", "Fencing tokens that can still be granted."),
-    DISK_FREE("disk.free.bytes", "disk_free_bytes", "Room left on the disk of the data folder."),
+    DISK_FREE(
+        "disk.free.bytes", "disk_free_bytes", "Free space on the disk of the data directory."),
     DISK_FULL(
-        "disk.nearly.full", "disk_nearly_full", "1 while that is too little to go on for long.");
+        "disk.nearly.full",
+        "disk_nearly_full",
+        "1 if the disk of the data directory is nearly full.");
 
     private final String counter;
     private final String metric;
@@ -86,17 +89,20 @@ final class ServerMetrics {
    */
   static PrometheusText text(Optional<NodeView> view, boolean ready) {
     PrometheusText text = new PrometheusText();
-    text.gauge(NODE + "ready", "1 while it leads or follows, with a majority.", ready ? 1 : 0);
+    text.gauge(
+        NODE + "ready",
+        "1 if the node is a leader or follower and can reach a majority.",
+        ready ? 1 : 0);
     text.gauge(
         "process_start_time_seconds",
-        "When the process began, since 1970.",
+        "Start time of the process, in seconds since the Unix epoch.",
         ManagementFactory.getRuntimeMXBean().getStartTime() / MILLIS_PER_SECOND);
     Runtime memory = Runtime.getRuntime();
     text.gauge(
         NODE + "heap_used_bytes",
-        "Memory in use, what can be freed included.",
+        "Heap in use, including garbage.",
         memory.totalMemory() - memory.freeMemory());
-    text.gauge(NODE + "heap_max_bytes", "Memory that it may use.", memory.maxMemory());
+    text.gauge(NODE + "heap_max_bytes", "Maximum heap size.", memory.maxMemory());
     view.ifPresent(v -> addState(text, v));
     return text;
   }
@@ -104,7 +110,7 @@ final class ServerMetrics {
   private static void addState(PrometheusText text, NodeView view) {
     text.gauge(
         NODE + "info",
-        "Always 1; the labels say which node it is.",
+        "Always 1. The labels identify the node.",
         1,
         "address",
         view.address(),
@@ -112,26 +118,31 @@ final class ServerMetrics {
         view.node(),
         "cluster",
         view.cluster());
-    text.gauge(NODE + "quorum", "1 while it is in touch with a majority.", view.quorum() ? 1 : 0);
-    text.gauge(NODE + "leading", "1 while it is the Raft leader, and ready.", view.ready() ? 1 : 0);
-    text.gauge(NODE + "voters", "Nodes of the cluster.", view.voters().size());
-    text.gauge(NODE + "term", "Raft's term.", view.term());
-    text.gauge(NODE + "applied_index", "Last log entry that is applied.", view.lastApplied());
-    text.gauge(NODE + "committed_index", "Last log entry that is committed.", view.lastCommitted());
-    text.gauge(NODE + "snapshot_index", "Last log entry in a snapshot.", view.snapshotIndex());
+    text.gauge(NODE + "quorum", "1 if the node can reach a majority.", view.quorum() ? 1 : 0);
+    text.gauge(
+        NODE + "leading", "1 if the node is the Raft leader and is ready.", view.ready() ? 1 : 0);
+    text.gauge(NODE + "voters", "Voting nodes in the cluster.", view.voters().size());
+    text.gauge(NODE + "term", "The current Raft term.", view.term());
+    text.gauge(NODE + "applied_index", "Index of the last applied log entry.", view.lastApplied());
+    text.gauge(
+        NODE + "committed_index", "Index of the last committed log entry.", view.lastCommitted());
+    text.gauge(
+        NODE + "snapshot_index",
+        "Index of the last log entry in a snapshot.",
+        view.snapshotIndex());
     Map<String, Long> counters = view.counters();
     for (Counted counted : Counted.values()) {
       counted.add(text, counters);
     }
     text.gauge(
         NODE + "held_off_seconds",
-        "Time for which a restored cluster still grants nothing.",
+        "Time left until a restored cluster starts to grant leaderships.",
         counters.getOrDefault("grants.held.off.millis", 0L) / MILLIS_PER_SECOND);
     for (EndReason reason : EndReason.values()) {
       String word = reason.name().toLowerCase(Locale.ROOT);
       text.counter(
           NODE + "leadership_ends_total",
-          "Leaderships that ended in the cluster, by reason, as this node applied them.",
+          "Leaderships ended in the cluster, by reason, as applied by this node.",
           counters.getOrDefault("ends." + word.replace('_', '.'), 0L),
           "reason",
           word.replace('_', '-'));

@@ -13,16 +13,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * What a server says of its node over HTTP. Each page asks the node where it decides; one that
- * decides nothing within {@link #PATIENCE_MILLIS} is not healthy.
+ * A server's HTTP endpoints. Each request queries the node's event loop, and a node that does not
+ * respond within {@link #PATIENCE_MILLIS} is unhealthy.
  *
- * <pre>
- * /health   200 while the node decides, also without a quorum or a cluster: a restart would not help
- * /ready    200 while it leads or follows a leader, in touch with a majority
- * /metrics  for Prometheus
- * </pre>
+ * <p>{@code /health} returns 200 while the event loop responds, even without a quorum or a cluster,
+ * because a restart would not help. {@code /ready} returns 200 while the node is a leader or
+ * follower and can reach a majority. {@code /metrics} is for Prometheus.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ServerPages {
   private static final long PATIENCE_MILLIS = 2_000;
@@ -46,14 +44,16 @@ final class ServerPages {
   private HttpPage health() {
     boolean healthy = node.isEmpty() || ask().given();
     return HttpPage.verdict(
-        healthy, healthy ? "the node runs" : "the node has decided nothing for 2 s, or stops");
+        healthy,
+        healthy ? "the node is running" : "the node has not responded for 2 s, or is stopping");
   }
 
   private HttpPage ready() {
     Optional<NodeView> view = ask().view();
     return HttpPage.verdict(
         view.map(ServerPages::isReady).orElse(false),
-        view.map(ServerPages::words).orElse("the node has no cluster yet, or stops"));
+        view.map(ServerPages::words)
+            .orElse("the node has not joined a cluster yet, or is stopping"));
   }
 
   private static boolean isReady(NodeView view) {
@@ -63,10 +63,10 @@ final class ServerPages {
 
   private static String words(NodeView view) {
     if (!view.quorum()) {
-      return "the node is not in touch with a majority";
+      return "the node cannot reach a majority";
     }
     if (view.ready()) {
-      return "the node leads";
+      return "the node is the leader";
     }
     return view.leader().isEmpty() ? "there is no leader" : "the leader is " + view.leader();
   }

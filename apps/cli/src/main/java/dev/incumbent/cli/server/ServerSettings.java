@@ -10,10 +10,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * How a node was asked for, on the command line, in a file, or both; {@link NodeConfig} validates
- * it.
+ * A node's settings from the command line, a file, or both. {@link NodeConfig} validates them.
  *
- * @param peers empty means what the data folder says, or this node alone
+ * @param peers if empty, the peers recorded in the data directory, or this node alone
  */
 record ServerSettings(
     Optional<String> listen,
@@ -24,7 +23,7 @@ record ServerSettings(
     Optional<Boolean> insecureNetwork,
     Tuning tuning,
     Service service) {
-  /** What has a default and is the same at all nodes. */
+  /** Settings that have defaults and are the same on all nodes. */
   record Tuning(
       Optional<Duration> maxTtl,
       Optional<Integer> history,
@@ -40,10 +39,10 @@ record ServerSettings(
   }
 
   /**
-   * What the process does beside the node.
+   * Settings of the process around the node.
    *
-   * @param http where probes and Prometheus are answered
-   * @param verbose log details, and what the Raft library says
+   * @param http the address for probes and Prometheus
+   * @param verbose whether to log debug details and the Raft library's messages
    */
   record Service(Optional<Address> http, Optional<Boolean> verbose) {
     private Service orElse(Service other) {
@@ -62,7 +61,7 @@ record ServerSettings(
         .toList();
   }
 
-  /** These, and the others where these say nothing. */
+  /** Returns these settings, with {@code other} filling in the missing ones. */
   ServerSettings orElse(ServerSettings other) {
     return new ServerSettings(
         listen.or(other::listen),
@@ -100,6 +99,6 @@ record ServerSettings(
             CommandFailedException.badInput(
                 "--"
                     + name
-                    + " is missing: give --listen and --data, or both in the file of --config"));
+                    + " is missing: pass --listen and --data, or set both in the --config file"));
   }
 }

@@ -7,10 +7,10 @@ import java.lang.System.Logger.Level;
 import java.util.Optional;
 
 /**
- * Stops a node in good order when the process is told to end, so that it ends with 0: by SIGTERM or
- * Ctrl-C. SIGHUP, which comes when a terminal is closed, ends nothing.
+ * Stops a node gracefully on SIGTERM or Ctrl-C, so that the process exits with 0. SIGHUP, which is
+ * sent when a terminal closes, is ignored.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class ServerStop {
   private static final System.Logger LOG = System.getLogger("dev.incumbent.server");
@@ -20,23 +20,26 @@ final class ServerStop {
 
   private ServerStop() {}
 
-  /** Begins to listen to signals, if this JVM hands them over. */
+  /** Installs the signal handlers, if this JVM supports them. */
   static ServerStop onSignal() {
     ServerStop stop = new ServerStop();
     try {
       Signals.handOver(stop::heard);
     } catch (IllegalStateException e) {
-      LOG.log(Level.INFO, "signals end this process as they end any JVM: {0}", e.getMessage());
+      LOG.log(
+          Level.INFO,
+          "cannot install signal handlers, so default JVM signal handling applies: {0}",
+          e.getMessage());
     }
     return stop;
   }
 
   private void heard(ForwardedSignal signal) {
     if (signal == ForwardedSignal.HUP) {
-      LOG.log(Level.INFO, "SIGHUP changes nothing: settings are read at the start only");
+      LOG.log(Level.INFO, "ignoring SIGHUP: settings are read only at startup");
       return;
     }
-    LOG.log(Level.INFO, "SIG{0}: this node stops", signal);
+    LOG.log(Level.INFO, "received SIG{0}: stopping this node", signal);
     ask().ifPresent(ServerStop::close);
   }
 
@@ -45,7 +48,7 @@ final class ServerStop {
     return node;
   }
 
-  /** The node to stop; at once if that was asked for while it started. */
+  /** Sets the node to stop, and stops it immediately if a signal arrived while it was starting. */
   void stops(Node started) {
     if (note(started)) {
       started.close();
@@ -61,7 +64,7 @@ final class ServerStop {
     return asked;
   }
 
-  /** Not on the thread that hears signals: it takes seconds. */
+  /** Closing takes seconds, so it must not run on the signal thread. */
   private static void close(Node running) {
     new Thread(running::close, "incumbent-server-stop").start();
   }

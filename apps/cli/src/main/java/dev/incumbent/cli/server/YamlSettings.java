@@ -56,12 +56,12 @@ final class YamlSettings {
       return "%s at line %d, column %d"
           .formatted(marked.getProblem(), mark.getLine() + 1, mark.getColumn() + 1);
     }
-    return "it has binary data or control characters";
+    return "it contains binary data or control characters";
   }
 
   private static CommandFailedException notYaml(Path file, String problem) {
     return CommandFailedException.badInput(
-        "file '%s' is not YAML (%s): allowed a line 'name: value' for each setting"
+        "file '%s' is not valid YAML (%s): expected one 'name: value' line per setting"
             .formatted(file, problem));
   }
 
@@ -72,7 +72,7 @@ final class YamlSettings {
     }
     if (!is(first, Event.ID.MappingStart)) {
       throw CommandFailedException.badInput(
-          "file '" + file + "' has no settings: allowed a map of " + keys);
+          "file '" + file + "' has no settings: expected a map with keys from " + keys);
     }
     Map<String, Object> values = new TreeMap<>();
     for (Event name = events.next(); !is(name, Event.ID.MappingEnd); name = events.next()) {
@@ -89,7 +89,8 @@ final class YamlSettings {
     boolean text = event instanceof ScalarEvent scalar && !scalar.getValue().isEmpty();
     if (text || is(event, Event.ID.MappingStart) || is(event, Event.ID.SequenceStart)) {
       throw CommandFailedException.badInput(
-          "file '%s' has a second document at line %d: allowed one".formatted(file, line(event)));
+          "file '%s' has a second YAML document at line %d: expected only one"
+              .formatted(file, line(event)));
     }
   }
 
@@ -100,7 +101,7 @@ final class YamlSettings {
     }
     String shown = key.matches("[A-Za-z][A-Za-z_. -]{0,30}") ? "'" + key + "'" : "the setting";
     throw CommandFailedException.badInput(
-        "%s in file '%s' is unknown at line %d: allowed %s"
+        "%s in file '%s' is unknown at line %d: expected one of %s"
             .formatted(shown, file, line(event), keys));
   }
 
@@ -131,7 +132,7 @@ final class YamlSettings {
     }
     String text = scalar.getValue();
     if (text.isEmpty() && scalar.isPlain()) {
-      throw refused(key, "is empty", event, "a value; remove the line for the default");
+      throw refused(key, "is empty", event, "a value; remove the line to use the default");
     }
     if (text.length() > MAX_VALUE_CHARS) {
       throw refused(key, "is too long", event, "at most " + MAX_VALUE_CHARS + " characters");
@@ -142,7 +143,7 @@ final class YamlSettings {
 
   private CommandFailedException refused(String key, String problem, Event at, String allowed) {
     return CommandFailedException.badInput(
-        "'%s' in file '%s' %s at line %d: allowed %s"
+        "'%s' in file '%s' %s at line %d: expected %s"
             .formatted(key, file, problem, line(at), allowed));
   }
 

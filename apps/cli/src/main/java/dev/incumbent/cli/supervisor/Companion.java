@@ -14,12 +14,12 @@ import java.time.Duration;
 import java.util.function.LongSupplier;
 
 /**
- * A companion process that has said hello.
+ * The watchdog process, after its handshake.
  *
- * <p>It inherits this process's stdin, stdout and stderr, for the command, and talks to this
- * process through a Unix-domain socket in a private folder that exists only until it has connected.
+ * <p>It inherits this process's stdin, stdout and stderr for the command. It talks to this process
+ * through a Unix domain socket, in a directory that exists only until it has connected.
  *
- * @param process the companion
+ * @param process the watchdog
  * @param channel the connection to it
  * @param clock its clock
  */
@@ -58,7 +58,7 @@ record Companion(Process process, CompanionChannel channel, CompanionClock clock
       Files.delete(privateFolder());
     } catch (IOException e) {
       throw new SupervisorUnavailableException(
-          "it takes a folder for temporary files, and none can be made in "
+          "a temporary directory is required, and none can be created in "
               + System.getProperty("java.io.tmpdir"));
     }
   }
@@ -90,8 +90,8 @@ record Companion(Process process, CompanionChannel channel, CompanionClock clock
       if (socket == null) {
         throw new IOException(
             process.isAlive()
-                ? "the companion process did not connect within " + LAUNCH_BOUND.toMillis() + " ms"
-                : "the companion process ended at its start, with " + process.exitValue());
+                ? "the watchdog process did not connect within " + LAUNCH_BOUND.toMillis() + " ms"
+                : "the watchdog process exited at startup with " + process.exitValue());
       }
       return socket;
     }
@@ -118,9 +118,9 @@ record Companion(Process process, CompanionChannel channel, CompanionClock clock
         if (words.length == 3 && words[0].equals("hello") && words[1].equals("" + process.pid())) {
           return Long.parseLong(words[2]);
         }
-        throw new IOException("the companion process began with: " + line);
+        throw new IOException("the watchdog process sent an unexpected handshake: " + line);
       }
     }
-    throw new IOException("the companion process did not say hello");
+    throw new IOException("the watchdog process did not complete its handshake");
   }
 }

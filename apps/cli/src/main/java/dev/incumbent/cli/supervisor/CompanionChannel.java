@@ -64,7 +64,8 @@ final class CompanionChannel implements Closeable {
       input.delete(0, end + 1);
     }
     if (input.length() > LONGEST_LINE) {
-      throw new IOException("the companion's line is longer than " + LONGEST_LINE + " bytes");
+      throw new IOException(
+          "a line from the watchdog process is longer than " + LONGEST_LINE + " bytes");
     }
     return lines;
   }

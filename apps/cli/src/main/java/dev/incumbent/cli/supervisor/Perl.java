@@ -36,7 +36,7 @@ record Perl(Path binary, List<String> options) {
   static Perl find(String path, Path proc) throws SupervisorUnavailableException {
     if (!Files.isReadable(proc.resolve("self/stat"))) {
       throw new SupervisorUnavailableException(
-          "it takes Linux with /proc, and this is "
+          "Linux with /proc is required, and this is "
               + System.getProperty("os.name")
               + " without a readable /proc/self/stat");
     }
@@ -48,7 +48,7 @@ record Perl(Path binary, List<String> options) {
       }
     }
     throw new SupervisorUnavailableException(
-        "it takes perl (Debian's package perl-base is enough), and there is none in PATH");
+        "perl is not in PATH. Install it; Debian's perl-base package is enough");
   }
 
   void requireUsable() throws SupervisorUnavailableException {
@@ -60,7 +60,7 @@ record Perl(Path binary, List<String> options) {
     }
     if (!READY.matcher(answer).find()) {
       throw new SupervisorUnavailableException(
-          binary + " cannot run the companion process: " + answer.strip());
+          binary + " cannot run the watchdog process: " + answer.strip());
     }
   }
 

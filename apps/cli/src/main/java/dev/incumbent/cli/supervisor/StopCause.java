@@ -27,6 +27,6 @@ public enum StopCause {
         return cause;
       }
     }
-    throw new IllegalArgumentException("the companion named an unknown cause: " + word);
+    throw new IllegalArgumentException("the watchdog process reported an unknown cause: " + word);
   }
 }

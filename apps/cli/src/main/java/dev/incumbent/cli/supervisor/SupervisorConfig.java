@@ -31,7 +31,7 @@ public record SupervisorConfig(
     command = List.copyOf(command);
     environment = Collections.unmodifiableMap(new LinkedHashMap<>(environment));
     if (command.isEmpty()) {
-      throw new IllegalArgumentException("command is empty; it needs a program to run");
+      throw new IllegalArgumentException("the command is empty: expected a program to run");
     }
     command.forEach(argument -> requireNoNul("command", argument));
     environment.forEach(SupervisorConfig::requireVariable);
@@ -47,7 +47,9 @@ public record SupervisorConfig(
   private static void requireVariable(String name, String value) {
     if (name.isEmpty() || name.indexOf('=') >= 0) {
       throw new IllegalArgumentException(
-          "environment variable \"" + name + "\": a name is not empty and has no '='");
+          "environment variable \""
+              + name
+              + "\" is invalid: a name must not be empty or contain '='");
     }
     requireNoNul("environment variable", name);
     requireNoNul("environment variable " + name, value);
@@ -56,7 +58,7 @@ public record SupervisorConfig(
   private static void requireNoNul(String what, String text) {
     if (text.indexOf('\0') >= 0) {
       throw new IllegalArgumentException(
-          what + " has a NUL character, which no program can be given");
+          what + " contains a NUL character, which cannot be passed to a program");
     }
   }
 

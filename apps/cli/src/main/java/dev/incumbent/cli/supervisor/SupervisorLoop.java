@@ -66,7 +66,7 @@ final class SupervisorLoop implements Runnable {
   private Optional<ProcessGroup> group = Optional.empty();
   private Optional<StopCause> cause = Optional.empty();
   private Optional<NotExecuted> refusal = Optional.empty();
-  private String failure = "the companion process died";
+  private String failure = "the watchdog process died";
   private boolean killed;
   private boolean done;
 
@@ -111,7 +111,7 @@ final class SupervisorLoop implements Runnable {
     if (channel.isEnded()) {
       takeOver();
     } else if (isOverdue()) {
-      failure = "the companion process did not act at the deadline";
+      failure = "the watchdog process did not act at the deadline";
       takeOver();
     } else if (channel.isIdle()) {
       channel.send(orders.take());
@@ -143,8 +143,9 @@ final class SupervisorLoop implements Runnable {
       case "ended" -> end(commandEnd(words));
       case "stuck" ->
           end(new Stuck(words.subList(1, words.size()).stream().map(Long::valueOf).toList()));
-      case "broken" -> failure = "the companion process failed: " + line;
-      default -> throw new IllegalStateException("the companion process said: " + line);
+      case "broken" -> failure = "the watchdog process failed: " + line;
+      default ->
+          throw new IllegalStateException("the watchdog process sent an unexpected line: " + line);
     }
   }
 
@@ -171,7 +172,7 @@ final class SupervisorLoop implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } catch (IOException | RuntimeException e) {
-      failure += ", and its reports broke off: " + e;
+      failure += ", and its remaining reports could not be read: " + e;
     }
     if (!done) {
       boolean empty = group.map(known -> known.kill(perl)).orElse(true);

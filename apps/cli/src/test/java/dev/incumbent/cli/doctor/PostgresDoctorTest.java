@@ -97,7 +97,7 @@ final class PostgresDoctorTest {
         "ok +reachable.*\nFAIL +login .*default_transaction_read_only");
     CommandLineRun job = CommandLineRun.at(as("reader"), "run", "x", "--every", "1d", "--", "true");
     assertThat(job.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
-    assertThat(job.err()).contains("'x' is not run", "default_transaction_read_only");
+    assertThat(job.err()).contains("'x' was not run", "default_transaction_read_only");
   }
 
   @Test

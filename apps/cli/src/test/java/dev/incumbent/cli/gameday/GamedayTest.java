@@ -156,7 +156,7 @@ class GamedayTest {
     assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
     assertThat(state(old)).isNotEqualTo('T');
     run.onSilence().join();
-    assertThat(String.join("\n", lines)).contains("SLO leaderless of 300 ms is broken");
+    assertThat(String.join("\n", lines)).contains("the leaderless SLO of 300 ms was violated");
   }
 
   @Test
@@ -165,7 +165,7 @@ class GamedayTest {
     assertThat(handover.out()).contains("L-4  held", "S-5  held");
 
     CommandLineRun crash = played("leader-crash");
-    assertThat(crash.out()).contains("its process is gone");
+    assertThat(crash.out()).contains("its process has exited");
   }
 
   private CommandLineRun played(String scenario) throws Exception {
@@ -180,8 +180,8 @@ class GamedayTest {
 
   @Test
   void refusesWhatItCannotDoSafely() {
-    refused(gameday("partition", "nightly"), "partition needs root");
-    refused(gameday("coordinator-crash", "nightly"), "give --restart COMMAND", "needs 3 or more");
+    refused(gameday("partition", "nightly"), "partition requires root");
+    refused(gameday("coordinator-crash", "nightly"), "pass --restart COMMAND", "at least 3 nodes");
     refused(gameday("leader-crash", "nothing"), "election 'nothing' does not exist");
     refused(gameday("earthquake", "nightly"), "scenario 'earthquake'", "leader-crash");
   }

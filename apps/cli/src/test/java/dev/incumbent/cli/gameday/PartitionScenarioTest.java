@@ -67,11 +67,14 @@ class PartitionScenarioTest {
     JsonObject report = JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
     assertThat(run.exitCode()).as(report.toString()).isZero();
     assertThat(report.get("rules").toString())
-        .contains("said that it has no quorum", "the node that was cut off is back", "leads still");
+        .contains(
+            "reported that it has no quorum",
+            "the partitioned node returned",
+            "is still the leader");
     assertThat(report.toString())
-        .containsPattern("connected: node [0-9.:]+; [1-9][0-9]* packets were dropped");
-    assertThat(report.toString()).containsPattern("leads in Raft, term [0-9]+");
-    assertThat(Files.readString(page)).contains("<svg", "cut off: node", "leads in Raft");
+        .containsPattern("reconnected: node [0-9.:]+; [1-9][0-9]* packets were dropped");
+    assertThat(report.toString()).containsPattern("is the Raft leader in term [0-9]+");
+    assertThat(Files.readString(page)).contains("<svg", "partitioned: node", "is the Raft leader");
     assertThat(dev.filters()).doesNotContain("incumbent-");
   }
 
@@ -87,7 +90,7 @@ class PartitionScenarioTest {
     run.onSilence().join();
     JsonObject report = JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
     assertThat(run.exitCode()).as(report.toString()).isZero();
-    assertThat(report.toString()).contains("leads still", "is back");
+    assertThat(report.toString()).contains("is still the leader", "is back");
     assertThat(before.stream().filter(pid -> ProcessEntry.find(pid).isPresent()))
         .as("one of the nodes is another process now")
         .hasSize(2);
@@ -115,7 +118,8 @@ class PartitionScenarioTest {
     assertThat(run.exitCode()).isEqualTo(130);
     assertThat(dev.filters()).doesNotContain("incumbent-");
     run.onSilence().join();
-    assertThat(lines.get(lines.size() - 1)).contains("undone: connected again", "\"incomplete\"");
+    assertThat(lines.get(lines.size() - 1))
+        .contains("rolled back: partition healed", "\"incomplete\"");
   }
 
   @Test
@@ -128,7 +132,7 @@ class PartitionScenarioTest {
     assertThat(run.exitCode()).isEqualTo(1);
     assertThat(dev.filters()).doesNotContain("incumbent-");
     run.onSilence().join();
-    assertThat(String.join("\n", lines)).contains("SLO unavailable of 1 ms is broken");
+    assertThat(String.join("\n", lines)).contains("the unavailable SLO of 1 ms was violated");
   }
 
   private ChildProcess partition(List<String> lines, String... more) {

@@ -97,6 +97,6 @@ final class HttpPagesTest {
   void namesAnAddressThatIsInUse() {
     assertThatThrownBy(this::serve)
         .isInstanceOf(CommandFailedException.class)
-        .hasMessageContainingAll("'" + address + "'", "in use", "allowed");
+        .hasMessageContainingAll("'" + address + "'", "in use", "expected");
   }
 }

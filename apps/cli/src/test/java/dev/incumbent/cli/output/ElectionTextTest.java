@@ -46,9 +46,9 @@ final class ElectionTextTest {
   @Test
   void showsItWithTheEventsThatCarryIt() {
     assertThat(ElectionText.event(event(ElectionEvent.Kind.UPDATED)))
-        .isEqualTo("orders  anna is shown as 10.0.0.7:80");
+        .isEqualTo("orders  anna is now shown as 10.0.0.7:80");
     assertThat(ElectionText.event(event(ElectionEvent.Kind.JOINED)))
-        .isEqualTo("orders  anna waits as 10.0.0.7:80");
+        .isEqualTo("orders  anna joined the queue as 10.0.0.7:80");
     assertThat(Json.event(event(ElectionEvent.Kind.UPDATED)).get("metadata").getAsString())
         .isEqualTo("10.0.0.7:80");
     assertThat(Json.event(event(ElectionEvent.Kind.UPDATED)).get("event").getAsString())

@@ -64,14 +64,15 @@ class CompletedRunsTest {
     assertThat(runs(HOURLY).findSettled(Optional.empty())).isEmpty();
     assertThat(runs(HOURLY).findSettled(completed(3, 55))).isEmpty();
     assertThat(runs(HOURLY).findSettled(completed(3, 53)))
-        .hasValueSatisfying(it -> assertThat(it.why()).contains("token 3", "the next is due at"));
+        .hasValueSatisfying(
+            it -> assertThat(it.why()).contains("token 3", "the next run is due at"));
   }
 
   @Test
   void aRunOfAClockThatIsFarAheadIsAnErrorAndNoReasonToWait() {
     assertThatThrownBy(() -> runs(HOURLY).begin(completed(3, -61)))
         .isInstanceOf(CommandFailedException.class)
-        .hasMessageContaining("set the clock that is wrong");
+        .hasMessageContaining("Correct whichever clock is wrong");
     runs(HOURLY).begin(completed(3, -59));
   }
 

@@ -172,7 +172,7 @@ final class DatabaseRunTest {
             Statement statement = connection.createStatement()) {
           statement.execute("BEGIN IMMEDIATE");
           int stopped = count;
-          Await.until(() -> process.text().split("the command was ended", -1).length > stopped);
+          Await.until(() -> process.text().split("the command was killed", -1).length > stopped);
         }
       }
       assertThat(process.exitCode()).isEqualTo(ExitCode.LEADERSHIP_LOST);
@@ -218,7 +218,7 @@ final class DatabaseRunTest {
     String run = "run job --wait 5s --coordinator " + uri + " -- true";
     try (RunProcess caller = RunProcess.start(folder.resolve("b.log"), run.split(" "))) {
       assertThat(caller.exitCode()).as(caller.text()).isZero();
-      assertThat(caller.text()).contains("waiting beyond the limit", "with token 2");
+      assertThat(caller.text()).contains("waiting past the limit", "with token 2");
     }
   }
 
@@ -235,7 +235,7 @@ final class DatabaseRunTest {
   private CommandLineRun handOverToB() throws InterruptedException {
     for (int asked = 1; ; asked++) {
       CommandLineRun handed = command("handover", "job", "--to", "b", "--timeout", "60s");
-      if (asked == MOST_TURNS || !handed.err().contains("'b' was passed over")) {
+      if (asked == MOST_TURNS || !handed.err().contains("'b' was not elected")) {
         return handed;
       }
       awaitBQueued();
@@ -284,6 +284,6 @@ final class DatabaseRunTest {
     CommandLineRun run = CommandLineRun.of("schema", "jdbc:postgresql:");
     assertThat(run.exitCode()).isZero();
     assertThat(run.out()).contains("CREATE TABLE IF NOT EXISTS incumbent_election (");
-    assertThat(CommandLineRun.of("schema").err()).contains("nothing that has to be made first");
+    assertThat(CommandLineRun.of("schema").err()).contains("requires no schema");
   }
 }

@@ -56,7 +56,10 @@ class PeriodTest {
     assertThat(late.exitCode()).as(late.text()).isZero();
 
     assertThat(said(waits)).hasSize(1);
-    assertThat(said(late)).singleElement().asString().contains("with token 1", "the next is due");
+    assertThat(said(late))
+        .singleElement()
+        .asString()
+        .contains("with token 1", "the next run is due");
     assertThat(Files.readString(folder.resolve("runs"))).isEqualTo("first\n");
     assertThat(CommandLineRun.at(uri, "show", "backup").out()).contains("completed with token 1");
   }
@@ -113,7 +116,7 @@ class PeriodTest {
     line.addAll(List.of("--", "true"));
     CommandLineRun run = CommandLineRun.at(uri, line.toArray(String[]::new));
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("allowed");
+    assertThat(run.err()).containsAnyOf("allowed", "expected");
   }
 
   private RunProcess start(String host, String script, String... options) throws IOException {

@@ -68,11 +68,11 @@ class RunProcessTest {
     try (RunProcess run = job("a", second + UNTIL_TERM, "--grace", "2s", "--ttl", "10s")) {
       RunProcess.awaitIn(folder.resolve("runs"), "\n");
       node.close();
-      run.awaitSaid("the command exited with 7; stopped since no coordinator had renewed");
+      run.awaitSaid("the command exited with 7; stopped because its lease could not be renewed");
       node = node();
       assertThat(run.exitCode()).as(run.text()).isEqualTo(5);
       assertThat(Files.readAllLines(folder.resolve("runs"))).hasSize(2);
-      assertThat(show()).contains("  lost: stopped since no coordinator", "  resigned");
+      assertThat(show()).contains("  lost: stopped because its lease", "  resigned");
     }
   }
 
@@ -102,7 +102,7 @@ class RunProcessTest {
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     try (RunProcess run = new RunProcess(builder.redirectOutput(said.toFile()).start(), said)) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.FAILED);
-      assertThat(run.text()).contains("it takes a folder for temporary files");
+      assertThat(run.text()).contains("a temporary directory is required");
     }
   }
 
@@ -111,12 +111,12 @@ class RunProcessTest {
     try (RunProcess run = job("a", UNTIL_TERM, "--ttl", "60s")) {
       RunProcess.awaitIn(folder.resolve("runs"), "\n");
       node.close();
-      run.awaitSaid("no coordinator serves");
+      run.awaitSaid("no coordinator is available");
       node = node();
       run.signal("TERM");
       assertThat(run.exitCode()).as(run.text()).isEqualTo(7);
       assertThat(Files.readAllLines(folder.resolve("runs"))).hasSize(1);
-      assertThat(show()).contains("  closed: 'run' got SIGTERM");
+      assertThat(show()).contains("  closed: 'run' received SIGTERM");
     }
   }
 
@@ -135,7 +135,7 @@ class RunProcessTest {
       awaitRun(1);
       run.companion().destroyForcibly();
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.FAILED);
-      assertThat(run.text()).contains("the companion process failed").doesNotContain("\tat ");
+      assertThat(run.text()).contains("the watchdog process failed").doesNotContain("\tat ");
       long command = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
       // Who has ended, and was not yet asked for by its parent, has no program any more.
       assertThat(ProcessHandle.of(command).flatMap(it -> it.info().command())).isEmpty();
@@ -148,7 +148,7 @@ class RunProcessTest {
     node.close();
     try (RunProcess run = job("a", "echo ran > ran", "--wait", "1s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.UNREACHABLE);
-      assertThat(run.text()).contains("not granted within 1s").doesNotContain("\tat ");
+      assertThat(run.text()).contains("not elected within 1s").doesNotContain("\tat ");
       assertThat(folder.resolve("ran")).doesNotExist();
     }
   }
@@ -158,7 +158,7 @@ class RunProcessTest {
     node.close();
     try (RunProcess run = job("a", "echo ran > ran", "--timeout", "8s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.UNREACHABLE);
-      assertThat(run.text().lines().filter(line -> line.contains("no coordinator serves")))
+      assertThat(run.text().lines().filter(line -> line.contains("no coordinator is available")))
           .singleElement()
           .asString()
           .contains("127.0.0.1:" + ports.get(0), "refused");

@@ -180,7 +180,7 @@ class ScheduledRunTest {
     command("pause", "job");
 
     assertThat(exit(start("b", "-q --wait 0", "true"), ExitCode.NO))
-        .contains("'job' is not run", "paused");
+        .contains("'job' was not run", "paused");
   }
 
   @Test

@@ -39,7 +39,7 @@ final class ServerFileTest {
     assertThatThrownBy(() -> read(text, charset))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContainingAll(words)
-        .hasMessageContaining("allowed ")
+        .hasMessageFindingMatch("(allowed|expected):? ")
         .hasMessageNotContaining("\n");
   }
 
@@ -68,7 +68,7 @@ final class ServerFileTest {
   @Test
   void asksForTheUnitOfADuration() {
     refused("max-ttl: 5000", "'max-ttl'", "'5000' has no unit", "500ms");
-    refused("max-ttl: PT", "'PT' is refused");
+    refused("max-ttl: PT", "'PT' is invalid");
     refused("max-ttl: P400D", "8760h");
   }
 
@@ -114,7 +114,7 @@ final class ServerFileTest {
   void readsCommentsInAnyEncodingAndNamesTheEncodingOfTheRest() throws IOException {
     Charset latin = StandardCharsets.ISO_8859_1;
     assertThat(read("# für München\n" + LISTEN + "# ü", latin).listen()).isPresent();
-    refused(LISTEN + "data: /srv/für", latin, "not in UTF-8", "byte fc at line 2, column 13");
+    refused(LISTEN + "data: /srv/für", latin, "not valid UTF-8", "byte fc at line 2, column 13");
   }
 
   @Test
@@ -128,17 +128,17 @@ final class ServerFileTest {
   void saysThatAFileIsEmptyOrNoYaml() {
     refused("", "is empty");
     refused("\n # only this\n", "is empty");
-    refused("listen", "allowed a map of [listen, ");
-    refused(LISTEN + "data: 'x\n", "is not YAML", "line ");
-    refused(LISTEN + LISTEN, "is not YAML", "duplicate key");
+    refused("listen", "expected a map with keys from [listen, ");
+    refused(LISTEN + "data: 'x\n", "is not valid YAML", "line ");
+    refused(LISTEN + LISTEN, "is not valid YAML", "duplicate key");
   }
 
   @Test
   void refusesWhatASettingCannotBe() {
-    refused("listen: [a, b]", "'listen'", "allowed one value");
+    refused("listen: [a, b]", "'listen'", "expected a single value");
     refused("peers: {a: b}", "'peers'", "a list of host:port");
     refused("bootstrap: maybe", "'bootstrap'", "true or false");
-    refused("raft-port: 7701.5", "'raft-port'", "a whole number");
+    refused("raft-port: 7701.5", "'raft-port'", "an integer");
     refused("http: 9480", "'http'", "host:port");
     refused("port: 1", "'port'", "is unknown");
   }
@@ -184,7 +184,7 @@ final class ServerFileTest {
     refused("peers: [" + "x,".repeat(101) + "]", "at most 100 items");
     refused("history: " + "9".repeat(5_000), "at most 4096 characters");
     refused("#".repeat(300_000), "is too large");
-    refused(LISTEN + "---\n" + LISTEN, "second document");
+    refused(LISTEN + "---\n" + LISTEN, "second YAML document");
   }
 
   @ParameterizedTest

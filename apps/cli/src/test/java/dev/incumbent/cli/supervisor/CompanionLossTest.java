@@ -48,7 +48,7 @@ final class CompanionLossTest {
     Rig.signal("KILL", supervisor.companionPid());
     CommandEnd end = Rig.end(supervisor);
 
-    assertThat(end).isEqualTo(new Unsupervised("the companion process died", true));
+    assertThat(end).isEqualTo(new Unsupervised("the watchdog process died", true));
     assertThat(end.exitCode()).isEqualTo(125);
     assertThat(stamps.pids()).noneMatch(Rig::isAlive);
   }
@@ -70,7 +70,7 @@ final class CompanionLossTest {
     CommandEnd end = Rig.end(supervisor);
 
     assertThat(end)
-        .isEqualTo(new Unsupervised("the companion process did not act at the deadline", true));
+        .isEqualTo(new Unsupervised("the watchdog process did not act at the deadline", true));
     assertThat(stamps.pids()).noneMatch(Rig::isAlive);
     stamps.assertNothingAfter(deadlineNanos + margin.toNanos());
   }

@@ -21,7 +21,7 @@ final class PerlTest {
     assertThatThrownBy(() -> new Perl(fake, List.of()).requireUsable())
         .isInstanceOf(SupervisorUnavailableException.class)
         .hasMessage(
-            "cannot supervise a command here: %s cannot run the companion process:"
+            "cannot supervise a command on this host: %s cannot run the watchdog process:"
                 + " Can't locate POSIX.pm",
             fake);
   }
@@ -31,8 +31,8 @@ final class PerlTest {
     assertThatThrownBy(() -> Perl.find(folder.toString(), Path.of("/proc")))
         .isInstanceOf(SupervisorUnavailableException.class)
         .hasMessage(
-            "cannot supervise a command here: it takes perl (Debian's package perl-base is"
-                + " enough), and there is none in PATH");
+            "cannot supervise a command on this host: perl is not in PATH. Install it; Debian's"
+                + " perl-base package is enough");
   }
 
   @Test

@@ -35,7 +35,7 @@ final class SupervisorConfigTest {
     assertThatThrownBy(() -> config(List.of("a"), Map.of("A=B", "c"), OK, OK))
         .hasMessageContaining("\"A=B\"");
     assertThatThrownBy(() -> config(List.of("a"), Map.of("", "c"), OK, OK))
-        .hasMessageContaining("not empty");
+        .hasMessageContaining("must not be empty");
   }
 
   @Test
