@@ -39,14 +39,14 @@ java_homes() {
   done
 }
 
-# find_java is_java|is_jdk: sets java_home, or fails. INCUMBENT_JAVA, a java binary, overrules all.
+# find_java is_java|is_jdk: sets java_home, or fails. INCUMBENT_JAVA, a java binary, takes precedence.
 find_java() {
   if [ -n "${INCUMBENT_JAVA:-}" ]; then
     java_home=$(readlink -f "$INCUMBENT_JAVA") || java_home=
     java_home=${java_home%/bin/java}
     "$1" "$java_home" && return
     if is_java "$java_home"; then
-      say "INCUMBENT_JAVA=$INCUMBENT_JAVA has no javac beside it, and building requires one. Set it to the java of a JDK."
+      say "INCUMBENT_JAVA=$INCUMBENT_JAVA has no javac next to it, and building requires one. Set it to the java of a JDK."
     else
       say "INCUMBENT_JAVA=$INCUMBENT_JAVA is not Java 17 or later. Set it to the path of a bin/java, or unset it."
     fi
@@ -86,9 +86,9 @@ read_arguments() {
       # A 2 would be mistaken for the exit code of the user's command.
       run) failed=125 ;;
       server)
-        # On two processors the optimizing compiler takes them from the server for most of a minute of full
-        # load, and what a server usually has to do is short, seldom and waited for. New memory costs more
-        # there than to collect garbage in the old (docs/reference/benchmarks.md).
+        # On two CPUs, the optimizing compiler competes with the server for most of a minute under full load,
+        # while a server's usual work is short, rare and latency-sensitive. Growing the heap also costs more
+        # there than collecting a small young generation (docs/reference/benchmarks.md).
         vm=
         [ "$(nproc 2>/dev/null || getconf _NPROCESSORS_ONLN)" -gt 2 ] ||
           vm='-XX:TieredStopAtLevel=1 -XX:CompileThresholdScaling=0.1 -Xmn32m'

@@ -1,5 +1,5 @@
 # shellcheck shell=sh disable=SC2154 # root and failed are set by the script that sources this one
-# Sourced by ./verify after setup.sh: installs the servers and tools that a suite needs, or says how to.
+# Sourced by ./verify after setup.sh: installs the servers and tools that a suite needs, or prints how to.
 
 # from_debian PROGRAM PACKAGE…: installs the packages unless the program is there.
 from_debian() {

@@ -1,7 +1,7 @@
-# shellcheck shell=sh disable=SC2154 # root, program and failed are set by who sources this
-# Sourced by ./incumbent and ./verify: finds a JDK and Maven, and installs them where it may.
-# Needs: root (this checkout's folder) and program (the name in messages).
-# POSIX sh; everything said goes to stderr.
+# shellcheck shell=sh disable=SC2154 # root, program and failed are set by the script that sources this one
+# Sourced by ./incumbent and ./verify: finds a JDK and Maven, and installs them if permitted.
+# Requires: root (this checkout's directory) and program (the name in messages).
+# POSIX sh; all messages go to stderr.
 
 . "$root/bin/java.sh"
 
@@ -19,7 +19,7 @@ has_maven() {
   [ "${1:-0}" -gt 3 ] || { [ "${1:-0}" -eq 3 ] && [ "${2:-0}" -ge 8 ]; }
 }
 
-# as_root COMMAND…: succeeds only if this user may act as root without being asked.
+# as_root COMMAND…: succeeds only if this user can act as root without a password prompt.
 as_root() {
   if [ "$(id -u)" -eq 0 ]; then
     "$@"
@@ -32,7 +32,7 @@ may_install() {
   [ -z "${INCUMBENT_NO_INSTALL:-}" ] && command -v apt-get >/dev/null && as_root true 2>/dev/null
 }
 
-# apt_install LOG PACKAGE…: a package may name alternatives, a|b: the first that the lists know.
+# apt_install LOG PACKAGE…: a package may name alternatives, a|b, of which the first available one is used.
 apt_install() {
   log=$1
   shift
@@ -52,7 +52,7 @@ apt_install() {
     apt-get install -y -q --no-install-recommends $chosen >>"$log" 2>&1 </dev/null
 }
 
-# need_build_tools: sets java_home to a JDK and makes sure of Maven, or says in one line what to install.
+# need_build_tools: sets java_home to a JDK and checks for Maven, or prints what to install.
 need_build_tools() {
   missing=
   find_java is_jdk || missing='openjdk-17-jdk-headless|openjdk-21-jdk-headless|openjdk-25-jdk-headless'
@@ -68,7 +68,7 @@ need_build_tools() {
     fi
   fi
   if ! find_java is_jdk || ! has_maven; then
-    say "needs a JDK (17 or later, with javac) and Maven (3.8 or later); on Debian: apt-get install openjdk-17-jdk-headless maven"
+    say "a JDK (17 or later, with javac) and Maven (3.8 or later) are required. On Debian, run: apt-get install openjdk-17-jdk-headless maven"
     exit "$failed"
   fi
 }

@@ -29,7 +29,8 @@ public record BrokenTwin(String file) {
       throw CommandFailedException.badInput(
           "--break "
               + asked
-              + " is refused: this jar ships nothing that is broken; allowed in a checkout, by ./incumbent");
+              + " requires the faulty implementations, which this jar does not contain: run"
+              + " ./incumbent in a source checkout");
     }
   }
 

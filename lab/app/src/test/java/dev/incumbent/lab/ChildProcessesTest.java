@@ -18,7 +18,8 @@ class ChildProcessesTest {
     Path gone = folder.resolve("gone");
     try (ChildProcesses children = new ChildProcesses(gone)) {
       assertThatThrownBy(() -> children.start(List.of("true"), "program", line -> {}))
-          .hasMessage("cannot start true: its folder " + gone + " was deleted while it was in use");
+          .hasMessage(
+              "cannot start true: its directory " + gone + " was deleted while it was in use");
     }
     try (ChildProcesses children = new ChildProcesses(folder)) {
       assertThatThrownBy(() -> children.start(List.of("/none/program"), "program", line -> {}))

@@ -24,6 +24,6 @@ class LaboratoryCommandsTest {
     CommandLineRun run = CommandLineRun.of("demo", "--break", "fence");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("ships nothing that is broken");
+    assertThat(run.err()).contains("requires the faulty implementations");
   }
 }

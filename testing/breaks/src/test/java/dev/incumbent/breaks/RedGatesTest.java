@@ -65,7 +65,7 @@ class RedGatesTest {
     Ended run = faults(JARS, "--break", "fence");
 
     assertThat(run.code()).isEqualTo(BAD_INPUT);
-    assertThat(run.err()).contains("ships nothing that is broken");
+    assertThat(run.err()).contains("requires the faulty implementations");
   }
 
   private void requireLab() throws Exception {

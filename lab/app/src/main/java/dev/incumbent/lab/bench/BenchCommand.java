@@ -12,33 +12,37 @@ import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code bench}: measures, and judges what it measured on. */
+/** {@code bench}: runs a benchmark, and checks the guarantees during the run. */
 @Command(
     name = "bench",
     description = {
-      "Starts three servers and three candidates, each a process, measures them, and judges what they did.",
-      "Peers are measured by the same driver, in turn with ours, on servers of their own.",
-      "crash --coordinator jdbc:postgresql:… measures fast failover in that database, in temporary schemas.",
-      "Exits with 1 if a guarantee was broken while it measured. Leave the machine alone meanwhile."
+      "Runs a benchmark on three servers and three candidates, and checks the history.",
+      "Each is a separate process. Other systems are measured by the same driver on "
+          + "their own servers, alternating with Incumbent.",
+      "'bench crash --coordinator jdbc:postgresql:...' measures fast failover in that "
+          + "database, using temporary schemas.",
+      "Exits with 1 if a guarantee is violated. Run it on an otherwise idle machine."
     })
 public final class BenchCommand implements Callable<Integer> {
   @Parameters(
       paramLabel = "NAME",
-      description = "What to measure: ${COMPLETION-CANDIDATES}.",
+      description = "The benchmark: ${COMPLETION-CANDIDATES}.",
       completionCandidates = BenchmarkNames.class)
   private String name = "";
 
   @Option(
       names = "--runs",
       paramLabel = "N",
-      description = "How many measurements; each benchmark has a usual number.")
+      description = "The number of measurements. Default: depends on the benchmark.")
   private @Nullable Integer runs;
 
   @Option(
       names = "--against",
       split = ",",
       paramLabel = "PEER",
-      description = "Measure these in turn with ours: etcd, zookeeper (checkout only).")
+      description =
+          "Also measure these systems for comparison: etcd, zookeeper. Requires a source "
+              + "checkout.")
   private List<String> against = List.of();
 
   private final GlobalOptions options;

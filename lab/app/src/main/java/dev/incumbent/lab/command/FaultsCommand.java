@@ -33,8 +33,8 @@ import picocli.CommandLine.Option;
     name = "faults",
     description = {
       "Injects real faults into a cluster and its candidates, and checks the history.",
-      "Each process has its own network namespace, and the seed chooses the faults.",
-      "Requires root on Linux. Exits with 1 at a violation."
+      "Each process runs in its own network namespace, and the seed selects the faults.",
+      "Requires root on Linux. Exits with 1 if a guarantee is violated."
     })
 public final class FaultsCommand implements Callable<Integer> {
   private static final Duration TTL = Duration.ofSeconds(2);
@@ -42,50 +42,58 @@ public final class FaultsCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Draws the faults' order, victims and lengths, ${DEFAULT-VALUE}.")
+      description =
+          "The random seed for the order, targets and durations of the faults. Default: "
+              + "${DEFAULT-VALUE}.")
   private long seed = 1;
 
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Go on for so long, and mix faults; else each kind once.")
+      description = "Inject a mix of faults for M minutes. Default: inject each kind once.")
   private long minutes;
 
   @Option(
       names = "--kinds",
       split = ",",
       paramLabel = "KIND",
-      description = "Only these kinds of faults; `--kinds list` lists them.")
+      description = "Inject only these kinds of faults. Use '--kinds list' to list them.")
   private List<String> kinds = List.of();
 
-  @Option(names = "--nodes", paramLabel = "3|5", description = "How many nodes, ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--nodes",
+      paramLabel = "3|5",
+      description = "The number of nodes. Default: ${DEFAULT-VALUE}.")
   private int nodes = 3;
 
   @Option(
       names = "--history",
       paramLabel = "FILE",
-      description = "Keep the recorded history, one JSON object a line.")
+      description = "Save the recorded history to this file, as one JSON object per line.")
   private @Nullable Path history;
 
   @Option(
       names = "--break",
       paramLabel = "fence|token|stale-read|recheck|elected-early|idle-majority",
       description =
-          "Replace one class by a broken one, let happen what brings it to light, and see the"
-              + " checker convict it (checkout only).")
+          "Replace one class with a faulty implementation and inject the faults that "
+              + "expose it, to see the checker detect it. Requires a source checkout.")
   private @Nullable SeededBugOption broken;
 
   @Option(
       names = "--check",
       description = {
-        "Only say whether this machine can make a lab: exits with 0 or 2.",
-        "Names each kind that would be skipped, and why."
+        "Only check whether this machine can inject faults. Exits with 0 if it can, "
+            + "otherwise with 2.",
+        "Lists each kind of fault that would be skipped, with the reason."
       })
   private boolean check;
 
   @Option(
       names = "--clean",
-      description = "Only remove what earlier runs left that were killed with their companions.")
+      description =
+          "Only remove the leftovers of earlier runs that were killed together with their "
+              + "watchdogs.")
   private boolean clean;
 
   private final GlobalOptions options;
@@ -131,12 +139,15 @@ public final class FaultsCommand implements Callable<Integer> {
   private FaultsConfig config(Optional<SeededBugOption> gate) {
     require("--minutes", minutes, 0, 100_000);
     if (nodes != 3 && nodes != 5) {
-      throw CommandFailedException.badInput("--nodes '" + nodes + "' is refused: allowed 3 or 5");
+      throw CommandFailedException.badInput("--nodes '" + nodes + "' is invalid: allowed 3 or 5");
     }
     for (String kind : kinds) {
       if (!FaultKinds.names().contains(kind)) {
         throw CommandFailedException.badInput(
-            "--kinds '" + kind + "' is refused: allowed " + String.join(", ", FaultKinds.names()));
+            "--kinds '"
+                + kind
+                + "' is unknown: expected one of "
+                + String.join(", ", FaultKinds.names()));
       }
     }
     List<String> unasked = gate.map(SeededBugOption::kinds).orElseGet(FaultKinds::names);
@@ -175,7 +186,7 @@ public final class FaultsCommand implements Callable<Integer> {
     try {
       return run.run(file);
     } catch (IllegalStateException | UncheckedIOException e) {
-      options.output().warn("the run was not judged; history: " + file);
+      options.output().warn("the run was not checked; its history is in " + file);
       throw e;
     }
   }
@@ -187,7 +198,7 @@ public final class FaultsCommand implements Callable<Integer> {
       return file;
     } catch (IOException e) {
       throw CommandFailedException.badInput(
-          "--history '" + file + "' is refused: allowed a file that can be written");
+          "cannot write --history '" + file + "': expected a writable file");
     }
   }
 
@@ -195,7 +206,7 @@ public final class FaultsCommand implements Callable<Integer> {
     try {
       return Files.createTempFile("incumbent-faults-", ".jsonl");
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a temporary file", e);
+      throw new UncheckedIOException("cannot create a temporary file", e);
     }
   }
 
@@ -210,7 +221,7 @@ public final class FaultsCommand implements Callable<Integer> {
   private static void require(String option, long value, long least, long most) {
     if (value < least || value > most) {
       throw CommandFailedException.badInput(
-          option + " '" + value + "' is refused: allowed " + least + " to " + most);
+          option + " '" + value + "' is out of range: allowed " + least + " to " + most);
     }
   }
 }

@@ -14,8 +14,9 @@ import picocli.CommandLine.Option;
 @Command(
     name = "simulate",
     description = {
-      "Runs the protocol code in virtual time, with the faults that each seed chooses.",
-      "Checks the invariants after every event. Exits with 1 at a violation, or if a long soak missed a fault."
+      "Runs the protocol code in virtual time, with faults selected by each seed.",
+      "Checks the invariants after every event. Exits with 1 if one is violated, or if "
+          + "a long soak never triggered some kind of fault."
     })
 public final class SimulateCommand implements Callable<Integer> {
   private static final long MAX_SEEDS = 1_000_000_000;
@@ -24,16 +25,20 @@ public final class SimulateCommand implements Callable<Integer> {
   @Option(
       names = "--seeds",
       paramLabel = "N",
-      description = "How many seeds, ${DEFAULT-VALUE}; with --minutes the most.")
+      description =
+          "The number of seeds to run; with --minutes, the maximum. Default: ${DEFAULT-VALUE}.")
   private long seeds = 1_000;
 
-  @Option(names = "--from", paramLabel = "S", description = "The first seed, ${DEFAULT-VALUE}.")
+  @Option(
+      names = "--from",
+      paramLabel = "S",
+      description = "The first seed. Default: ${DEFAULT-VALUE}.")
   private long from = 1;
 
   @Option(
       names = "--minutes",
       paramLabel = "M",
-      description = "Stop after so many minutes; without --seeds there is no other end.")
+      description = "Stop after M minutes. Without --seeds, the number of seeds is unlimited.")
   private long minutes;
 
   private final GlobalOptions options;
@@ -66,7 +71,7 @@ public final class SimulateCommand implements Callable<Integer> {
   private static void require(String option, long value, long least, long most) {
     if (value < least || value > most) {
       throw CommandFailedException.badInput(
-          option + " '" + value + "' is refused: allowed " + least + " to " + most);
+          option + " '" + value + "' is out of range: allowed " + least + " to " + most);
     }
   }
 }

@@ -16,7 +16,7 @@ final class CoordinatorCrashPhase implements Phase {
 
   @Override
   public String summary() {
-    return "kill -9 of the Raft leader, " + TIMES + " times; it comes back and catches up";
+    return "kill -9 the Raft leader " + TIMES + " times; each time it restarts and catches up";
   }
 
   @Override
@@ -31,9 +31,9 @@ final class CoordinatorCrashPhase implements Phase {
       figure.addNanos(acknowledged - killed);
       scene.outages().add(killed, acknowledged);
       narrator.say(
-          "kill -9 of node "
+          "killed node "
               + (node + 1)
-              + ", which led in Raft: next write acknowledged after "
+              + ", the Raft leader: next write acknowledged after "
               + (acknowledged - killed) / 1_000_000
               + " ms");
       scene.startNodes(List.of(node));

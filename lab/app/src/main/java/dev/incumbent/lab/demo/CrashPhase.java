@@ -16,7 +16,7 @@ final class CrashPhase implements Phase {
 
   @Override
   public String summary() {
-    return "kill -9 of the leader, " + TIMES + " times";
+    return "kill -9 the leader " + TIMES + " times";
   }
 
   @Override
@@ -28,7 +28,7 @@ final class CrashPhase implements Phase {
       long killed = scene.killContender(old.contender());
       DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-1");
       figure.addNanos(next.electedNanos() - killed);
-      narrator.say("kill -9 of " + old + ": " + next.electedAfter(killed));
+      narrator.say("killed " + old + ": " + next.electedAfter(killed));
       CandidateProcess again = scene.startContender(old.contender());
       scene.awaitStanding(again);
     }

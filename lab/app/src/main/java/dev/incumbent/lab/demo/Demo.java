@@ -18,7 +18,7 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** Plays the phases and has what was recorded judged. */
+/** Runs the phases and checks the recorded history. */
 final class Demo {
   /** How often a phase is played that somebody else disturbs. */
   private static final int ATTEMPTS = 4;
@@ -64,20 +64,20 @@ final class Demo {
   }
 
   Result play(List<Phase> phases) throws InterruptedException, SQLException {
-    narrator.say("three coordinator nodes, three candidates, an H2 server: starting");
+    narrator.say("starting three coordinator nodes, three candidates and an H2 server");
     open();
     for (Phase phase : phases) {
       if (promisesBroken.isEmpty()) {
         narrator.say("— " + phase.name() + ": " + phase.summary());
         play(phase.name(), () -> phase.play(scene, narrator));
       } else {
-        played.add(new Played(phase.name(), Outcome.FAILED, "it was not played", new TreeMap<>()));
+        played.add(new Played(phase.name(), Outcome.FAILED, "it was not run", new TreeMap<>()));
       }
     }
     end();
     narrator.awaits("the verdict");
     List<HistoryEvent> events = scene.recorded();
-    narrator.say("judging " + events.size() + " recorded events");
+    narrator.say("checking " + events.size() + " recorded events");
     Verdict verdict = withPromisesBroken(Checker.judge(new History(events)));
     return new Result(played, verdict, scene.outages().leadershipsLost(events));
   }
@@ -93,8 +93,8 @@ final class Demo {
               : List.of();
       String why =
           ended.isEmpty()
-              ? "the demo cannot begin: " + e.getMessage()
-              : ended + " was ended by somebody else before the demo began: start it again";
+              ? "the demo cannot start: " + e.getMessage()
+              : ended + " was killed from outside before the demo started: run the demo again";
       throw new CommandFailedException(ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, why));
     }
   }
@@ -124,7 +124,7 @@ final class Demo {
       halfDone = true;
       Outcome outcome = e.rule().isPresent() ? Outcome.FAILED : Outcome.NOTHING;
       String why = String.valueOf(e.getMessage());
-      narrator.say((e.rule().isPresent() ? "FAILED: " : "this shows nothing: ") + why);
+      narrator.say((e.rule().isPresent() ? "FAILED: " : "inconclusive: ") + why);
       e.rule().ifPresent(rule -> promisesBroken.add(new Violation(rule, name + ": " + why)));
       played.add(new Played(name, outcome, why, new TreeMap<>()));
     }
@@ -145,10 +145,10 @@ final class Demo {
         }
         if (attempt == ATTEMPTS) {
           throw PhaseFailedException.showsNothing(
-              "it was disturbed " + ATTEMPTS + " times: " + e.getMessage());
+              "it was interrupted " + ATTEMPTS + " times: " + e.getMessage());
         }
         halfDone = true;
-        narrator.say(name + " was disturbed (" + e.getMessage() + ") and is played again");
+        narrator.say(name + " was interrupted (" + e.getMessage() + "); running it again");
       }
     }
   }
@@ -174,7 +174,7 @@ final class Demo {
     if (!read[0]) {
       throw new CommandFailedException(
           ExitCode.FAILED,
-          Failure.of(FailureCode.UNAVAILABLE, "the storages cannot be read: " + end.why()));
+          Failure.of(FailureCode.UNAVAILABLE, "the stores cannot be read: " + end.why()));
     }
     if (end.outcome() == Outcome.OK) {
       played.remove(end);

@@ -29,10 +29,10 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 
 /**
- * One candidate of the demo: while it leads it increments both counters, as fast as it can, and
- * never looks at its lease before a write: the storages decide (S-3).
+ * One candidate of the demo. While it leads, it increments both counters as fast as it can. It
+ * never checks its lease before a write, so only the fences protect the data (S-3).
  *
- * <p>Threads: {@link #lead} on the candidacy's; {@link #order} on any.
+ * <p>{@link #lead} runs on the candidacy's thread, and {@link #order} on any thread.
  */
 final class DemoCandidate implements LeaderTask {
   /** The key of the counter in the coordinator's own storage. */
@@ -251,7 +251,7 @@ final class DemoCandidate implements LeaderTask {
     var unused = write(storage, leadership, value, call, outcome, Optional.empty());
     String text =
         why instanceof IncumbentException refusal ? refusal.failure().message() : why.getMessage();
-    return new WriteAnswer(outcome, (surely ? "refused: " : "no answer: ") + text);
+    return new WriteAnswer(outcome, (surely ? "rejected: " : "no answer: ") + text);
   }
 
   private long write(

@@ -39,10 +39,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * The demo's processes: three coordinator nodes, three contenders, a database; and the demo's own
- * eyes on them.
+ * The demo's processes (three coordinator nodes, three candidates and a database), and the client
+ * that observes them.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class DemoCluster implements AutoCloseable {
   static final ElectionName ELECTION = new ElectionName("ledger");
@@ -113,7 +113,7 @@ final class DemoCluster implements AutoCloseable {
   void open() throws InterruptedException, SQLException, PhaseFailedException {
     startServers();
     var unused = awaitReadyNode("L-2");
-    String id = promises.await("a node to tell the cluster's id", "L-2", views::findClusterId);
+    String id = promises.await("a node to report the cluster id", "L-2", views::findClusterId);
     database.ledger().create(new TokenSpace(id, ELECTION));
     coordinator.elections().observe(List.of(ELECTION), CoordinatorEventRecorder.to(history));
     for (int i = 0; i < cluster.size(); i++) {
@@ -162,7 +162,7 @@ final class DemoCluster implements AutoCloseable {
   CandidateProcess startContender(int contender) {
     CandidateProcess before = contestants.get(contender);
     if (before != null && before.child().isAlive()) {
-      throw new IllegalStateException(before.process() + " still runs");
+      throw new IllegalStateException(before.process() + " is still running");
     }
     String process = "c" + contender + "." + nextIncarnation(contender);
     Path file = folder.resolve("history-" + process + ".jsonl");
@@ -206,7 +206,7 @@ final class DemoCluster implements AutoCloseable {
   CandidateProcess contestant(int contender) {
     CandidateProcess found = contestants.get(contender);
     if (found == null) {
-      throw new IllegalArgumentException("contender " + contender + " was never started");
+      throw new IllegalArgumentException("candidate " + contender + " was never started");
     }
     return found;
   }
@@ -283,7 +283,7 @@ final class DemoCluster implements AutoCloseable {
     String name = contestant.process().substring(0, contestant.process().indexOf('.'));
     boolean unused =
         promises.await(
-            contestant.process() + " to campaign, alone of its name",
+            contestant.process() + " to be the only candidate with its name",
             "L-2",
             () -> Optional.of(stands(name, contestant)).filter(stands -> stands));
   }
@@ -349,17 +349,17 @@ final class DemoCluster implements AutoCloseable {
   private long kill(String process, ChildProcess child) throws InterruptedException {
     long before = child.crash();
     if (!child.awaitEnd(STARTING)) {
-      throw new IllegalStateException(process + " has not ended after SIGKILL");
+      throw new IllegalStateException(process + " survived SIGKILL");
     }
     record(new HistoryEvent.Killed(process, System.nanoTime()));
-    String evidence = "process " + child.pid() + " ended with code " + child.exitCode();
+    String evidence = "process " + child.pid() + " exited with code " + child.exitCode();
     record(new HistoryEvent.Fault("kill", process, evidence));
     return before;
   }
 
   /** Waits until a node leads in Raft and serves; which. */
   int awaitReadyNode(String rule) throws InterruptedException, PhaseFailedException {
-    return promises.await("a node that leads and serves", rule, views::findReadyLeader);
+    return promises.await("a ready Raft leader", rule, views::findReadyLeader);
   }
 
   /** Starts the database and all nodes, at the same time, and waits until each serves. */
@@ -382,10 +382,12 @@ final class DemoCluster implements AutoCloseable {
       String node = "node " + (down.get(i) + 1);
       boolean unused =
           promises.await(
-              node + " to serve", "L-2", () -> Optional.of(serves.isDone()).filter(done -> done));
+              node + " to become ready",
+              "L-2",
+              () -> Optional.of(serves.isDone()).filter(done -> done));
       if (serves.isCompletedExceptionally()) {
         String words = children.lastWords("node-" + (down.get(i) + 1));
-        throw new PhaseFailedException("L-2", node + " ended before it served: " + words);
+        throw new PhaseFailedException("L-2", node + " exited before it was ready: " + words);
       }
     }
   }
@@ -461,7 +463,7 @@ final class DemoCluster implements AutoCloseable {
       for (CandidateProcess contestant : living) {
         boolean unused =
             promises.await(
-                contestant.process() + " to end, as it was told",
+                contestant.process() + " to exit as requested",
                 "C-1",
                 () -> Optional.of(!contestant.child().isAlive()).filter(ended -> ended));
       }

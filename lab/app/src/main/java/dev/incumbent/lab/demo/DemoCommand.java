@@ -17,25 +17,27 @@ import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code demo}: elects, breaks things, and shows that nothing went wrong. */
+/** {@code demo}: elects leaders, injects faults, and checks that every guarantee held. */
 @Command(
     name = "demo",
     description = {
       "Kills and pauses the leaders and nodes of a local cluster, and checks the history.",
-      "Exits with 0 if no rule was broken, else with 1. Takes about a minute."
+      "Takes about a minute. Exits with 0 if no guarantee was violated, otherwise with 1."
     })
 public final class DemoCommand implements Callable<Integer> {
   @Option(
       names = "--seed",
       paramLabel = "N",
-      description = "Chooses whom the faults meet, ${DEFAULT-VALUE}.")
+      description =
+          "The random seed that selects the targets of the faults. Default: ${DEFAULT-VALUE}.")
   private long seed = 1;
 
   @Option(
       names = "--break",
       paramLabel = "fence|token|release",
       description =
-          "Replace one class by a broken one, and see the checker convict it (checkout only).")
+          "Replace one class with a faulty implementation, to see the checker detect "
+              + "it. Requires a source checkout.")
   private @Nullable BrokenClass broken;
 
   private final GlobalOptions options;
@@ -75,10 +77,11 @@ public final class DemoCommand implements Callable<Integer> {
           ExitCode.FAILED,
           Failure.of(
               FailureCode.UNAVAILABLE,
-              "the demo's folder "
+              "the demo's directory "
                   + folder
-                  + " was deleted while it ran: start it again, or name a folder that nobody cleans"
-                  + " by JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=FOLDER"));
+                  + " was deleted while it was running. Run the demo again, or choose a "
+                  + "location that is not cleaned automatically with "
+                  + "JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR"));
     }
   }
 

@@ -30,7 +30,7 @@ final class DemoText {
     String outcome =
         switch (played.outcome()) {
           case OK -> "ok";
-          case NOTHING -> "nothing";
+          case NOTHING -> "unclear";
           case FAILED -> "FAILED";
         };
     text.append(String.format("%-18s %-7s ", played.name(), outcome)).append(played.why());

@@ -9,9 +9,9 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 
 /**
- * The processes that ended though the demo had not asked for it: somebody plays along.
+ * Tracks processes that were killed from outside the demo.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 final class Disturbances {
   private final BlockingQueue<ChildProcess> ended = new LinkedBlockingQueue<>();

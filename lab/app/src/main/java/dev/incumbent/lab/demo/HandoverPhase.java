@@ -38,7 +38,7 @@ final class HandoverPhase implements Phase {
 
   @Override
   public String summary() {
-    return "planned hand-over to a named candidate, " + TIMES + " times";
+    return "planned handover to a named candidate, " + TIMES + " times";
   }
 
   @Override
@@ -60,10 +60,12 @@ final class HandoverPhase implements Phase {
           done++;
           continue;
         }
-        narrator.say(old + " finds c" + to + " gone and hands over to " + next);
+        narrator.say("c" + to + " is unavailable, so " + old + " hands over to " + next);
       }
       if (++missed > MAY_MISS) {
-        throw scene.promises().missed("L-4", "c" + to + " was named, and does not lead", begun);
+        throw scene
+            .promises()
+            .missed("L-4", "c" + to + " was named as the successor but was not elected", begun);
       }
     }
     return new TreeMap<>(
@@ -102,7 +104,7 @@ final class HandoverPhase implements Phase {
     return scene
         .awaitLine(
             leader.contestant(),
-            "say '" + word + "'",
+            "report '" + word + "'",
             "S-5",
             CandidateProcess.word(word, leader.token()))
         .nanos();

@@ -4,10 +4,10 @@ import java.io.PrintStream;
 import java.util.Locale;
 
 /**
- * Tells what happens as it happens, a line at a time, with the seconds since the demo began; and
- * what is waited for, when nothing has happened for some seconds.
+ * Prints each event with the seconds since the demo started. After a few seconds without an event,
+ * it prints what it is waiting for.
  *
- * <p>Threads: safe; a thread of its own tells of what takes long.
+ * <p>Thread-safe. The reminders come from a dedicated thread.
  */
 final class Narrator implements AutoCloseable {
   /** Nobody is left without a line for five seconds. */
@@ -47,7 +47,7 @@ final class Narrator implements AutoCloseable {
           wait(left / 1_000_000 + 1);
         } else {
           long seconds = (System.nanoTime() - awaitedNanos) / 1_000_000_000;
-          say("… waits for " + awaited + (seconds > 0 ? ", for " + seconds + " s" : ""));
+          say("… waiting for " + awaited + (seconds > 0 ? " (" + seconds + " s)" : ""));
         }
       }
     } catch (InterruptedException e) {

@@ -37,7 +37,8 @@ final class NoQuorumPhase implements Phase {
 
   @Override
   public String summary() {
-    return "two nodes down: changes refused, reads marked stale, the leader stops; nodes back: elected anew";
+    return "with two nodes down, writes fail, reads are marked stale and the leader stops; "
+        + "with the nodes back, a leader is elected";
   }
 
   @Override
@@ -48,18 +49,18 @@ final class NoQuorumPhase implements Phase {
     int survivor = random.nextInt(scene.cluster().size());
     List<Integer> down = killAllBut(survivor, scene);
     long from = System.nanoTime();
-    narrator.say("two nodes killed, node " + (survivor + 1) + " is alone");
+    narrator.say("killed two nodes; only node " + (survivor + 1) + " is left");
     onlyStaleReadsAreAnswered(scene, narrator);
     long stopNanos =
         scene
                 .awaitLine(
                     old.contestant(),
-                    "stop by its own deadline",
+                    "stop at its local deadline",
                     "S-7",
                     CandidateProcess.word("stop", old.token()))
                 .nanos()
             - from;
-    narrator.say(old + " stopped by its own deadline after " + stopNanos / 1_000_000 + " ms");
+    narrator.say(old + " stopped at its local deadline after " + stopNanos / 1_000_000 + " ms");
     long to = System.nanoTime();
     // A thread that has to wait for a processor tells so much later that it stops.
     long late = DemoCluster.waitedNanos(old.contestant(), before);
@@ -68,7 +69,7 @@ final class NoQuorumPhase implements Phase {
     scene.startNodes(down);
     long back = System.nanoTime();
     DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-2");
-    narrator.say("nodes back: c" + next.contender() + " leads with token " + next.token());
+    narrator.say("nodes restarted: c" + next.contender() + " leads with token " + next.token());
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("quorumLostToLeaderStopped", Figure.millis(stopNanos));
     figures.put("nodesReadyToElected", Figure.millis(Math.max(0, next.electedNanos() - back)));
@@ -93,14 +94,13 @@ final class NoQuorumPhase implements Phase {
         scene
             .promises()
             .await(
-                "a stale read to be answered",
+                "a stale read to succeed",
                 "S-10",
                 () ->
                     Optional.of(read(scene, narrator, Freshness.STALE))
                         .filter(answered -> answered));
     if (read(scene, narrator, Freshness.LINEARIZABLE)) {
-      throw new PhaseFailedException(
-          "S-10", "without a quorum a linearizable read must be refused, and was answered");
+      throw new PhaseFailedException("S-10", "a linearizable read succeeded without a quorum");
     }
   }
 
@@ -119,14 +119,14 @@ final class NoQuorumPhase implements Phase {
               System.nanoTime(),
               read.linearizable(),
               position));
-      narrator.say("a stale read is answered: " + age(read));
+      narrator.say("a stale read succeeds: " + age(read));
       return true;
     } catch (CompletionException e) {
       if (e.getCause() instanceof IncumbentException refusal) {
         narrator.say(
             "a "
                 + freshness.name().toLowerCase(Locale.ROOT)
-                + " read is refused: "
+                + " read is rejected: "
                 + refusal.failure().message());
         return false;
       }

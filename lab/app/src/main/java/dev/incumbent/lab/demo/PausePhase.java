@@ -23,7 +23,8 @@ final class PausePhase implements Phase {
 
   @Override
   public String summary() {
-    return "SIGSTOP of the leader between check and commit, beyond its lease; another leads; SIGCONT";
+    return "SIGSTOP the leader between its fence check and its commit, until its lease has "
+        + "expired and another candidate leads; then SIGCONT";
   }
 
   @Override
@@ -33,7 +34,7 @@ final class PausePhase implements Phase {
     CandidateProcess paused = old.contestant();
     long stopped = System.nanoTime();
     paused.child().signal("STOP");
-    narrator.say("SIGSTOP of " + old + ", a transaction open");
+    narrator.say("paused " + old + " in an open transaction");
     DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-1");
     narrator.say(next.electedAfter(stopped));
     awaitLeaseOver(stopped, narrator);
@@ -44,13 +45,16 @@ final class PausePhase implements Phase {
     long seen =
         scene
             .awaitLine(
-                paused, "see that it must stop", "S-7", CandidateProcess.word("stop", old.token()))
+                paused,
+                "notice that it must stop",
+                "S-7",
+                CandidateProcess.word("stop", old.token()))
             .nanos();
     if (seen < resumed) {
       throw PhaseFailedException.showsNothing(old + " had been told to stop before it was paused");
     }
     String gap =
-        "c%s saw nothing for %s ms".formatted(old.contender(), (resumed - stopped) / 1_000_000);
+        "c%s was paused for %s ms".formatted(old.contender(), (resumed - stopped) / 1_000_000);
     scene.record(new HistoryEvent.Fault("pause", paused.process(), gap));
     return new TreeMap<>(
         Map.of(
@@ -61,7 +65,7 @@ final class PausePhase implements Phase {
   /** Its silence was found long before: the pause goes on until nothing of its lease is left. */
   private static void awaitLeaseOver(long stoppedNanos, Narrator narrator)
       throws InterruptedException {
-    narrator.awaits("the end of the paused one's lease");
+    narrator.awaits("the paused leader's lease to expire");
     long over = stoppedNanos + LeaseTimings.defaults().ttl().toNanos();
     long left = over - System.nanoTime();
     if (left > 0) {
@@ -80,7 +84,7 @@ final class PausePhase implements Phase {
           scene
               .promises()
               .await(
-                  contestant.process() + " to be half-way through a write",
+                  contestant.process() + " to be in the middle of a write",
                   "L-1",
                   () ->
                       contestant.find(CandidateProcess.word("held", leader.token())).isPresent()
@@ -100,21 +104,21 @@ final class PausePhase implements Phase {
       CandidateProcess.Line late =
           scene.awaitLine(
               old.contestant(),
-              "try " + storage,
+              "attempt a write to " + storage,
               "S-3",
               CandidateProcess.word("late", old.token())
                   .and(line -> line.rest().get(1).equals(storage)));
       String answer = String.join(" ", late.rest().subList(2, late.rest().size()));
       narrator.say(
-          "SIGCONT: c"
+          "resumed c"
               + old.contender()
               + " writes to "
               + storage
               + " with token "
               + old.token()
-              + " under "
+              + " while token "
               + next.token()
-              + ": "
+              + " leads: "
               + answer);
     }
   }

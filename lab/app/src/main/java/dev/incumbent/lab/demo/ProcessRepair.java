@@ -39,9 +39,9 @@ final class ProcessRepair {
 
   private void record(ChildProcess child) {
     String process = scene.processOf(child);
-    narrator.say(process + " was ended by somebody else: what is down starts again");
+    narrator.say(process + " was killed from outside the demo: restarting what is down");
     scene.record(new HistoryEvent.Killed(process, System.nanoTime()));
-    String evidence = "process " + child.pid() + " ended with code " + child.exitCode();
+    String evidence = "process " + child.pid() + " exited with code " + child.exitCode();
     scene.record(new HistoryEvent.Fault("kill by somebody else", process, evidence));
   }
 

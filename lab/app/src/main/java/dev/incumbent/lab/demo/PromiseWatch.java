@@ -55,14 +55,14 @@ record PromiseWatch(
         return found.get();
       }
       if (disturbances.any(Duration.ZERO)) {
-        throw PhaseFailedException.showsNothing("a process was ended by somebody else");
+        throw PhaseFailedException.showsNothing("a process was killed from outside the demo");
       }
       long elapsed = System.nanoTime() - begun.nanos();
       if (elapsed > left.toNanos()) {
         PhaseFailedException missed =
             missed(
                 rule,
-                "waited in vain for " + what + " for " + elapsed / 1_000_000_000 + " s",
+                "timed out after " + elapsed / 1_000_000_000 + " s waiting for " + what,
                 begun);
         if (missed.rule().isPresent() || left.equals(most)) {
           throw missed;
@@ -80,7 +80,7 @@ record PromiseWatch(
     // Half the time and more, one of their threads stood in the queue for a processor.
     return 2 * waited > elapsed
         ? PhaseFailedException.showsNothing(
-            what + "; its processes waited " + waited / 1_000_000_000 + " s for a processor")
+            what + "; its processes waited " + waited / 1_000_000_000 + " s for a CPU")
         : new PhaseFailedException(rule, what);
   }
 }

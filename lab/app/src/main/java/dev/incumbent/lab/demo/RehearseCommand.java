@@ -38,7 +38,7 @@ public final class RehearseCommand implements Runnable {
     try (TemporaryFolder folder = new TemporaryFolder("incumbent-rehearsal-")) {
       rehearse(folder.path(), ports);
     } catch (SQLException e) {
-      throw new IllegalStateException("the database refused", e);
+      throw new IllegalStateException("the database operation failed", e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

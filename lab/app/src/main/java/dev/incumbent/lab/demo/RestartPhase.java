@@ -13,7 +13,7 @@ final class RestartPhase implements Phase {
 
   @Override
   public String summary() {
-    return "kill -9 of every node and candidate, the database stopped; all of it starts again";
+    return "kill -9 every node and candidate, stop the database, then restart everything";
   }
 
   @Override

@@ -77,7 +77,7 @@ class BenchCommandTest {
     CommandLineRun run = CommandLineRun.of("bench", "--help");
 
     assertThat(run.out().replaceAll("\\s+", " "))
-        .contains("What to measure: " + Benchmark.words() + ".");
+        .contains("The benchmark: " + Benchmark.words() + ".");
   }
 
   @Test

@@ -34,6 +34,6 @@ class SimulateCommandTest {
     CommandLineRun run = CommandLineRun.of("simulate", "--seeds", "0");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
-    assertThat(run.err()).contains("--seeds '0' is refused: allowed 1 to 1000000000");
+    assertThat(run.err()).contains("--seeds '0' is out of range: allowed 1 to 1000000000");
   }
 }

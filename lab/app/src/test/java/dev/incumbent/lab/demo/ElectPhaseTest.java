@@ -31,7 +31,7 @@ class ElectPhaseTest {
       assertThat(second.token()).isGreaterThan(first.token());
       assertThat(first.contestant().child().isAlive()).isFalse();
       assertThat(said.toString(StandardCharsets.UTF_8).lines())
-          .filteredOn(line -> !line.contains("… waits for "))
+          .filteredOn(line -> !line.contains("… waiting for "))
           .hasSize(2);
     }
   }

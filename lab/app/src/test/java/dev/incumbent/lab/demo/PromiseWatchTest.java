@@ -29,7 +29,7 @@ class PromiseWatchTest {
 
     assertThat(failed.rule()).hasValue("L-1");
     // One digit: it has not waited for as long as it does on a busy machine.
-    assertThat(failed).hasMessageMatching("waited in vain for a miracle for \\d s.*");
+    assertThat(failed).hasMessageMatching("timed out after \\d s waiting for a miracle.*");
   }
 
   @Test
@@ -40,7 +40,7 @@ class PromiseWatchTest {
         waitInVain(List.of("sh", "-c", "while :; do :; done"), more, MOST);
 
     assertThat(failed.rule()).isEmpty();
-    assertThat(failed).hasMessageMatching("waited in vain .*; its processes waited \\d+ s for .*");
+    assertThat(failed).hasMessageMatching("timed out after .*; its processes waited \\d+ s for .*");
   }
 
   @Test
@@ -52,7 +52,7 @@ class PromiseWatchTest {
         Thread.sleep(20);
       }
     }
-    assertThat(said.toString(StandardCharsets.UTF_8)).contains("… waits for a miracle");
+    assertThat(said.toString(StandardCharsets.UTF_8)).contains("… waiting for a miracle");
   }
 
   /** With so many processes of one program. */

@@ -61,7 +61,7 @@ final class MixedJobsTest {
     try {
       uri = server.url(server.port()).replaceFirst("user=\\w+", "user=stranger");
       assertThat(command(RunnableJar.JAR, 3, "run job --every 24h -- true"))
-          .contains("'job' is not run", "stranger");
+          .contains("'job' was not run", "stranger");
     } finally {
       server.stop();
     }

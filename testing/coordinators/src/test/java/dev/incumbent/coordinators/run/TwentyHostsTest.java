@@ -29,7 +29,9 @@ final class TwentyHostsTest {
   private static final long BETWEEN_STARTS_NANOS = TimeUnit.SECONDS.toNanos(10) / HOSTS;
   private static final long PATIENCE_SECONDS = 300;
   private static final List<String> OUTAGE =
-      List.of("incumbent: no coordinator serves: ", "incumbent: the coordinator answers again");
+      List.of(
+          "incumbent: no coordinator is available: ",
+          "incumbent: the coordinator is available again");
   private static final String JOB = "echo $INCUMBENT_CANDIDATE >>runs; sleep 15";
 
   private static String archived;

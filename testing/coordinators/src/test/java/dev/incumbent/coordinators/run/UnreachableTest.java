@@ -38,6 +38,6 @@ final class UnreachableTest {
         .allMatch(line -> line.startsWith("incumbent: "))
         .first()
         .asString()
-        .contains("no coordinator serves: ", "127.0.0.1:1");
+        .contains("no coordinator is available: ", "127.0.0.1:1");
   }
 }
