@@ -47,6 +47,7 @@
     <module>testing/model</module>
     <module>lab/simulation</module>
     <module>apps/hosts</module>
+    <module>apps/gameday</module>
     <module>lab/harness</module>
     <module>lab/faults</module>
     <module>apps/cli</module>
@@ -202,6 +203,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-hosts</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-gameday</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -93,6 +93,10 @@
       <artifactId>incumbent-hosts</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-gameday</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -54,6 +54,7 @@ final class ArrowRules {
     arrows.put(Module.KITS, EnumSet.of(Module.API));
     arrows.put(Module.SIMULATION, EnumSet.of(Module.API, Module.CORE));
     arrows.put(Module.HOSTS, EnumSet.noneOf(Module.class));
+    arrows.put(Module.GAMEDAY, EnumSet.of(Module.API, Module.HOSTS));
     arrows.put(Module.HARNESS, EnumSet.of(Module.API, Module.FENCES));
     arrows.put(
         Module.FAULTS,
@@ -61,7 +62,13 @@ final class ArrowRules {
     arrows.put(
         Module.CLI,
         EnumSet.of(
-            Module.API, Module.CORE, Module.CLIENT, Module.CLUSTER, Module.FENCES, Module.HOSTS));
+            Module.API,
+            Module.CORE,
+            Module.CLIENT,
+            Module.CLUSTER,
+            Module.FENCES,
+            Module.HOSTS,
+            Module.GAMEDAY));
     arrows.put(
         Module.LAB, EnumSet.complementOf(EnumSet.of(Module.EXAMPLES, Module.PEERS, Module.BREAKS)));
     arrows.put(Module.PEERS, EnumSet.of(Module.HARNESS));

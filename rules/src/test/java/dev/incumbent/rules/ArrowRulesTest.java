@@ -98,6 +98,7 @@ class ArrowRulesTest {
     "CLI, CliUsesBreaks",
     "BREAKS, BreaksUsesExamples",
     "HOSTS, HostsUseApi",
+    "GAMEDAY, GameDayUsesCli",
     "LAB, LabUsesExamples",
     "PEERS, PeersUseApi",
     "EXAMPLES, ExampleUsesCli",

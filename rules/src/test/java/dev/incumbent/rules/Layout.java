@@ -34,6 +34,7 @@ record Layout(String base) {
     HISTORY("history"),
     KITS("kit"),
     HOSTS("hosts"),
+    GAMEDAY("gameday"),
     CLI("cli"),
     SIMULATION("lab.simulation"),
     /** What the laboratory's processes have in common; the peers' too. */

@@ -28,6 +28,7 @@ final class SharedPoolRules {
           Module.MICROMETER,
           Module.SPRING,
           Module.FENCES,
+          Module.GAMEDAY,
           Module.CLI);
 
   /** On the common pool, or on the thread of the time-outs, whatever they are given. */

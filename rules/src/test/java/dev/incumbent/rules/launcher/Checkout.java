@@ -31,6 +31,7 @@ final class Checkout {
           "testing/history",
           "lab/simulation",
           "apps/hosts",
+          "apps/gameday",
           "lab/harness",
           "lab/faults",
           "lab/app",

@@ -78,7 +78,7 @@ class GamedayTest {
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
     assertThat(run.out())
         .contains("SIGSTOP to process " + leader().pid(), "dry run: nothing was done");
-    assertThat(state(leader())).isNotEqualTo('T');
+    assertThat(leader().isStopped()).isFalse();
     assertThat(holder().get("token").getAsLong()).isEqualTo(token);
   }
 
@@ -105,7 +105,7 @@ class GamedayTest {
     assertThat(report.getAsJsonArray("violations")).isEmpty();
     assertThat(report.toString())
         .contains("is stale: election 'nightly'", "the value is unchanged");
-    assertThat(state(old)).isNotEqualTo('T');
+    assertThat(old.isStopped()).isFalse();
     assertWholePage(Files.readString(page), "split-brain-attempt", "stale write");
   }
 
@@ -114,13 +114,13 @@ class GamedayTest {
     ChildProcess old = leader();
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess run = act(lines, "leader-pause", "--pause", "10m", "--json");
-    Await.until(() -> state(old) == 'T');
+    Await.until(old::isStopped);
 
     run.signal("INT");
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
     assertThat(run.exitCode()).isEqualTo(130);
-    assertThat(state(old)).isNotEqualTo('T');
+    assertThat(old.isStopped()).isFalse();
     run.onSilence().join();
     assertThat(lines.get(lines.size() - 1)).contains("\"aborted\":\"SIGINT\"", "\"incomplete\"");
   }
@@ -138,11 +138,11 @@ class GamedayTest {
             "--election",
             "nightly",
             "--yes");
-    Await.until(() -> state(old) == 'T');
+    Await.until(old::isStopped);
 
     run.signal("KILL");
 
-    Await.until(() -> state(old) != 'T');
+    Await.until(() -> !old.isStopped());
   }
 
   @Test
@@ -154,7 +154,7 @@ class GamedayTest {
 
     assertThat(run.awaitEnd(PATIENCE)).isTrue();
     assertThat(run.exitCode()).isEqualTo(ExitCode.NO);
-    assertThat(state(old)).isNotEqualTo('T');
+    assertThat(old.isStopped()).isFalse();
     run.onSilence().join();
     assertThat(String.join("\n", lines)).contains("the leaderless SLO of 300 ms was violated");
   }
@@ -233,10 +233,6 @@ class GamedayTest {
   private ChildProcess leader() {
     String name = holder().get("candidate").getAsString();
     return candidates.stream().filter(c -> c.name().equals(name)).findFirst().orElseThrow();
-  }
-
-  private static char state(ChildProcess child) {
-    return ProcessEntry.find(child.pid()).map(ProcessEntry::state).orElse('X');
   }
 
   private ChildProcess call(String name, String... arguments) {

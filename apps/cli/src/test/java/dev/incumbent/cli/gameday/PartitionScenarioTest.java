@@ -91,7 +91,7 @@ class PartitionScenarioTest {
     JsonObject report = JsonParser.parseString(lines.get(lines.size() - 1)).getAsJsonObject();
     assertThat(run.exitCode()).as(report.toString()).isZero();
     assertThat(report.toString()).contains("is still the leader", "is back");
-    assertThat(before.stream().filter(pid -> ProcessEntry.find(pid).isPresent()))
+    assertThat(before.stream().filter(pid -> ProcessHandle.of(pid).isPresent()))
         .as("one of the nodes is another process now")
         .hasSize(2);
   }

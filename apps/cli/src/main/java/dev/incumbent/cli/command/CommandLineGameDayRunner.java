@@ -1,0 +1,33 @@
+package dev.incumbent.cli.command;
+
+import dev.incumbent.cli.ProcessText;
+import dev.incumbent.cli.Version;
+import dev.incumbent.cli.run.Signals;
+import dev.incumbent.gameday.AbortCause;
+import dev.incumbent.gameday.GameDayRunner;
+import java.util.function.Consumer;
+
+/** Gives a game day this process's version, signals and locale. */
+final class CommandLineGameDayRunner implements GameDayRunner {
+  @Override
+  public String version() {
+    return new Version().getVersion()[0];
+  }
+
+  @Override
+  public void onSignal(Consumer<AbortCause> abort) {
+    Signals.handOver(
+        signal ->
+            abort.accept(
+                switch (signal) {
+                  case HUP -> AbortCause.SIGHUP;
+                  case INT -> AbortCause.SIGINT;
+                  case TERM -> AbortCause.SIGTERM;
+                }));
+  }
+
+  @Override
+  public ProcessBuilder forUserCommand(ProcessBuilder builder) {
+    return ProcessText.inCallerLocale(builder);
+  }
+}

@@ -1,0 +1,196 @@
+package dev.incumbent.gameday;
+
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.Observation;
+import java.security.SecureRandom;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.function.Consumer;
+
+/**
+ * Runs one scenario, observes it, rolls back its fault, and checks the rules.
+ *
+ * <p>It aborts on SIGINT, SIGTERM or SIGHUP, and as soon as an SLO is violated. Paused processes
+ * are resumed and partitions are healed before the report is written, or by a separate process if
+ * this one is killed.
+ *
+ * <p>{@link #play} blocks the calling thread, and may be called once per process.
+ */
+public final class GameDay {
+  private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+
+  private final GamedayConfig config;
+  private final Coordinator coordinator;
+  private final Plan plan;
+  private final Timeline timeline;
+  private final AbortSignal abort = new AbortSignal(Thread.currentThread());
+  private final String run = HexFormat.of().formatHex(random());
+
+  /** The preconditions and steps of a scenario. */
+  public record Plan(
+      InitialState survey, ScenarioRun play, List<Precondition> checks, List<String> steps) {
+    /** Whether a precondition failed, so that the scenario must not run. */
+    public boolean isRefused() {
+      return checks.stream().anyMatch(check -> !check.ok());
+    }
+  }
+
+  /** Prepares a game day that passes each event to {@code listener}, which must not block. */
+  public GameDay(
+      GamedayConfig config, Coordinator coordinator, Plan plan, Consumer<TimelineEvent> listener) {
+    this.config = config;
+    this.coordinator = coordinator;
+    this.plan = plan;
+    this.timeline = new Timeline(listener);
+  }
+
+  /**
+   * Checks the preconditions and lists the steps, without changing anything.
+   *
+   * @throws GameDayRefusedException if the election does not exist
+   */
+  public static Plan plan(GamedayConfig config, Coordinator coordinator) {
+    InitialState survey = InitialState.of(coordinator, config.election());
+    List<Precondition> checks =
+        new ArrayList<>(Preconditions.of(survey, config.runner().version()));
+    ScenarioRun play = ScenarioRun.of(config);
+    checks.addAll(play.checks(survey));
+    boolean ok = checks.stream().allMatch(Precondition::ok);
+    return new Plan(survey, play, checks, ok ? play.plan(survey) : List.of());
+  }
+
+  private static byte[] random() {
+    byte[] bytes = new byte[8];
+    new SecureRandom().nextBytes(bytes);
+    return bytes;
+  }
+
+  /** Runs the scenario, whose plan must not have been refused. */
+  public GameDayReport play() throws InterruptedException {
+    Instant startedAt = Instant.now();
+    LeaseSampler leases = new LeaseSampler(coordinator, config.election(), timeline);
+    Observation watching = coordinator.elections().observe(List.of(config.election()), timeline);
+    try (ProcessStopper stopper = new ProcessStopper();
+        NetworkCutter cutter = new NetworkCutter("incumbent-" + run)) {
+      Runnable undoAll =
+          () -> {
+            stopper.resumeAll();
+            var unused = cutter.heal();
+          };
+      Thread undo = new Thread(undoAll, "incumbent-gameday-undo");
+      Runtime.getRuntime().addShutdownHook(undo);
+      config.runner().onSignal(signal -> abort.abort(signal.name(), signal));
+      GameDayContext stage = new GameDayContext(config, plan.survey(), means(stopper, cutter));
+      List<Thread> helpers = List.of(thread(leases, "leases"), thread(slos(stage), "slos"));
+      act(stage);
+      helpers.forEach(Thread::interrupt);
+      return report(startedAt, stage, leases);
+    } finally {
+      watching.close();
+    }
+  }
+
+  private GameDayContext.Means means(ProcessStopper stopper, NetworkCutter cutter) {
+    return new GameDayContext.Means(
+        coordinator, timeline, stopper, cutter, "incumbent.gameday/" + run);
+  }
+
+  private static Thread thread(Runnable task, String name) {
+    Thread thread = new Thread(task, "incumbent-gameday-" + name);
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
+  }
+
+  private SloWatch slos(GameDayContext stage) {
+    return new SloWatch(config.slos(), stage, abort);
+  }
+
+  /** Plays, and undoes what is left to undo. */
+  private void act(GameDayContext stage) {
+    try {
+      if (timeline.awaitKnown(START_PATIENCE)) {
+        plan.play().play(stage);
+      } else {
+        abort.abort("the election could not be observed", AbortCause.UNOBSERVABLE);
+      }
+    } catch (InterruptedException e) {
+      // The abort's reason is in the report.
+    } catch (RuntimeException e) {
+      // Interrupted in a call: the reason is known. Else it is this program's fault.
+      if (abort.reason().isEmpty()) {
+        stage.stopper().resumeAll();
+        stage.cutter().close();
+        throw e;
+      }
+    } finally {
+      abort.over();
+      boolean unused = Thread.interrupted();
+      undo(stage);
+    }
+  }
+
+  private void undo(GameDayContext stage) {
+    stage
+        .cutter()
+        .heal()
+        .ifPresent(
+            dropped -> {
+              String words = "rolled back: partition healed; " + dropped + " packets were dropped";
+              TimelineEvent unused = timeline.add(TimelineEvent.Kind.HEALED, "", 0, words);
+            });
+    int resumed = stage.stopper().resumeAll();
+    if (resumed > 0) {
+      timeline.leaderUp(plan.survey().holder().token().value());
+      TimelineEvent unused =
+          stage.mark(
+              TimelineEvent.Kind.HEALED,
+              plan.survey().holder(),
+              "rolled back: SIGCONT to " + resumed + " processes");
+    }
+    timeline
+        .holding()
+        .flatMap(held -> stage.holderNow())
+        .ifPresent(holder -> stage.offers().clean(stage.writer(holder)));
+  }
+
+  private GameDayReport report(Instant startedAt, GameDayContext stage, LeaseSampler leases) {
+    long end = System.nanoTime();
+    List<TimelineEvent> marks = timeline.marks();
+    List<Slos.Outcome> slos = measured(stage, marks, end);
+    List<RuleResult> rulings = new ArrayList<>(GameDayRules.judge(plan.survey(), marks));
+    rulings.addAll(stage.rulings());
+    return new GameDayReport(
+        run,
+        startedAt,
+        config,
+        plan.checks(),
+        plan.steps(),
+        new Timeline.Span(timeline.startNanos(), end),
+        marks,
+        timeline.leaderless(),
+        leases.ends(),
+        rulings,
+        stage.figures(),
+        slos,
+        stage.proof(),
+        abort.reason());
+  }
+
+  /** Adds the figures of every scenario; returns how the SLOs came out. */
+  private List<Slos.Outcome> measured(
+      GameDayContext stage, List<TimelineEvent> marks, long endNanos) {
+    Duration down = GameDayReport.longest(timeline.leaderless());
+    Duration promotion = GameDayReport.longest(GameDayReport.promotions(marks, endNanos));
+    Duration silent = stage.unavailable().worst();
+    stage.measure("longestLeaderless", down.toNanos());
+    stage.measure("longestGrantToPromoted", promotion.toNanos());
+    if (!silent.isZero()) {
+      stage.measure("longestWithoutAcknowledgedWrite", silent.toNanos());
+    }
+    return config.slos().outcomes(down, promotion, silent);
+  }
+}

@@ -1,0 +1,107 @@
+package dev.incumbent.gameday;
+
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.SortedMap;
+
+/**
+ * The results of a game day.
+ *
+ * @param startedAt on this machine's wall clock, for display
+ * @param frame from the first event to the last, on {@code System.nanoTime}
+ * @param leaseEnds when each leadership's lease would have expired, by token
+ */
+public record GameDayReport(
+    String run,
+    Instant startedAt,
+    GamedayConfig config,
+    List<Precondition> checks,
+    List<String> plan,
+    Timeline.Span frame,
+    List<TimelineEvent> marks,
+    List<Timeline.Span> leaderless,
+    SortedMap<Long, Long> leaseEnds,
+    List<RuleResult> rulings,
+    Map<String, Long> figures,
+    List<Slos.Outcome> slos,
+    String proof,
+    Optional<AbortSignal.Reason> aborted) {
+
+  /** What it came to. */
+  enum Verdict {
+    CLEAN,
+    VIOLATED,
+    /** It was aborted, or what was seen did not decide every rule. */
+    INCOMPLETE
+  }
+
+  Verdict verdict() {
+    if (!violations().isEmpty()) {
+      return Verdict.VIOLATED;
+    }
+    boolean undecided = rulings.stream().anyMatch(r -> r.state() == RuleResult.State.NOT_JUDGED);
+    return undecided || aborted.isPresent() ? Verdict.INCOMPLETE : Verdict.CLEAN;
+  }
+
+  /** The ids of the rules that were violated. */
+  List<String> violations() {
+    return rulings.stream()
+        .filter(r -> r.state() == RuleResult.State.VIOLATED)
+        .map(RuleResult::rule)
+        .distinct()
+        .toList();
+  }
+
+  boolean sloBroken() {
+    return slos.stream().anyMatch(Slos.Outcome::broken);
+  }
+
+  /** Whether a rule or an SLO was violated. */
+  public boolean isViolated() {
+    return verdict() == Verdict.VIOLATED || sloBroken();
+  }
+
+  /** Whether the scenario ran to its end, and every rule was checked and held. */
+  public boolean isClean() {
+    return verdict() == Verdict.CLEAN;
+  }
+
+  /** Why the game day was aborted, if it was. */
+  public Optional<AbortCause> abortCause() {
+    return aborted.map(AbortSignal.Reason::cause);
+  }
+
+  long millisAt(long nanos) {
+    return (nanos - frame.fromNanos()) / 1_000_000;
+  }
+
+  /** The longest of these. */
+  static Duration longest(List<Timeline.Span> spans) {
+    return Duration.ofNanos(spans.stream().mapToLong(Timeline.Span::nanos).max().orElse(0));
+  }
+
+  /** From each grant to its promotion, or its end, or the end of the game day. */
+  static List<Timeline.Span> promotions(List<TimelineEvent> marks, long endNanos) {
+    List<Timeline.Span> spans = new ArrayList<>();
+    for (TimelineEvent grant : marks) {
+      if (grant.kind() == TimelineEvent.Kind.GRANTED) {
+        long until =
+            marks.stream()
+                .filter(m -> m.token() == grant.token())
+                .filter(
+                    m ->
+                        m.kind() == TimelineEvent.Kind.PROMOTED
+                            || m.kind() == TimelineEvent.Kind.ENDED)
+                .mapToLong(TimelineEvent::atNanos)
+                .findFirst()
+                .orElse(endNanos);
+        spans.add(new Timeline.Span(grant.atNanos(), until));
+      }
+    }
+    return spans;
+  }
+}

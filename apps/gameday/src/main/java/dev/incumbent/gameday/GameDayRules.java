@@ -1,0 +1,88 @@
+package dev.incumbent.gameday;
+
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Revocation;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+
+/** Checks the timeline against the rules that apply to every scenario. */
+final class GameDayRules {
+  private GameDayRules() {}
+
+  static List<RuleResult> judge(InitialState survey, List<TimelineEvent> marks) {
+    List<RuleResult> rulings = new ArrayList<>();
+    rulings.add(tokensGrow(survey, marks));
+    rulings.add(oneEndEach(survey, marks));
+    leaseRespected(survey, marks).ifPresent(rulings::add);
+    return rulings;
+  }
+
+  private static RuleResult tokensGrow(InitialState survey, List<TimelineEvent> marks) {
+    long last = survey.view().holder().map(h -> h.token().value()).orElse(0L);
+    List<Long> tokens = new ArrayList<>(List.of(last));
+    for (TimelineEvent mark : marks) {
+      if (mark.kind() == TimelineEvent.Kind.GRANTED) {
+        tokens.add(mark.token());
+        if (mark.token() <= last) {
+          return RuleResult.of(
+              "S-1", false, "token " + mark.token() + " was granted after " + last);
+        }
+        last = mark.token();
+      }
+    }
+    return RuleResult.of("S-1", true, "tokens " + tokens);
+  }
+
+  /** In the coordinator's history no two leaderships overlap: each ends before the next begins. */
+  private static RuleResult oneEndEach(InitialState survey, List<TimelineEvent> marks) {
+    long held = survey.view().holder().map(h -> h.token().value()).orElse(0L);
+    for (TimelineEvent mark : marks) {
+      if (mark.kind() == TimelineEvent.Kind.RESYNC) {
+        held = mark.token();
+      } else if (mark.kind() == TimelineEvent.Kind.GRANTED && held != 0) {
+        return RuleResult.of(
+            "C-1", false, "token " + mark.token() + " was granted while " + held + " was held");
+      } else if (mark.kind() == TimelineEvent.Kind.GRANTED) {
+        held = mark.token();
+      } else if (mark.kind() == TimelineEvent.Kind.ENDED && held != mark.token()) {
+        return RuleResult.of(
+            "C-1", false, "token " + mark.token() + " ended while " + held + " was held");
+      } else if (mark.kind() == TimelineEvent.Kind.ENDED) {
+        held = 0;
+      }
+    }
+    return RuleResult.of("C-1", true, "each leadership ended before the next one started");
+  }
+
+  /**
+   * An unconfirmed end must not precede the lease expiry that was seen before the fault. Events are
+   * observed late, so this check can detect a violation, but passing it proves little.
+   */
+  private static Optional<RuleResult> leaseRespected(
+      InitialState survey, List<TimelineEvent> marks) {
+    Optional<ElectionView.Holder> holder = survey.view().holder();
+    if (holder.isEmpty() || holder.get().revocation() != Revocation.AFTER_LEASE) {
+      return Optional.empty();
+    }
+    long token = holder.get().token().value();
+    return marks.stream()
+        .filter(m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == token)
+        .filter(m -> m.text().endsWith("expired"))
+        .findFirst()
+        .map(
+            end -> {
+              long early = survey.leaseEndNanos() - end.atNanos();
+              return RuleResult.of(
+                  "S-2",
+                  early <= 0,
+                  early <= 0
+                      ? "it ended "
+                          + -early / 1_000_000
+                          + " ms after the initially observed lease expiry"
+                      : "it ended "
+                          + early / 1_000_000
+                          + " ms before the initially observed lease expiry");
+            });
+  }
+}

@@ -1,0 +1,60 @@
+package dev.incumbent.gameday;
+
+import dev.incumbent.election.ElectionView;
+import java.util.ArrayList;
+import java.util.List;
+
+/** {@code leader-crash}: every process of the leader is ended, as if its machine had lost power. */
+final class LeaderCrashScenario implements ScenarioRun {
+  private final GamedayConfig config;
+  private final LeaderProcesses leader = new LeaderProcesses();
+
+  LeaderCrashScenario(GamedayConfig config) {
+    this.config = config;
+  }
+
+  @Override
+  public List<Precondition> checks(InitialState survey) {
+    return List.of(leader.find(survey));
+  }
+
+  @Override
+  public List<String> plan(InitialState survey) {
+    List<String> plan = new ArrayList<>();
+    plan.add("send SIGKILL to " + LeaderProcesses.words(leader.candidate().parts()));
+    plan.add(
+        "wait for a new leader, expected within the lease of "
+            + survey.holder().ttlMillis()
+            + " ms");
+    plan.add(
+        config
+            .restart()
+            .map(command -> "restart it: " + command)
+            .orElse(
+                "leave the candidate stopped: a crash cannot be rolled back, so restart it "
+                    + "manually"));
+    return plan;
+  }
+
+  @Override
+  public void play(GameDayContext stage) throws InterruptedException {
+    ElectionView.Holder old = stage.survey().holder();
+    long fault = System.nanoTime();
+    stage.timeline().leaderDown();
+    List<ProcessEntry> all = leader.candidate().parts().all();
+    ProcessStopper.crash(all);
+    stage.mark(TimelineEvent.Kind.FAULT, old, "SIGKILL to " + ProcessStopper.ids(all));
+    boolean unused = stage.awaitSuccessor(old, fault);
+    if (leader.candidate().isAlive()) {
+      throw new IllegalStateException(
+          "process " + leader.candidate().main().pid() + " survived SIGKILL");
+    }
+    stage.mark(TimelineEvent.Kind.NOTE, old, "its process has exited");
+    config.restart().ifPresent(command -> restart(stage, command));
+  }
+
+  private void restart(GameDayContext stage, String command) {
+    RestartCommand.start(config.runner(), command, "");
+    stage.mark(TimelineEvent.Kind.HEALED, stage.survey().holder(), "restarted: " + command);
+  }
+}

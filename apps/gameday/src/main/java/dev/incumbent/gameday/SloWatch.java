@@ -1,0 +1,51 @@
+package dev.incumbent.gameday;
+
+import java.time.Duration;
+
+/** Aborts the game day as soon as an SLO is violated. Runs on its own thread. */
+final class SloWatch implements Runnable {
+  private static final long LOOK_MILLIS = 20;
+
+  private final Slos slos;
+  private final GameDayContext stage;
+  private final AbortSignal abort;
+
+  SloWatch(Slos slos, GameDayContext stage, AbortSignal abort) {
+    this.slos = slos;
+    this.stage = stage;
+    this.abort = abort;
+  }
+
+  @Override
+  public void run() {
+    try {
+      while (abort.reason().isEmpty()) {
+        look();
+        Thread.sleep(LOOK_MILLIS);
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+  }
+
+  private void look() {
+    Timeline timeline = stage.timeline();
+    Duration promotion =
+        GameDayReport.longest(GameDayReport.promotions(timeline.marks(), System.nanoTime()));
+    slos
+        .outcomes(
+            Duration.ofNanos(timeline.leaderlessNanos()), promotion, stage.unavailable().worst())
+        .stream()
+        .filter(Slos.Outcome::broken)
+        .findFirst()
+        .ifPresent(
+            slo ->
+                abort.abort(
+                    "the "
+                        + slo.name()
+                        + " SLO of "
+                        + slo.allowed().toMillis()
+                        + " ms was violated",
+                    AbortCause.SLO_VIOLATED));
+  }
+}

@@ -1,0 +1,7 @@
+package seeded.arrows.gameday;
+
+import seeded.arrows.cli.StatusUsesCluster;
+
+abstract class GameDayUsesCli {
+  abstract StatusUsesCluster status();
+}
