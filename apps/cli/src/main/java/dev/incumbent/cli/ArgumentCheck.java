@@ -6,6 +6,7 @@ import picocli.CommandLine.Model.ArgSpec;
 import picocli.CommandLine.Model.OptionSpec;
 import picocli.CommandLine.ParameterException;
 import picocli.CommandLine.ParseResult;
+import picocli.CommandLine.UnmatchedArgumentException;
 
 /**
  * Rejects arguments that are not UTF-8 before a command runs. Two hosts would otherwise read one
@@ -16,6 +17,10 @@ final class ArgumentCheck implements IExecutionStrategy {
 
   @Override
   public int execute(ParseResult parsed) {
+    // With --help the parser tolerates an unknown command, and would print the general help.
+    if (Commands.explainUnmatched(parsed.unmatched()).isPresent()) {
+      throw new UnmatchedArgumentException(parsed.commandSpec().commandLine(), parsed.unmatched());
+    }
     for (ParseResult level = parsed; level != null; level = level.subcommand()) {
       for (ArgSpec argument : level.matchedArgs()) {
         try {

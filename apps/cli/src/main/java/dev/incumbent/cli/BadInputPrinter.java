@@ -2,6 +2,8 @@ package dev.incumbent.cli;
 
 import dev.incumbent.cli.output.Output;
 import java.util.Arrays;
+import java.util.Optional;
+import picocli.CommandLine;
 import picocli.CommandLine.IParameterExceptionHandler;
 import picocli.CommandLine.ParameterException;
 
@@ -17,8 +19,11 @@ final class BadInputPrinter implements IParameterExceptionHandler {
   public int handleParseException(ParameterException thrown, String[] args) {
     boolean json = Arrays.asList(args).contains("--json");
     Output output = options.output(json);
-    output.failure(BadInput.of(String.valueOf(thrown.getMessage())));
-    if (!json) {
+    // The top level's arguments count: in "bench handover", it is handover that complains.
+    CommandLine top = thrown.getCommandLine().getCommandSpec().root().commandLine();
+    Optional<String> missing = Commands.explainUnmatched(top.getUnmatchedArguments());
+    output.failure(BadInput.of(missing.orElse(String.valueOf(thrown.getMessage()))));
+    if (!json && missing.isEmpty()) {
       output.warn("see 'incumbent " + subcommand(thrown) + "--help'");
     }
     return ExitCode.BAD_INPUT;

@@ -29,6 +29,7 @@ import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
 
@@ -65,7 +66,22 @@ final class Commands {
           CompletionCommand.class,
           GamedayCommand.class);
 
+  /** The commands that the lab adds, which the distribution does not include. */
+  private static final List<String> LAB = List.of("demo", "simulate", "faults", "bench");
+
   private Commands() {}
+
+  /** Explains the arguments that the top level did not recognize, if they start a lab command. */
+  static Optional<String> explainUnmatched(List<String> unmatched) {
+    return unmatched.stream()
+        .limit(1)
+        .filter(LAB::contains)
+        .findFirst()
+        .map(
+            name ->
+                "command '%s' is available only in a source checkout: run ./incumbent %s there"
+                    .formatted(name, name));
+  }
 
   /** The built-in commands, and those that other jars add. */
   static List<Class<?>> all() {

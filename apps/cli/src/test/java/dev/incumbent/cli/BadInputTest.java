@@ -192,6 +192,26 @@ class BadInputTest {
     assertRefused(CommandLineRun.of(), "Missing required subcommand");
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "demo, demo",
+    "demo --help, demo",
+    "simulate --seeds 5, simulate",
+    "--quiet faults --check, faults",
+    "bench handover, bench",
+    "bench crash --json, bench"
+  })
+  void reportsThatALabCommandRequiresACheckout(String line, String command) {
+    assertRefused(
+        CommandLineRun.of(line.split(" ", -1)),
+        "command '" + command + "' is available only in a source checkout");
+  }
+
+  @Test
+  void doesNotTakeASurplusArgumentForALabCommand() {
+    assertRefused(CommandLineRun.of("list", "demo"), "Unmatched argument");
+  }
+
   @Test
   void printsErrorsAsJsonIfAsked() {
     CommandLineRun run = CommandLineRun.of("--json", "show", "", "--coordinator", NOBODY);
