@@ -108,7 +108,7 @@ class OperatorCommandsTest {
           "allowed " + token);
       done(run(node, "predecessor", "forget", "orders", "--token", token), "is forgotten");
       done(run(node, "confirm-dead", "mail", "--token", other), "is confirmed dead");
-      done(run(node, "raise-floor", "orders", "--above", "5000"), "above 5000");
+      done(run(node, "raise-floor", "orders", "--above", "5000"), "greater than 5000");
 
       done(run(node, "show", "orders"), "raised the floor above 5000", "retired fence 'ledger'");
       assertDead(json(run(node, "show", "mail", "--json")));
@@ -153,7 +153,7 @@ class OperatorCommandsTest {
           .isEqualTo(9_007_199_254_740_989L);
       assertThat(run(node, "status").out()).doesNotContain("left");
 
-      done(run(node, "raise-floor", "orders", "--above", last, "--force"), "above " + last);
+      done(run(node, "raise-floor", "orders", "--above", last, "--force"), "greater than " + last);
       done(run(node, "status"), "only 1 tokens are left, and no leader", "form a new cluster");
       lead(coordinator, "last", fence("own", 0));
       done(run(node, "status"), "NO TOKENS ARE LEFT");

@@ -232,12 +232,12 @@ class ScheduledRunTest {
   @CsvSource({
     "--at 25:00, not a time of day",
     "--at 02:00 --zone Mars, not a known time zone",
-    "--every 1d --zone UTC, without --at",
+    "--every 1d --zone UTC, requires --at",
     "--every 7h --at 02:00, does not divide a day",
     "--every 7d --at 02:00, --every 1d --overdue-after 7d",
     "--max-attempts 2, with --every",
     "--every 1h --max-attempts 0, 1 or more",
-    "--overdue-after 1h, without --every",
+    "--overdue-after 1h, requires --every",
     "--max-runtime 0, allowed 1ms"
   })
   void rejectsOptionsThatMeanNothing(String options, String message) {
