@@ -40,12 +40,14 @@ import picocli.CommandLine.Parameters;
           + "INCUMBENT_ELECTION, INCUMBENT_CANDIDATE and INCUMBENT_COORDINATOR."
     },
     footer = {
-      "%nExits with the command's exit code (128+n for signal n), or with:%n    1  "
-          + "--wait expired, or --max-attempts was reached%n    3  no coordinator is "
-          + "available, or it rejected the login",
-      "  124  --max-runtime expired, or leadership was lost with --on-loss exit%n  125  "
-          + "Incumbent failed%n  126  the command cannot be executed%n  127  the command was "
-          + "not found",
+      "",
+      "Exits with the command's exit code (128+n for signal n), or with:",
+      "    1  --wait expired, or --max-attempts was reached",
+      "    3  no coordinator is available, or it rejected the login",
+      "  124  --max-runtime expired, or leadership was lost with --on-loss exit",
+      "  125  Incumbent failed",
+      "  126  the command cannot be executed",
+      "  127  the command was not found",
       "See docs/guides/commands.md."
     })
 public final class RunCommand implements Callable<Integer> {

@@ -46,11 +46,9 @@ public final class ScheduleOptions {
   @Option(
       names = "--on-unknown",
       paramLabel = "run|skip",
-      description = {
-        "With --every, what to do if the last run was cut short and its outcome is "
-            + "unknown, for example because its host died:",
-        "run again (default), or skip the period."
-      })
+      description =
+          "With --every, what to do if the last run's outcome is unknown, for example because"
+              + " its host died: run again (default), or skip the period.")
   private OnUnknown onUnknown = OnUnknown.RUN;
 
   @Option(

@@ -32,9 +32,8 @@ import picocli.CommandLine.Option;
 /** {@code status}: prints the state that each node of the coordinator reports. */
 @Command(
     name = "status",
-    description =
-        "Shows the state of the coordinator's nodes.%nExits with 0 if the coordinator "
-            + "can hold elections, otherwise with 3.")
+    description = "Shows the state of the coordinator's nodes.",
+    footer = "Exits with 0 if the coordinator can hold elections, otherwise with 3.")
 public final class StatusCommand implements Callable<Integer> {
   private static final long POLL_MILLIS = 100;
   private static final int MAX_NOTABLE = 100;

@@ -24,7 +24,7 @@ import picocli.CommandLine.Parameters;
 /** {@code wait}: returns when an election is held. */
 @Command(
     name = "wait",
-    description = "Waits until an election has a leader, and prints its name and token.",
+    description = "Waits until an election has a leader, and prints the leader's name and token.",
     footer = "Waits indefinitely by default. Exits with 3 if --timeout expires.")
 public final class WaitCommand implements Runnable {
   private static final long LOOK_MILLIS = 200;
