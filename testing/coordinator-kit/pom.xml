@@ -13,10 +13,10 @@
   <artifactId>incumbent-coordinator-kit</artifactId>
 
   <name>Incumbent coordinator kit</name>
-  <description>The checks that every coordinator must pass</description>
+  <description>Conformance tests for coordinators and lease stores</description>
 
   <properties>
-    <!-- What checks the kits is in testing/liars: nothing waits for it there. -->
+    <!-- What checks the kits is in testing/faulty: nothing waits for it there. -->
     <maven.test.skip>true</maven.test.skip>
     <module.name>dev.incumbent.kit.coordinator</module.name>
   </properties>

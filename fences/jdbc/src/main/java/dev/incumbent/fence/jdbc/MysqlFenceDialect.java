@@ -23,10 +23,11 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 
 /**
- * MySQL and MariaDB, by either driver: InnoDB's shared row lock, held to the commit. They number no
- * transactions for everybody to see: a savepoint ends with the one in which the row was locked.
+ * MySQL and MariaDB, with either driver. The check takes InnoDB's shared row lock and holds it
+ * until the commit. Neither exposes transaction ids to all users, so a savepoint marks the
+ * transaction that locked the row.
  *
- * <p>Keys are bytes: the collations of both compare without case, or without trailing spaces.
+ * <p>Keys are binary, because the collations of both ignore case or trailing spaces.
  *
  * <p>Source: MySQL's "InnoDB Locking Reads", "Statements That Cause an Implicit Commit",
  * "SAVEPOINT" and "The data_lock_waits Table"; MariaDB's "Information Schema INNODB_LOCK_WAITS
@@ -34,8 +35,8 @@ import java.util.regex.Pattern;
  */
 final class MysqlFenceDialect implements FenceDialect {
   /**
-   * By the transaction, whose lock of the whole table names its session. A row's lock need not:
-   * when a page is split, its locks are made anew under the name of whoever had it split.
+   * Finds sessions through the transaction's table lock. A row lock is unreliable: a page split
+   * recreates its locks under the session that caused the split.
    */
   private static final String MYSQL_HOLDERS =
       """
@@ -55,10 +56,7 @@ final class MysqlFenceDialect implements FenceDialect {
              AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
              AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
 
-  /**
-   * Who waits for the row is in nobody's way but that of those who came later. All transactions
-   * that have not written share the number 0.
-   */
+  /** A waiter blocks only later waiters. All transactions that have not written share the id 0. */
   private static final String MARIADB_HOLDERS =
       """
           SELECT DISTINCT holder.trx_mysql_thread_id
@@ -137,12 +135,12 @@ final class MysqlFenceDialect implements FenceDialect {
           + ", CONNECTION_ID(), @@GLOBAL.innodb_flush_log_at_trx_commit IN (1, 3)"
           + " AND (@@GLOBAL.log_bin = 0 OR @@GLOBAL.sync_binlog = 1) FROM {table} WHERE scope = ?";
 
-  /** Several servers that are written at once do not see each other's row locks. */
+  /** The primaries of a multi-primary cluster do not see each other's row locks. */
   private static final String SEVERAL =
       "SHOW GLOBAL VARIABLES WHERE (Variable_name = 'wsrep_on' AND Value = 'ON')"
           + " OR (Variable_name = 'group_replication_single_primary_mode' AND Value = 'OFF')";
 
-  private static final String OF_SEVERAL = ", one of several servers that are written at once";
+  private static final String OF_SEVERAL = ", in a multi-primary cluster";
 
   /** They speak the protocol; their row locks are others. */
   private static final List<String> OTHERS =
@@ -241,9 +239,10 @@ final class MysqlFenceDialect implements FenceDialect {
   private static void requireNotRepeated(Connection connection) throws SQLException {
     if (REPEATING.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
       throw Failure.rejected(
-              "setting of the database's driver",
+              "JDBC driver setting",
               "transactionReplay=true",
-              "none by which it repeats a transaction whose check a successor has made stale")
+              "transactionReplay=false, because the driver could replay a transaction"
+                  + " after a successor has claimed the fence")
           .toException();
     }
   }
@@ -299,15 +298,15 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** An administrator may write to a replica, too, where nobody's claim arrives in time. */
+  /** An administrator can also write to a replica, where claims do not arrive in time. */
   private static FenceRecord record(ResultSet rows) throws SQLException {
     if (!rows.getBoolean(7)) {
-      throw new SQLException("the server is read-only: fenced work needs the primary", "25006");
+      throw new SQLException("the server is read-only: fenced work requires the primary", "25006");
     }
     return FenceTable.record(rows);
   }
 
-  /** Nobody may change the next transaction's kind within one that has read or written a table. */
+  /** The next transaction's mode cannot be set inside one that has read or written a table. */
   @Override
   public boolean hasWritten(Connection connection) throws SQLException {
     try {
@@ -323,16 +322,17 @@ final class MysqlFenceDialect implements FenceDialect {
 
   @Override
   public EvictionReach evictionReach(Connection claims) throws SQLException {
-    String grant = "The user that claims needs: " + right + ".";
+    String grant = "Grant the user that claims these privileges: " + right + ".";
     try {
       if (!UnnamedStatements.isTrue(claims, isMariadb ? MARIADB_SEES_LOCKS : MYSQL_SEES_LOCKS)) {
-        return EvictionReach.none("performance_schema is off", "Switch it on.");
+        return EvictionReach.none("performance_schema is off", "Enable it.");
       }
     } catch (SQLException e) {
       if (!DENIED.contains(e.getErrorCode())) {
         throw e;
       }
-      return EvictionReach.none("the user that claims may not see who holds a lock", grant);
+      return EvictionReach.none(
+          "the user that claims may not see which session holds a lock", grant);
     }
     if (UnnamedStatements.column(claims, "SHOW GRANTS").stream()
         .anyMatch(row -> ENDS_ANY_SESSION.matcher(row).lookingAt())) {
@@ -355,7 +355,7 @@ final class MysqlFenceDialect implements FenceDialect {
     return true;
   }
 
-  /** Every DDL statement commits, and a deadlock rolls back: the session then goes on. */
+  /** Every DDL statement commits and a deadlock rolls back, and the session continues. */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     try {
@@ -385,7 +385,7 @@ final class MysqlFenceDialect implements FenceDialect {
     }
   }
 
-  /** A cancellation ends a wait at once. */
+  /** A cancellation ends a wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(table.sql(START_CLAIM))) {
@@ -397,8 +397,9 @@ final class MysqlFenceDialect implements FenceDialect {
         if (!rows.getBoolean(9) && WARNED_OF_DURABILITY.compareAndSet(false, true)) {
           LOG.log(
               Level.WARNING,
-              "The database answers a commit before it is on disk (innodb_flush_log_at_trx_commit,"
-                  + " sync_binlog): a crash of its machine can take back a claim.");
+              "The database acknowledges commits before they are on disk, so a crash of"
+                  + " its host can lose a claim. Set innodb_flush_log_at_trx_commit = 1 and"
+                  + " sync_binlog = 1.");
         }
         return new ClaimStart(Optional.of(record(rows)), (int) rows.getLong(8), List.of());
       }
@@ -477,8 +478,8 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   /**
-   * MariaDB tells news only when nobody has asked for 100 ms: so that several do not keep each
-   * other from it, none asks at regular times.
+   * MariaDB refreshes its lock tables only after 100 ms without a query. The interval is
+   * randomized, so that several claims do not keep each other's view stale.
    */
   @Override
   public long lookAgainMillis() {
@@ -490,7 +491,9 @@ final class MysqlFenceDialect implements FenceDialect {
   @Override
   public String missingRight(SQLException refusal) {
     return DENIED.contains(refusal.getErrorCode())
-        ? right + " TO the user that claims (without the second it ends its own sessions only)"
+        ? right
+            + " TO the user that claims (without the second privilege, it can end only its own"
+            + " sessions)"
         : "";
   }
 
