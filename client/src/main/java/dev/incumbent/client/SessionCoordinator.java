@@ -46,13 +46,13 @@ import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
- * A coordinator that is reached by a session, as the application sees it.
+ * The application's view of a session-based coordinator. The first campaign or change opens the
+ * session; reads, observations and {@link #nodes} do not need one.
  *
- * <p>Guarantees: S-4 … S-7, S-9, C-1 … C-4, L-3 … L-5, as far as they are the client's. NOT
- * guaranteed: that an effect lands while the leadership is valid; only a fence does that (S-3).
+ * <p>Guarantees: the client's part of S-4 to S-7, S-9, C-1 to C-4, and L-3 to L-5. Not guaranteed:
+ * that an effect lands while the leadership is valid. Only a fence ensures that (S-3).
  *
- * <p>Threads: safe for use by any thread. A session is opened by the first campaign or change;
- * reads, observations and {@link #nodes} need none.
+ * <p>Thread-safe.
  */
 public final class SessionCoordinator implements Coordinator {
   private final CoordinatorCapabilities capabilities;
@@ -339,7 +339,10 @@ public final class SessionCoordinator implements Coordinator {
         return Optional.of(
             new RejectedException(
                 new Failure(
-                    FailureCode.REJECTED, String.valueOf(e.getMessage()), key, "as for names"),
+                    FailureCode.REJECTED,
+                    String.valueOf(e.getMessage()),
+                    key,
+                    "the same as for election names"),
                 e));
       }
       if (value.length() > MAX_VALUE_BYTES) {
@@ -388,10 +391,12 @@ public final class SessionCoordinator implements Coordinator {
     }
 
     private static IncumbentException refusal() {
-      return Failure.rejected(
-              "fenced storage",
+      return new Failure(
+              FailureCode.REJECTED,
+              "this coordinator has no fenced storage, because it stores only elections:"
+                  + " fence your own database or store instead",
               "of this coordinator",
-              "none: it keeps elections alone; fence your own storage instead")
+              "none")
           .toException();
     }
   }

@@ -422,7 +422,7 @@ final class IncumbentTest {
 
     assertThatThrownBy(() -> replica.lead("mail", leadership -> {}))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("stands in election 'mail' already");
+        .hasMessageContaining("is already campaigning in election 'mail'");
     assertThatThrownBy(() -> replica.lead("", leadership -> {}))
         .hasMessageContaining("election name is empty");
     assertThatThrownBy(() -> LeadOptions.every(Duration.ofMillis(3)))

@@ -4,7 +4,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.session.SessionId;
 
-/** The byte forms of what a node sends to a client: a kind byte, then the fields. */
+/** Encodes messages from a node to a client as a kind byte followed by the fields. */
 final class ServerMessageCodec {
   private static final int WELCOME = 1;
   private static final int REFUSED = 2;
@@ -116,7 +116,7 @@ final class ServerMessageCodec {
         in.list(EventCodec::readPredecessor),
         in.bool(),
         in.optional(r -> readEvent(r, SessionEvent.Withdrawn.class, "a withdrawal")),
-        in.optional(r -> readEvent(r, SessionEvent.HandoverRequested.class, "a hand-over")));
+        in.optional(r -> readEvent(r, SessionEvent.HandoverRequested.class, "a handover")));
   }
 
   private static <T extends SessionEvent> T readEvent(ByteReader in, Class<T> type, String what) {

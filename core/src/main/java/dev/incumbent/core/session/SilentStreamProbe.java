@@ -54,7 +54,7 @@ final class SilentStreamProbe {
     if (looks == 1) {
       step.send(link, new ClientMessage.Read(ids.next(), new Query.NodeStatus(), true));
     } else if (looks >= LOOKS) {
-      links.drop(link, "nobody leads, and it says nothing");
+      links.drop(link, "there is no Raft leader, and this node is silent");
     }
   }
 }
