@@ -99,6 +99,7 @@ class ArrowRulesTest {
     "CLI, CliUsesBreaks",
     "BREAKS, BreaksUsesExamples",
     "HOSTS, HostsUseApi",
+    "GAMEDAY, GameDayUsesCli",
     "LAB, LabUsesExamples",
     "PEERS, PeersUseApi",
     "EXAMPLES, ExampleUsesCli",
