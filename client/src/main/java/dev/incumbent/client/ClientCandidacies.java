@@ -45,7 +45,7 @@ final class ClientCandidacies {
   private final ConcurrentSkipListSet<String> places = new ConcurrentSkipListSet<>();
   private final TreeMap<Long, SharedLease> leases = new TreeMap<>();
   private final AtomicLong lastId = new AtomicLong();
-  private final TaskExecutor threads = new TaskExecutor();
+  private final TaskExecutor executor = new TaskExecutor();
   private final ClientWarmUp warmUp;
   private final LeadObstacles obstacles;
   private final SlowCallbacks slow;
@@ -67,7 +67,7 @@ final class ClientCandidacies {
       Consumer<ClientEvent> tell,
       LeadObstacles obstacles) {
     requests = new CampaignRequests(client);
-    warmUp = new ClientWarmUp(threads, obstacles);
+    warmUp = new ClientWarmUp(executor, obstacles);
     this.obstacles = obstacles;
     this.slow = slow;
     this.calls = calls;
@@ -107,8 +107,8 @@ final class ClientCandidacies {
         fences,
         config.fencing(),
         new FencingThread(name, slow),
-        threads,
-        new SerialExecutor(threads, "incumbent-" + name),
+        executor,
+        new SerialExecutor(executor, "incumbent-" + name),
         tell,
         slow);
   }
@@ -137,7 +137,7 @@ final class ClientCandidacies {
    * thread has seen it expired before.
    */
   boolean leaseMoved(long generation, RenewedLease later) {
-    threads.startIfNeeded();
+    executor.startIfNeeded();
     Runnable seenExpired = () -> tell.accept(new ClientEvent.LeaseSeenExpired(generation));
     SharedLease lease = leases.get(generation);
     if (lease == null) {

@@ -52,12 +52,12 @@ final class ClientWarmUp {
   private final ScheduledExecutorService timer =
       Daemon.timer(task -> Daemon.thread("incumbent-rehearsal-timer", task));
 
-  private final SerialExecutor turns;
+  private final SerialExecutor executor;
   private final LeadObstacles obstacles;
 
-  ClientWarmUp(TaskExecutor threads, LeadObstacles obstacles) {
+  ClientWarmUp(TaskExecutor taskExecutor, LeadObstacles obstacles) {
     this.obstacles = obstacles;
-    turns = new SerialExecutor(threads, "incumbent-rehearsal");
+    executor = new SerialExecutor(taskExecutor, "incumbent-rehearsal");
   }
 
   void later(CampaignConfig config, ClientCandidacy candidacy) {
@@ -71,7 +71,8 @@ final class ClientWarmUp {
             rehearse(config, candidacy);
           }
         };
-    var unused = timer.schedule(() -> turns.execute(rehearsal), delayMillis, TimeUnit.MILLISECONDS);
+    var unused =
+        timer.schedule(() -> executor.execute(rehearsal), delayMillis, TimeUnit.MILLISECONDS);
   }
 
   private void rehearse(CampaignConfig config, ClientCandidacy candidacy) {

@@ -17,7 +17,7 @@ final class HealthChecks {
   private final Consumer<ClientEvent> tell;
   private final SlowCallbacks slow;
   private final String name;
-  private final TaskExecutor threads;
+  private final TaskExecutor executor;
 
   HealthChecks(String name, HealthCheck check, LeadershipRun.CandidacyResources resources) {
     this.name = name;
@@ -25,12 +25,12 @@ final class HealthChecks {
     candidacy = resources.id();
     tell = resources.tell();
     slow = resources.slow();
-    threads = resources.threads();
+    executor = resources.threads();
   }
 
   /** Runs a check, and tells what came of it. */
   void run(long number) {
-    threads.execute(
+    executor.execute(
         "incumbent-check-" + name,
         () -> tell.accept(new ClientEvent.Checked(candidacy, number, failure())));
   }

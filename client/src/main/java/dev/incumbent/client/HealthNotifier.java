@@ -45,7 +45,7 @@ final class HealthNotifier {
       new ConcurrentSkipListMap<>();
   private final TreeMap<String, String> overdueJobs = new TreeMap<>();
   private final AtomicLong last = new AtomicLong();
-  private final TaskExecutor threads = new TaskExecutor();
+  private final TaskExecutor executor = new TaskExecutor();
   private final Clocks clocks;
   private final SlowCallbacks slow;
   private final Supplier<String> trouble;
@@ -117,7 +117,7 @@ final class HealthNotifier {
     long id = last.incrementAndGet();
     LatestValueNotifier<Optional<Known>> latest =
         new LatestValueNotifier<>(
-            threads,
+            executor,
             "incumbent-health-" + id,
             Optional.empty(),
             it -> it.ifPresent(newest -> tell(observer, newest)));

@@ -10,7 +10,7 @@ import java.util.function.Consumer;
  * <p>Thread-safe. User code runs only on that thread, with no lock held (C-2).
  */
 final class LatestValueNotifier<T> {
-  private final TaskExecutor threads;
+  private final TaskExecutor executor;
   private final String name;
   private final Consumer<T> receiver;
   private T told;
@@ -24,8 +24,8 @@ final class LatestValueNotifier<T> {
    * @param told what the receiver knows or takes for granted already
    * @param receiver does not throw
    */
-  LatestValueNotifier(TaskExecutor threads, String name, T told, Consumer<T> receiver) {
-    this.threads = threads;
+  LatestValueNotifier(TaskExecutor executor, String name, T told, Consumer<T> receiver) {
+    this.executor = executor;
     this.name = name;
     this.told = told;
     this.newest = told;
@@ -37,7 +37,7 @@ final class LatestValueNotifier<T> {
     newest = value;
     if (!running && !ended && !newest.equals(told)) {
       running = true;
-      threads.execute(name, this::run);
+      executor.execute(name, this::run);
     }
   }
 

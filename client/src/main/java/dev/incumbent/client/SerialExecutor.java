@@ -14,7 +14,7 @@ import java.util.concurrent.Executor;
 final class SerialExecutor implements Executor {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
 
-  private final TaskExecutor threads;
+  private final TaskExecutor executor;
   private final String name;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
   private boolean running;
@@ -24,8 +24,8 @@ final class SerialExecutor implements Executor {
   /**
    * @param name of the thread meanwhile
    */
-  SerialExecutor(TaskExecutor threads, String name) {
-    this.threads = threads;
+  SerialExecutor(TaskExecutor executor, String name) {
+    this.executor = executor;
     this.name = name;
   }
 
@@ -43,7 +43,7 @@ final class SerialExecutor implements Executor {
       }
       running = true;
     }
-    threads.execute(name, this::run);
+    executor.execute(name, this::run);
   }
 
   /** What runs keeps its turn after it has returned: nothing else runs until it goes on. */
@@ -65,7 +65,7 @@ final class SerialExecutor implements Executor {
       }
       running = true;
     }
-    threads.execute(name, this::run);
+    executor.execute(name, this::run);
   }
 
   /** Whether something runs, is to run, or keeps its turn. */

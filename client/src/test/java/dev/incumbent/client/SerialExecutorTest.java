@@ -17,7 +17,7 @@ import org.junit.jupiter.api.Test;
 class SerialExecutorTest {
   private static final int MANY = 1_000;
 
-  private final SerialExecutor turns = new SerialExecutor(new TaskExecutor(), "test");
+  private final SerialExecutor executor = new SerialExecutor(new TaskExecutor(), "test");
 
   @Test
   void runsOneAfterTheOtherInOrder() {
@@ -27,13 +27,13 @@ class SerialExecutorTest {
 
     for (int i = 0; i < MANY; i++) {
       int number = i;
-      turns.execute(
+      executor.execute(
           () -> {
             ran.add(running.incrementAndGet() == 1 ? number : -1);
             running.decrementAndGet();
           });
     }
-    turns.execute(() -> last.complete(null));
+    executor.execute(() -> last.complete(null));
     last.orTimeout(30, TimeUnit.SECONDS).join();
 
     assertThat(ran).isEqualTo(IntStream.range(0, MANY).boxed().toList());
@@ -42,46 +42,46 @@ class SerialExecutorTest {
   @Test
   void isBusyUntilTheLastHasReturned() {
     CountDownLatch go = new CountDownLatch(1);
-    assertThat(turns.isBusy()).isFalse();
+    assertThat(executor.isBusy()).isFalse();
 
-    turns.execute(() -> Uninterruptibles.quietly(go));
-    assertThat(turns.isBusy()).isTrue();
+    executor.execute(() -> Uninterruptibles.quietly(go));
+    assertThat(executor.isBusy()).isTrue();
     go.countDown();
 
-    Await.until("nothing runs", () -> !turns.isBusy());
+    Await.until("nothing runs", () -> !executor.isBusy());
   }
 
   @Test
   void whatKeepsItsTurnGoesOnBeforeAnythingElse() throws Exception {
     List<String> ran = new CopyOnWriteArrayList<>();
     CompletableFuture<Thread> kept = new CompletableFuture<>();
-    turns.execute(
+    executor.execute(
         () -> {
-          turns.keep();
+          executor.keep();
           kept.complete(Thread.currentThread());
         });
-    turns.execute(() -> ran.add("next"));
+    executor.execute(() -> ran.add("next"));
     Thread keeper = Await.answer(kept);
     Await.until("its thread is free", () -> !isRunning(keeper));
-    assertThat(turns.isBusy()).isTrue();
+    assertThat(executor.isBusy()).isTrue();
 
-    turns.goOn(() -> ran.add("rest"));
+    executor.goOn(() -> ran.add("rest"));
 
-    Await.until("both have run", () -> !turns.isBusy());
+    Await.until("both have run", () -> !executor.isBusy());
     assertThat(ran).containsExactly("rest", "next");
   }
 
   @Test
   void whatGoesOnBeforeItReturnsKeepsItsThread() {
     List<String> ran = new CopyOnWriteArrayList<>();
-    turns.execute(
+    executor.execute(
         () -> {
-          turns.keep();
-          turns.goOn(() -> ran.add("rest on " + Thread.currentThread().getName()));
+          executor.keep();
+          executor.goOn(() -> ran.add("rest on " + Thread.currentThread().getName()));
           ran.add("first");
         });
 
-    Await.until("both have run", () -> !turns.isBusy() && ran.size() == 2);
+    Await.until("both have run", () -> !executor.isBusy() && ran.size() == 2);
     assertThat(ran).containsExactly("first", "rest on test");
   }
 
@@ -95,9 +95,9 @@ class SerialExecutorTest {
   void knowsItsOwnThread() {
     CompletableFuture<Boolean> own = new CompletableFuture<>();
 
-    turns.execute(() -> own.complete(turns.isOwnThread()));
+    executor.execute(() -> own.complete(executor.isOwnThread()));
 
     assertThat(own.orTimeout(10, TimeUnit.SECONDS).join()).isTrue();
-    assertThat(turns.isOwnThread()).isFalse();
+    assertThat(executor.isOwnThread()).isFalse();
   }
 }

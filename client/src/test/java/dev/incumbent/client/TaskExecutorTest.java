@@ -12,11 +12,11 @@ import org.junit.jupiter.api.Test;
 class TaskExecutorTest {
   private static final int MANY = 200;
 
-  private final TaskExecutor threads = new TaskExecutor();
+  private final TaskExecutor executor = new TaskExecutor();
 
   private Thread run(String name, Runnable work) {
     CompletableFuture<Thread> ran = new CompletableFuture<>();
-    threads.execute(
+    executor.execute(
         name,
         () -> {
           work.run();
@@ -31,7 +31,7 @@ class TaskExecutorTest {
     CountDownLatch returned = new CountDownLatch(MANY);
 
     for (int i = 0; i < MANY; i++) {
-      threads.execute(
+      executor.execute(
           "test-" + i,
           () -> {
             met.countDown();

@@ -21,18 +21,18 @@ final class CoordinatorCrashScenario implements ScenarioRun {
   }
 
   @Override
-  public List<Precondition> checks(InitialState survey) {
+  public List<Precondition> checks(InitialState initial) {
     return List.of(
-        Precondition.of("node", () -> describe(survey)),
+        Precondition.of("node", () -> describe(initial)),
         Precondition.of("restart", this::whoRestarts),
-        Continuity.majority(survey));
+        Continuity.majority(initial));
   }
 
-  private String describe(InitialState survey) {
-    ProcessEntry found = NodeProcess.require(address(survey));
+  private String describe(InitialState initial) {
+    ProcessEntry found = NodeProcess.require(address(initial));
     ProcessStopper.requireRights(List.of(found));
     process = found;
-    return "process " + found.pid() + " listens on " + address(survey);
+    return "process " + found.pid() + " listens on " + address(initial);
   }
 
   private String whoRestarts() {
@@ -52,17 +52,17 @@ final class CoordinatorCrashScenario implements ScenarioRun {
     return "'incumbent dev' restarts it";
   }
 
-  private String address(InitialState survey) {
-    return Continuity.node(config, survey);
+  private String address(InitialState initial) {
+    return Continuity.node(config, initial);
   }
 
   @Override
-  public List<String> plan(InitialState survey) {
+  public List<String> plan(InitialState initial) {
     return List.of(
         "write a test key repeatedly with the leader's token",
-        "send SIGKILL to process " + found().pid() + ", node " + address(survey),
+        "send SIGKILL to process " + found().pid() + ", node " + address(initial),
         "wait for the next acknowledged write, and for the node to return: " + whoRestarts(),
-        "check whether '" + survey.holder().candidate() + "' is still the leader");
+        "check whether '" + initial.holder().candidate() + "' is still the leader");
   }
 
   private ProcessEntry found() {
@@ -73,36 +73,36 @@ final class CoordinatorCrashScenario implements ScenarioRun {
   }
 
   @Override
-  public void play(GameDayContext stage) throws InterruptedException {
-    String node = address(stage.survey());
-    ElectionView.Holder holder = stage.survey().holder();
-    ProbeWriter writing = new ProbeWriter(stage, holder);
+  public void play(GameDayContext context) throws InterruptedException {
+    String node = address(context.survey());
+    ElectionView.Holder holder = context.survey().holder();
+    ProbeWriter writing = new ProbeWriter(context, holder);
     if (!writing.once("before the crash")) {
-      stage.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
+      context.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
       return;
     }
     long fault = System.nanoTime();
     ProcessStopper.crash(List.of(found()));
-    stage.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "SIGKILL to node " + node);
+    context.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "SIGKILL to node " + node);
     config.restart().ifPresent(command -> RestartCommand.start(config.runner(), command, node));
-    Continuity.awaitWrite(stage, writing, "crashToAcknowledgedWrite", fault);
-    awaitBack(stage, node, fault, writing);
-    stage.unavailable().over();
-    Continuity.judge(stage, holder);
+    Continuity.awaitWrite(context, writing, "crashToAcknowledgedWrite", fault);
+    awaitBack(context, node, fault, writing);
+    context.unavailable().over();
+    Continuity.judge(context, holder);
   }
 
-  private void awaitBack(GameDayContext stage, String node, long fault, ProbeWriter writing)
+  private void awaitBack(GameDayContext context, String node, long fault, ProbeWriter writing)
       throws InterruptedException {
     while (System.nanoTime() - fault < config.patience().toNanos()) {
       boolean unused = writing.once("");
-      if (isBack(stage.coordinator().nodes(), node)) {
-        stage.measure("crashToNodeBack", System.nanoTime() - fault);
-        stage.timeline().add(TimelineEvent.Kind.HEALED, "", 0, "node " + node + " is back");
+      if (isBack(context.coordinator().nodes(), node)) {
+        context.measure("crashToNodeBack", System.nanoTime() - fault);
+        context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, "node " + node + " is back");
         return;
       }
       Thread.sleep(LOOK_MILLIS);
     }
-    stage
+    context
         .timeline()
         .add(
             TimelineEvent.Kind.NOTE,

@@ -10,7 +10,7 @@ import java.util.List;
  * thread-safe.
  */
 final class CutOff {
-  private final GameDayContext stage;
+  private final GameDayContext context;
   private final String node;
   private final long faultNanos;
   private String leaderTold = "";
@@ -19,8 +19,8 @@ final class CutOff {
   private boolean knew;
   private String relapse = "";
 
-  CutOff(GameDayContext stage, String node, long faultNanos) {
-    this.stage = stage;
+  CutOff(GameDayContext context, String node, long faultNanos) {
+    this.context = context;
     this.node = node;
     this.faultNanos = faultNanos;
   }
@@ -45,10 +45,10 @@ final class CutOff {
     String words = "node " + leader.address() + " is the Raft leader in term " + leader.term();
     if (!words.equals(leaderTold)) {
       if (leaderTold.isEmpty()) {
-        stage.measure("cutToRaftLeader", System.nanoTime() - faultNanos);
+        context.measure("cutToRaftLeader", System.nanoTime() - faultNanos);
       }
       leaderTold = words;
-      stage.timeline().add(TimelineEvent.Kind.NOTE, "", 0, words);
+      context.timeline().add(TimelineEvent.Kind.NOTE, "", 0, words);
     }
   }
 
@@ -56,8 +56,8 @@ final class CutOff {
     answered = true;
     if (!own.quorum() && !knew) {
       knew = true;
-      stage.measure("cutToNoQuorum", System.nanoTime() - faultNanos);
-      stage
+      context.measure("cutToNoQuorum", System.nanoTime() - faultNanos);
+      context
           .timeline()
           .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " reports that it has no quorum");
     } else if (own.quorum() && knew) {

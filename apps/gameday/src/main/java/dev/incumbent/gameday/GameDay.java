@@ -31,7 +31,7 @@ public final class GameDay {
 
   /** The preconditions and steps of a scenario. */
   public record Plan(
-      InitialState survey, ScenarioRun play, List<Precondition> checks, List<String> steps) {
+      InitialState initial, ScenarioRun run, List<Precondition> checks, List<String> steps) {
     /** Whether a precondition failed, so that the scenario must not run. */
     public boolean isRefused() {
       return checks.stream().anyMatch(check -> !check.ok());
@@ -53,13 +53,13 @@ public final class GameDay {
    * @throws GameDayRefusedException if the election does not exist
    */
   public static Plan plan(GamedayConfig config, Coordinator coordinator) {
-    InitialState survey = InitialState.of(coordinator, config.election());
+    InitialState initial = InitialState.of(coordinator, config.election());
     List<Precondition> checks =
-        new ArrayList<>(Preconditions.of(survey, config.runner().version()));
-    ScenarioRun play = ScenarioRun.of(config);
-    checks.addAll(play.checks(survey));
+        new ArrayList<>(Preconditions.of(initial, config.runner().version()));
+    ScenarioRun run = ScenarioRun.of(config);
+    checks.addAll(run.checks(initial));
     boolean ok = checks.stream().allMatch(Precondition::ok);
-    return new Plan(survey, play, checks, ok ? play.plan(survey) : List.of());
+    return new Plan(initial, run, checks, ok ? run.plan(initial) : List.of());
   }
 
   private static byte[] random() {
@@ -83,11 +83,11 @@ public final class GameDay {
       Thread undo = new Thread(undoAll, "incumbent-gameday-undo");
       Runtime.getRuntime().addShutdownHook(undo);
       config.runner().onSignal(signal -> abort.abort(signal.name(), signal));
-      GameDayContext stage = new GameDayContext(config, plan.survey(), means(stopper, cutter));
-      List<Thread> helpers = List.of(thread(leases, "leases"), thread(slos(stage), "slos"));
-      act(stage);
+      GameDayContext context = new GameDayContext(config, plan.initial(), means(stopper, cutter));
+      List<Thread> helpers = List.of(thread(leases, "leases"), thread(slos(context), "slos"));
+      act(context);
       helpers.forEach(Thread::interrupt);
-      return report(startedAt, stage, leases);
+      return report(startedAt, context, leases);
     } finally {
       watching.close();
     }
@@ -105,15 +105,15 @@ public final class GameDay {
     return thread;
   }
 
-  private SloWatch slos(GameDayContext stage) {
-    return new SloWatch(config.slos(), stage, abort);
+  private SloWatch slos(GameDayContext context) {
+    return new SloWatch(config.slos(), context, abort);
   }
 
   /** Plays, and undoes what is left to undo. */
-  private void act(GameDayContext stage) {
+  private void act(GameDayContext context) {
     try {
       if (timeline.awaitKnown(START_PATIENCE)) {
-        plan.play().play(stage);
+        plan.run().play(context);
       } else {
         abort.abort("the election could not be observed", AbortCause.UNOBSERVABLE);
       }
@@ -122,19 +122,19 @@ public final class GameDay {
     } catch (RuntimeException e) {
       // Interrupted in a call: the reason is known. Else it is this program's fault.
       if (abort.reason().isEmpty()) {
-        stage.stopper().resumeAll();
-        stage.cutter().close();
+        context.stopper().resumeAll();
+        context.cutter().close();
         throw e;
       }
     } finally {
       abort.over();
       boolean unused = Thread.interrupted();
-      undo(stage);
+      undo(context);
     }
   }
 
-  private void undo(GameDayContext stage) {
-    stage
+  private void undo(GameDayContext context) {
+    context
         .cutter()
         .heal()
         .ifPresent(
@@ -142,27 +142,27 @@ public final class GameDay {
               String words = "rolled back: partition healed; " + dropped + " packets were dropped";
               TimelineEvent unused = timeline.add(TimelineEvent.Kind.HEALED, "", 0, words);
             });
-    int resumed = stage.stopper().resumeAll();
+    int resumed = context.stopper().resumeAll();
     if (resumed > 0) {
-      timeline.leaderUp(plan.survey().holder().token().value());
+      timeline.leaderUp(plan.initial().holder().token().value());
       TimelineEvent unused =
-          stage.mark(
+          context.mark(
               TimelineEvent.Kind.HEALED,
-              plan.survey().holder(),
+              plan.initial().holder(),
               "rolled back: SIGCONT to " + resumed + " processes");
     }
     timeline
         .holding()
-        .flatMap(held -> stage.holderNow())
-        .ifPresent(holder -> stage.offers().clean(stage.writer(holder)));
+        .flatMap(held -> context.holderNow())
+        .ifPresent(holder -> context.offers().clean(context.writer(holder)));
   }
 
-  private GameDayReport report(Instant startedAt, GameDayContext stage, LeaseSampler leases) {
+  private GameDayReport report(Instant startedAt, GameDayContext context, LeaseSampler leases) {
     long end = System.nanoTime();
     List<TimelineEvent> marks = timeline.marks();
-    List<Slos.Outcome> slos = measured(stage, marks, end);
-    List<RuleResult> rulings = new ArrayList<>(GameDayRules.judge(plan.survey(), marks));
-    rulings.addAll(stage.rulings());
+    List<Slos.Outcome> slos = measured(context, marks, end);
+    List<RuleResult> rulings = new ArrayList<>(GameDayRules.judge(plan.initial(), marks));
+    rulings.addAll(context.rulings());
     return new GameDayReport(
         run,
         startedAt,
@@ -174,22 +174,22 @@ public final class GameDay {
         timeline.leaderless(),
         leases.ends(),
         rulings,
-        stage.figures(),
+        context.figures(),
         slos,
-        stage.proof(),
+        context.proof(),
         abort.reason());
   }
 
   /** Adds the figures of every scenario; returns how the SLOs came out. */
   private List<Slos.Outcome> measured(
-      GameDayContext stage, List<TimelineEvent> marks, long endNanos) {
+      GameDayContext context, List<TimelineEvent> marks, long endNanos) {
     Duration down = GameDayReport.longest(timeline.leaderless());
     Duration promotion = GameDayReport.longest(GameDayReport.promotions(marks, endNanos));
-    Duration silent = stage.unavailable().worst();
-    stage.measure("longestLeaderless", down.toNanos());
-    stage.measure("longestGrantToPromoted", promotion.toNanos());
+    Duration silent = context.unavailable().worst();
+    context.measure("longestLeaderless", down.toNanos());
+    context.measure("longestGrantToPromoted", promotion.toNanos());
     if (!silent.isZero()) {
-      stage.measure("longestWithoutAcknowledgedWrite", silent.toNanos());
+      context.measure("longestWithoutAcknowledgedWrite", silent.toNanos());
     }
     return config.slos().outcomes(down, promotion, silent);
   }

@@ -26,19 +26,19 @@ final class GameDayContext {
       String key) {}
 
   private final GamedayConfig config;
-  private final InitialState survey;
+  private final InitialState initial;
   private final Means means;
-  private final ProbeWrites offers;
+  private final ProbeWrites probes;
   private final Map<String, Long> millis = new LinkedHashMap<>();
   private final List<RuleResult> rulings = new ArrayList<>();
   private final Unavailability unavailable = new Unavailability();
   private String proof = "";
 
-  GameDayContext(GamedayConfig config, InitialState survey, Means means) {
+  GameDayContext(GamedayConfig config, InitialState initial, Means means) {
     this.config = config;
-    this.survey = survey;
+    this.initial = initial;
     this.means = means;
-    this.offers = new ProbeWrites(means.coordinator(), means.key());
+    this.probes = new ProbeWrites(means.coordinator(), means.key());
   }
 
   GamedayConfig config() {
@@ -46,7 +46,7 @@ final class GameDayContext {
   }
 
   InitialState survey() {
-    return survey;
+    return initial;
   }
 
   Coordinator coordinator() {
@@ -66,7 +66,7 @@ final class GameDayContext {
   }
 
   ProbeWrites offers() {
-    return offers;
+    return probes;
   }
 
   Unavailability unavailable() {
@@ -82,8 +82,8 @@ final class GameDayContext {
     return new LinkedHashMap<>(millis);
   }
 
-  void rule(RuleResult ruling) {
-    rulings.add(ruling);
+  void rule(RuleResult result) {
+    rulings.add(result);
   }
 
   List<RuleResult> rulings() {
@@ -159,7 +159,7 @@ final class GameDayContext {
             + config.allowance().toMillis()
             + " ms";
     boolean inTime = toGrantNanos <= bound.toNanos();
-    if (!inTime && InitialState.term(coordinator().nodes()) != InitialState.term(survey.nodes())) {
+    if (!inTime && InitialState.term(coordinator().nodes()) != InitialState.term(initial.nodes())) {
       rule(RuleResult.notJudged("L-1", words + "; the coordinator failed over in the meantime"));
     } else if (!inTime && delayed()) {
       rule(RuleResult.notJudged("L-1", words + "; a lock delay adds to the limit"));

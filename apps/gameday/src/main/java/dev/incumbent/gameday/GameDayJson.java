@@ -68,11 +68,11 @@ public final class GameDayJson {
 
   private static JsonArray rules(GameDayReport report) {
     JsonArray rules = new JsonArray();
-    for (RuleResult ruling : report.rulings()) {
+    for (RuleResult result : report.rulings()) {
       JsonObject one = new JsonObject();
-      one.addProperty("rule", ruling.rule());
-      one.addProperty("state", EnumWords.of(ruling.state()));
-      one.addProperty("words", ruling.words());
+      one.addProperty("rule", result.rule());
+      one.addProperty("state", EnumWords.of(result.state()));
+      one.addProperty("words", result.words());
       rules.add(one);
     }
     return rules;
@@ -93,13 +93,13 @@ public final class GameDayJson {
 
   private static JsonArray timeline(GameDayReport report) {
     JsonArray timeline = new JsonArray();
-    for (TimelineEvent mark : report.marks()) {
+    for (TimelineEvent event : report.marks()) {
       JsonObject one = new JsonObject();
-      one.addProperty("atMillis", report.millisAt(mark.atNanos()));
-      one.addProperty("kind", EnumWords.of(mark.kind()));
-      one.addProperty("candidate", mark.candidate().isEmpty() ? null : mark.candidate());
-      one.addProperty("token", mark.token() == 0 ? null : mark.token());
-      one.addProperty("text", mark.text());
+      one.addProperty("atMillis", report.millisAt(event.atNanos()));
+      one.addProperty("kind", EnumWords.of(event.kind()));
+      one.addProperty("candidate", event.candidate().isEmpty() ? null : event.candidate());
+      one.addProperty("token", event.token() == 0 ? null : event.token());
+      one.addProperty("text", event.text());
       timeline.add(one);
     }
     return timeline;

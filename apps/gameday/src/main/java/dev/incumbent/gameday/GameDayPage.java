@@ -108,8 +108,8 @@ public final class GameDayPage {
   private void rules() {
     html.append("<section>\n<h2>Rules and objectives</h2>\n<table>\n");
     html.append("<tr><th>Rule</th><th>Result</th><th>Observation</th></tr>\n");
-    for (RuleResult ruling : report.rulings()) {
-      row(ruling.rule(), EnumWords.of(ruling.state()), ruling.words());
+    for (RuleResult result : report.rulings()) {
+      row(result.rule(), EnumWords.of(result.state()), result.words());
     }
     for (Slos.Outcome slo : report.slos()) {
       row(
@@ -144,16 +144,16 @@ public final class GameDayPage {
   private void marks() {
     html.append("<section>\n<h2>Events</h2>\n<table class=\"events\">\n<tr><th>Second</th>");
     html.append("<th>Event</th><th>Candidate</th><th>Token</th><th>Detail</th></tr>\n");
-    for (TimelineEvent mark : report.marks()) {
-      String kind = EnumWords.of(mark.kind());
+    for (TimelineEvent event : report.marks()) {
+      String kind = EnumWords.of(event.kind());
       html.append("<tr class=\"").append(kind).append("\"><td>");
-      html.append(String.format(Locale.ROOT, "%.3f", report.millisAt(mark.atNanos()) / 1000.0));
+      html.append(String.format(Locale.ROOT, "%.3f", report.millisAt(event.atNanos()) / 1000.0));
       html.append("</td><td>")
           .append(kind)
           .append("</td><td>")
-          .append(Markup.escape(mark.candidate()));
-      html.append("</td><td>").append(mark.token() == 0 ? "" : mark.token()).append("</td><td>");
-      html.append(Markup.escape(mark.text())).append("</td></tr>\n");
+          .append(Markup.escape(event.candidate()));
+      html.append("</td><td>").append(event.token() == 0 ? "" : event.token()).append("</td><td>");
+      html.append(Markup.escape(event.text())).append("</td></tr>\n");
     }
     html.append("</table>\n</section>\n");
   }

@@ -10,45 +10,45 @@ import java.util.Optional;
 final class GameDayRules {
   private GameDayRules() {}
 
-  static List<RuleResult> judge(InitialState survey, List<TimelineEvent> marks) {
+  static List<RuleResult> judge(InitialState initial, List<TimelineEvent> marks) {
     List<RuleResult> rulings = new ArrayList<>();
-    rulings.add(tokensGrow(survey, marks));
-    rulings.add(oneEndEach(survey, marks));
-    leaseRespected(survey, marks).ifPresent(rulings::add);
+    rulings.add(tokensGrow(initial, marks));
+    rulings.add(oneEndEach(initial, marks));
+    leaseRespected(initial, marks).ifPresent(rulings::add);
     return rulings;
   }
 
-  private static RuleResult tokensGrow(InitialState survey, List<TimelineEvent> marks) {
-    long last = survey.view().holder().map(h -> h.token().value()).orElse(0L);
+  private static RuleResult tokensGrow(InitialState initial, List<TimelineEvent> marks) {
+    long last = initial.view().holder().map(h -> h.token().value()).orElse(0L);
     List<Long> tokens = new ArrayList<>(List.of(last));
-    for (TimelineEvent mark : marks) {
-      if (mark.kind() == TimelineEvent.Kind.GRANTED) {
-        tokens.add(mark.token());
-        if (mark.token() <= last) {
+    for (TimelineEvent event : marks) {
+      if (event.kind() == TimelineEvent.Kind.GRANTED) {
+        tokens.add(event.token());
+        if (event.token() <= last) {
           return RuleResult.of(
-              "S-1", false, "token " + mark.token() + " was granted after " + last);
+              "S-1", false, "token " + event.token() + " was granted after " + last);
         }
-        last = mark.token();
+        last = event.token();
       }
     }
     return RuleResult.of("S-1", true, "tokens " + tokens);
   }
 
   /** In the coordinator's history no two leaderships overlap: each ends before the next begins. */
-  private static RuleResult oneEndEach(InitialState survey, List<TimelineEvent> marks) {
-    long held = survey.view().holder().map(h -> h.token().value()).orElse(0L);
-    for (TimelineEvent mark : marks) {
-      if (mark.kind() == TimelineEvent.Kind.RESYNC) {
-        held = mark.token();
-      } else if (mark.kind() == TimelineEvent.Kind.GRANTED && held != 0) {
+  private static RuleResult oneEndEach(InitialState initial, List<TimelineEvent> marks) {
+    long held = initial.view().holder().map(h -> h.token().value()).orElse(0L);
+    for (TimelineEvent event : marks) {
+      if (event.kind() == TimelineEvent.Kind.RESYNC) {
+        held = event.token();
+      } else if (event.kind() == TimelineEvent.Kind.GRANTED && held != 0) {
         return RuleResult.of(
-            "C-1", false, "token " + mark.token() + " was granted while " + held + " was held");
-      } else if (mark.kind() == TimelineEvent.Kind.GRANTED) {
-        held = mark.token();
-      } else if (mark.kind() == TimelineEvent.Kind.ENDED && held != mark.token()) {
+            "C-1", false, "token " + event.token() + " was granted while " + held + " was held");
+      } else if (event.kind() == TimelineEvent.Kind.GRANTED) {
+        held = event.token();
+      } else if (event.kind() == TimelineEvent.Kind.ENDED && held != event.token()) {
         return RuleResult.of(
-            "C-1", false, "token " + mark.token() + " ended while " + held + " was held");
-      } else if (mark.kind() == TimelineEvent.Kind.ENDED) {
+            "C-1", false, "token " + event.token() + " ended while " + held + " was held");
+      } else if (event.kind() == TimelineEvent.Kind.ENDED) {
         held = 0;
       }
     }
@@ -60,8 +60,8 @@ final class GameDayRules {
    * observed late, so this check can detect a violation, but passing it proves little.
    */
   private static Optional<RuleResult> leaseRespected(
-      InitialState survey, List<TimelineEvent> marks) {
-    Optional<ElectionView.Holder> holder = survey.view().holder();
+      InitialState initial, List<TimelineEvent> marks) {
+    Optional<ElectionView.Holder> holder = initial.view().holder();
     if (holder.isEmpty() || holder.get().revocation() != Revocation.AFTER_LEASE) {
       return Optional.empty();
     }
@@ -72,7 +72,7 @@ final class GameDayRules {
         .findFirst()
         .map(
             end -> {
-              long early = survey.leaseEndNanos() - end.atNanos();
+              long early = initial.leaseEndNanos() - end.atNanos();
               return RuleResult.of(
                   "S-2",
                   early <= 0,

@@ -28,22 +28,22 @@ public final class GameDayText {
   }
 
   /** A mark as it happens. */
-  public static String mark(long startNanos, TimelineEvent mark) {
+  public static String mark(long startNanos, TimelineEvent event) {
     return String.format(
         Locale.ROOT,
         "%8.3f s  %-10s %s%s%s",
-        (mark.atNanos() - startNanos) / 1e9,
-        EnumWords.of(mark.kind()),
-        mark.candidate().isEmpty() ? "" : "'" + mark.candidate() + "' ",
-        mark.token() == 0 ? "" : "token " + mark.token() + " ",
-        mark.text());
+        (event.atNanos() - startNanos) / 1e9,
+        EnumWords.of(event.kind()),
+        event.candidate().isEmpty() ? "" : "'" + event.candidate() + "' ",
+        event.token() == 0 ? "" : "token " + event.token() + " ",
+        event.text());
   }
 
   public static String full(GameDayReport report) {
     StringBuilder text = new StringBuilder(plan(report.config(), report.checks(), report.plan()));
     text.append("timeline\n");
-    for (TimelineEvent mark : report.marks()) {
-      text.append(mark(report.frame().fromNanos(), mark)).append('\n');
+    for (TimelineEvent event : report.marks()) {
+      text.append(mark(report.frame().fromNanos(), event)).append('\n');
     }
     text.append("measurements\n");
     for (Map.Entry<String, Long> figure : report.figures().entrySet()) {
@@ -58,9 +58,9 @@ public final class GameDayText {
 
   private static void rulings(StringBuilder text, GameDayReport report) {
     text.append("rules\n");
-    for (RuleResult ruling : report.rulings()) {
-      text.append("  ").append(pad(ruling.rule(), 5));
-      text.append(pad(EnumWords.of(ruling.state()), 12)).append(ruling.words()).append('\n');
+    for (RuleResult result : report.rulings()) {
+      text.append("  ").append(pad(result.rule(), 5));
+      text.append(pad(EnumWords.of(result.state()), 12)).append(result.words()).append('\n');
     }
     for (Slos.Outcome slo : report.slos()) {
       text.append("  SLO  ").append(pad(slo.broken() ? "VIOLATED" : "met", 12)).append(slo.name());

@@ -15,56 +15,59 @@ final class HandoverScenario implements ScenarioRun {
   }
 
   @Override
-  public List<Precondition> checks(InitialState survey) {
+  public List<Precondition> checks(InitialState initial) {
     long named =
-        survey.view().queue().stream()
-            .filter(w -> w.candidate().value().equals(successor(survey)))
+        initial.view().queue().stream()
+            .filter(w -> w.candidate().value().equals(successor(initial)))
             .count();
     return List.of(
         new Precondition(
             "successor",
             named == 1,
             named == 1
-                ? "'" + successor(survey) + "' is a candidate"
-                : named + " candidates are named '" + successor(survey) + "': expected exactly 1"));
+                ? "'" + successor(initial) + "' is a candidate"
+                : named
+                    + " candidates are named '"
+                    + successor(initial)
+                    + "': expected exactly 1"));
   }
 
-  private String successor(InitialState survey) {
+  private String successor(InitialState initial) {
     return config
         .to()
-        .or(() -> survey.view().queue().stream().findFirst().map(w -> w.candidate().value()))
+        .or(() -> initial.view().queue().stream().findFirst().map(w -> w.candidate().value()))
         .orElse("");
   }
 
   @Override
-  public List<String> plan(InitialState survey) {
+  public List<String> plan(InitialState initial) {
     return List.of(
         "ask '"
-            + survey.holder().candidate()
+            + initial.holder().candidate()
             + "' to stop its work and hand over to '"
-            + successor(survey)
+            + successor(initial)
             + "'",
         "wait until the successor leads");
   }
 
   @Override
-  public void play(GameDayContext stage) throws InterruptedException {
-    ElectionView.Holder old = stage.survey().holder();
-    CandidateName to = new CandidateName(successor(stage.survey()));
+  public void play(GameDayContext context) throws InterruptedException {
+    ElectionView.Holder old = context.survey().holder();
+    CandidateName to = new CandidateName(successor(context.survey()));
     long asked = System.nanoTime();
     FencingToken unused =
         CoordinatorCalls.await(
-            stage.coordinator().elections().requestHandover(config.election(), to));
-    stage.mark(TimelineEvent.Kind.FAULT, old, "asked to hand over to '" + to + "'");
+            context.coordinator().elections().requestHandover(config.election(), to));
+    context.mark(TimelineEvent.Kind.FAULT, old, "asked to hand over to '" + to + "'");
     Optional<TimelineEvent> promoted =
-        stage
+        context
             .timeline()
             .awaitMark(
                 m -> m.kind() == TimelineEvent.Kind.PROMOTED && m.token() > old.token().value(),
                 config.patience());
-    promoted.ifPresent(m -> stage.measure("askedToPromoted", m.atNanos() - asked));
-    stage.rule(ofSuccessor(to, promoted));
-    stage.rule(ofEnd(stage, old));
+    promoted.ifPresent(m -> context.measure("askedToPromoted", m.atNanos() - asked));
+    context.rule(ofSuccessor(to, promoted));
+    context.rule(ofEnd(context, old));
   }
 
   private RuleResult ofSuccessor(CandidateName to, Optional<TimelineEvent> promoted) {
@@ -81,8 +84,8 @@ final class HandoverScenario implements ScenarioRun {
                     + " ms: the leader's work has not returned"));
   }
 
-  private static RuleResult ofEnd(GameDayContext stage, ElectionView.Holder old) {
-    return stage.timeline().marks().stream()
+  private static RuleResult ofEnd(GameDayContext context, ElectionView.Holder old) {
+    return context.timeline().marks().stream()
         .filter(m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == old.token().value())
         .findFirst()
         .map(m -> RuleResult.of("S-5", m.text().contains("handed-over"), m.text()))

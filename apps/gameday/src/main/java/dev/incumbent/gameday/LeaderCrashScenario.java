@@ -14,17 +14,17 @@ final class LeaderCrashScenario implements ScenarioRun {
   }
 
   @Override
-  public List<Precondition> checks(InitialState survey) {
-    return List.of(leader.find(survey));
+  public List<Precondition> checks(InitialState initial) {
+    return List.of(leader.find(initial));
   }
 
   @Override
-  public List<String> plan(InitialState survey) {
+  public List<String> plan(InitialState initial) {
     List<String> plan = new ArrayList<>();
     plan.add("send SIGKILL to " + LeaderProcesses.words(leader.candidate().parts()));
     plan.add(
         "wait for a new leader, expected within the lease of "
-            + survey.holder().ttlMillis()
+            + initial.holder().ttlMillis()
             + " ms");
     plan.add(
         config
@@ -37,24 +37,24 @@ final class LeaderCrashScenario implements ScenarioRun {
   }
 
   @Override
-  public void play(GameDayContext stage) throws InterruptedException {
-    ElectionView.Holder old = stage.survey().holder();
+  public void play(GameDayContext context) throws InterruptedException {
+    ElectionView.Holder old = context.survey().holder();
     long fault = System.nanoTime();
-    stage.timeline().leaderDown();
+    context.timeline().leaderDown();
     List<ProcessEntry> all = leader.candidate().parts().all();
     ProcessStopper.crash(all);
-    stage.mark(TimelineEvent.Kind.FAULT, old, "SIGKILL to " + ProcessStopper.ids(all));
-    boolean unused = stage.awaitSuccessor(old, fault);
+    context.mark(TimelineEvent.Kind.FAULT, old, "SIGKILL to " + ProcessStopper.ids(all));
+    boolean unused = context.awaitSuccessor(old, fault);
     if (leader.candidate().isAlive()) {
       throw new IllegalStateException(
           "process " + leader.candidate().main().pid() + " survived SIGKILL");
     }
-    stage.mark(TimelineEvent.Kind.NOTE, old, "its process has exited");
-    config.restart().ifPresent(command -> restart(stage, command));
+    context.mark(TimelineEvent.Kind.NOTE, old, "its process has exited");
+    config.restart().ifPresent(command -> restart(context, command));
   }
 
-  private void restart(GameDayContext stage, String command) {
+  private void restart(GameDayContext context, String command) {
     RestartCommand.start(config.runner(), command, "");
-    stage.mark(TimelineEvent.Kind.HEALED, stage.survey().holder(), "restarted: " + command);
+    context.mark(TimelineEvent.Kind.HEALED, context.survey().holder(), "restarted: " + command);
   }
 }

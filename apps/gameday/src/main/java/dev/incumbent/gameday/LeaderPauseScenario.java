@@ -18,57 +18,57 @@ final class LeaderPauseScenario implements ScenarioRun {
   }
 
   @Override
-  public List<Precondition> checks(InitialState survey) {
-    return List.of(leader.find(survey));
+  public List<Precondition> checks(InitialState initial) {
+    return List.of(leader.find(initial));
   }
 
-  private Duration pause(InitialState survey) {
+  private Duration pause(InitialState initial) {
     return config
         .pause()
-        .orElse(Duration.ofMillis(survey.holder().ttlMillis() / DEFAULT_PART_OF_LEASE));
+        .orElse(Duration.ofMillis(initial.holder().ttlMillis() / DEFAULT_PART_OF_LEASE));
   }
 
   @Override
-  public List<String> plan(InitialState survey) {
+  public List<String> plan(InitialState initial) {
     return List.of(
         "send SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
-        "send SIGCONT to all of them after " + pause(survey).toMillis() + " ms",
+        "send SIGCONT to all of them after " + pause(initial).toMillis() + " ms",
         "check whether it is still the leader, or another candidate was elected");
   }
 
   @Override
-  public void play(GameDayContext stage) throws InterruptedException {
-    ElectionView.Holder old = stage.survey().holder();
+  public void play(GameDayContext context) throws InterruptedException {
+    ElectionView.Holder old = context.survey().holder();
     long fault = System.nanoTime();
-    stage.timeline().leaderDown();
-    List<ProcessEntry> stopped = stage.stopper().stop(leader.candidate());
-    stage.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
-    Thread.sleep(pause(stage.survey()).toMillis());
-    stage.stopper().resume(stopped);
-    stage.timeline().leaderUp(old.token().value());
-    stage.mark(TimelineEvent.Kind.HEALED, old, "SIGCONT");
-    stage.measure("paused", System.nanoTime() - fault);
-    outcome(stage, old, fault);
+    context.timeline().leaderDown();
+    List<ProcessEntry> stopped = context.stopper().stop(leader.candidate());
+    context.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
+    Thread.sleep(pause(context.survey()).toMillis());
+    context.stopper().resume(stopped);
+    context.timeline().leaderUp(old.token().value());
+    context.mark(TimelineEvent.Kind.HEALED, old, "SIGCONT");
+    context.measure("paused", System.nanoTime() - fault);
+    outcome(context, old, fault);
   }
 
   /** A lease after it went on, it either has renewed, or its end is known. */
-  private void outcome(GameDayContext stage, ElectionView.Holder old, long fault)
+  private void outcome(GameDayContext context, ElectionView.Holder old, long fault)
       throws InterruptedException {
     Optional<TimelineEvent> ended =
-        stage
+        context
             .timeline()
             .awaitMark(
                 m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == old.token().value(),
                 Duration.ofMillis(old.ttlMillis()));
     if (ended.isPresent()) {
-      stage.mark(TimelineEvent.Kind.NOTE, old, "it lost the leadership during the pause");
-      boolean unused = stage.awaitSuccessor(old, fault);
+      context.mark(TimelineEvent.Kind.NOTE, old, "it lost the leadership during the pause");
+      boolean unused = context.awaitSuccessor(old, fault);
     } else {
       String policy =
           old.revocation() == Revocation.AFTER_LEASE
               ? "its lease"
               : "the failure detector's timeout";
-      stage.mark(
+      context.mark(
           TimelineEvent.Kind.NOTE,
           old,
           "it is still the leader: the pause was shorter than " + policy);

@@ -8,18 +8,18 @@ final class LeaderProcesses {
   private @Nullable CandidateProcesses candidate;
 
   /** Finds them; the check fails if they cannot be told for sure, or not be signalled. */
-  Precondition find(InitialState survey) {
-    return Precondition.of("incarnation", () -> describe(survey));
+  Precondition find(InitialState initial) {
+    return Precondition.of("incarnation", () -> describe(initial));
   }
 
-  private String describe(InitialState survey) {
-    if (survey.view().holder().isEmpty()) {
+  private String describe(InitialState initial) {
+    if (initial.view().holder().isEmpty()) {
       throw new GameDayRefusedException("the election has no leader");
     }
-    CandidateProcesses found = CandidateProcesses.require(survey.holder().incarnation());
+    CandidateProcesses found = CandidateProcesses.require(initial.holder().incarnation());
     ProcessStopper.requireRights(found.parts().all());
     candidate = found;
-    return survey.holder().incarnation() + " is " + words(found.parts());
+    return initial.holder().incarnation() + " is " + words(found.parts());
   }
 
   CandidateProcesses candidate() {

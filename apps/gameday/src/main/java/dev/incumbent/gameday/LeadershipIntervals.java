@@ -20,19 +20,19 @@ final class LeadershipIntervals {
   /** Each leadership, from its grant or from when it was first seen. */
   static List<Held> of(GameDayReport report) {
     List<Held> all = new ArrayList<>();
-    for (TimelineEvent mark : report.marks()) {
+    for (TimelineEvent event : report.marks()) {
       boolean begins =
-          mark.kind() == TimelineEvent.Kind.GRANTED || mark.kind() == TimelineEvent.Kind.RESYNC;
-      boolean known = all.stream().anyMatch(held -> held.token() == mark.token());
-      if (begins && mark.token() != 0 && !known) {
+          event.kind() == TimelineEvent.Kind.GRANTED || event.kind() == TimelineEvent.Kind.RESYNC;
+      boolean known = all.stream().anyMatch(held -> held.token() == event.token());
+      if (begins && event.token() != 0 && !known) {
         Predicate<TimelineEvent> ended =
-            m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == mark.token();
+            m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == event.token();
         all.add(
             new Held(
-                mark.candidate(),
-                mark.token(),
-                new Timeline.Span(mark.atNanos(), until(report, ended)),
-                promoted(report, mark.token()),
+                event.candidate(),
+                event.token(),
+                new Timeline.Span(event.atNanos(), until(report, ended)),
+                promoted(report, event.token()),
                 report.marks().stream()
                     .filter(ended)
                     .findFirst()
@@ -53,15 +53,15 @@ final class LeadershipIntervals {
   /** The stretches from a fault of a candidate's to when it was undone. */
   static List<Held> pauses(GameDayReport report) {
     List<Held> all = new ArrayList<>();
-    for (TimelineEvent mark : report.marks()) {
-      if (mark.kind() == TimelineEvent.Kind.FAULT && mark.text().startsWith("SIGSTOP")) {
+    for (TimelineEvent event : report.marks()) {
+      if (event.kind() == TimelineEvent.Kind.FAULT && event.text().startsWith("SIGSTOP")) {
         Predicate<TimelineEvent> healed =
             m ->
                 m.kind() == TimelineEvent.Kind.HEALED
-                    && m.candidate().equals(mark.candidate())
-                    && m.atNanos() > mark.atNanos();
-        Timeline.Span span = new Timeline.Span(mark.atNanos(), until(report, healed));
-        all.add(new Held(mark.candidate(), mark.token(), span, OptionalLong.empty(), "paused"));
+                    && m.candidate().equals(event.candidate())
+                    && m.atNanos() > event.atNanos();
+        Timeline.Span span = new Timeline.Span(event.atNanos(), until(report, healed));
+        all.add(new Held(event.candidate(), event.token(), span, OptionalLong.empty(), "paused"));
       }
     }
     return all;

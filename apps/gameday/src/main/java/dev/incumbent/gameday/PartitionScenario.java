@@ -25,23 +25,23 @@ final class PartitionScenario implements ScenarioRun {
   }
 
   @Override
-  public List<Precondition> checks(InitialState survey) {
+  public List<Precondition> checks(InitialState initial) {
     return List.of(
-        Precondition.of("network", () -> describe(survey)),
-        Precondition.of("addresses", () -> addresses(survey)),
-        Continuity.majority(survey));
+        Precondition.of("network", () -> describe(initial)),
+        Precondition.of("addresses", () -> addresses(initial)),
+        Continuity.majority(initial));
   }
 
-  private String describe(InitialState survey) {
-    String node = Continuity.node(config, survey);
-    NodeNetwork found = NodeNetwork.require(node, others(survey));
+  private String describe(InitialState initial) {
+    String node = Continuity.node(config, initial);
+    NodeNetwork found = NodeNetwork.require(node, others(initial));
     network = found;
     return "node " + node + " is the only node on " + found.words();
   }
 
-  private String addresses(InitialState survey) {
-    others(survey).forEach(NodeNetwork::ip);
-    return "the other nodes are " + String.join(", ", others(survey));
+  private String addresses(InitialState initial) {
+    others(initial).forEach(NodeNetwork::ip);
+    return "the other nodes are " + String.join(", ", others(initial));
   }
 
   private NodeNetwork network() {
@@ -51,9 +51,9 @@ final class PartitionScenario implements ScenarioRun {
     return network;
   }
 
-  private List<String> others(InitialState survey) {
-    String node = Continuity.node(config, survey);
-    return survey.nodes().stream()
+  private List<String> others(InitialState initial) {
+    String node = Continuity.node(config, initial);
+    return initial.nodes().stream()
         .map(NodeReport::address)
         .filter(address -> !address.equals(node))
         .toList();
@@ -64,76 +64,78 @@ final class PartitionScenario implements ScenarioRun {
   }
 
   @Override
-  public List<String> plan(InitialState survey) {
+  public List<String> plan(InitialState initial) {
     return List.of(
         "write a test key repeatedly with the leader's token",
         "drop all packets between node "
-            + Continuity.node(config, survey)
+            + Continuity.node(config, initial)
             + " and "
-            + String.join(", ", others(survey))
+            + String.join(", ", others(initial))
             + ", using an iptables chain on "
             + network().words(),
         "check which node is the Raft leader, and whether the partitioned node reports "
             + "that it has no quorum",
         "remove the chain after " + hold().toMillis() + " ms, and wait for the node to return",
-        "check whether '" + survey.holder().candidate() + "' is still the leader");
+        "check whether '" + initial.holder().candidate() + "' is still the leader");
   }
 
   @Override
-  public void play(GameDayContext stage) throws InterruptedException {
-    ElectionView.Holder holder = stage.survey().holder();
-    String node = Continuity.node(config, stage.survey());
-    ProbeWriter writing = new ProbeWriter(stage, holder);
+  public void play(GameDayContext context) throws InterruptedException {
+    ElectionView.Holder holder = context.survey().holder();
+    String node = Continuity.node(config, context.survey());
+    ProbeWriter writing = new ProbeWriter(context, holder);
     if (!writing.once("before the partition")) {
-      stage.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
+      context.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
       return;
     }
     long fault = System.nanoTime();
-    stage.cutter().cut(network(), others(stage.survey()).stream().map(NodeNetwork::ip).toList());
-    stage.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "partitioned: node " + node);
-    Continuity.awaitWrite(stage, writing, "cutToAcknowledgedWrite", fault);
-    CutOff cutOff = new CutOff(stage, node, fault);
-    watch(stage, cutOff, fault, writing);
-    stage.rule(cutOff.ruling(heal(stage, node)));
-    awaitBack(stage, node, writing);
-    stage.unavailable().over();
-    Continuity.judge(stage, holder);
+    context
+        .cutter()
+        .cut(network(), others(context.survey()).stream().map(NodeNetwork::ip).toList());
+    context.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "partitioned: node " + node);
+    Continuity.awaitWrite(context, writing, "cutToAcknowledgedWrite", fault);
+    CutOff cutOff = new CutOff(context, node, fault);
+    watch(context, cutOff, fault, writing);
+    context.rule(cutOff.ruling(heal(context, node)));
+    awaitBack(context, node, writing);
+    context.unavailable().over();
+    Continuity.judge(context, holder);
   }
 
   /** Looks at the nodes, while writes go on, until the cut has lasted long enough. */
-  private void watch(GameDayContext stage, CutOff cutOff, long fault, ProbeWriter writing)
+  private void watch(GameDayContext context, CutOff cutOff, long fault, ProbeWriter writing)
       throws InterruptedException {
     while (System.nanoTime() - fault < hold().toNanos()) {
-      cutOff.look(stage.coordinator().nodes());
+      cutOff.look(context.coordinator().nodes());
       boolean unused = writing.once("");
       Thread.sleep(LOOK_MILLIS);
     }
   }
 
   /** Returns how many packets were dropped. */
-  private static long heal(GameDayContext stage, String node) {
-    long dropped = stage.cutter().heal().orElse(0);
+  private static long heal(GameDayContext context, String node) {
+    long dropped = context.cutter().heal().orElse(0);
     String words = "reconnected: node " + node + "; " + dropped + " packets were dropped";
-    stage.timeline().add(TimelineEvent.Kind.HEALED, "", 0, words);
+    context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, words);
     return dropped;
   }
 
-  private void awaitBack(GameDayContext stage, String node, ProbeWriter writing)
+  private void awaitBack(GameDayContext context, String node, ProbeWriter writing)
       throws InterruptedException {
     long healed = System.nanoTime();
     while (System.nanoTime() - healed < config.patience().toNanos()) {
       boolean unused = writing.once("");
-      if (isBack(stage.coordinator().nodes(), node)) {
-        stage.measure("healToNodeBack", System.nanoTime() - healed);
-        stage
+      if (isBack(context.coordinator().nodes(), node)) {
+        context.measure("healToNodeBack", System.nanoTime() - healed);
+        context
             .timeline()
             .add(TimelineEvent.Kind.NOTE, "", 0, "node " + node + " has rejoined the cluster");
-        stage.rule(RuleResult.of("L-2", true, "the partitioned node returned"));
+        context.rule(RuleResult.of("L-2", true, "the partitioned node returned"));
         return;
       }
       Thread.sleep(LOOK_MILLIS);
     }
-    stage.rule(RuleResult.of("L-2", false, "the partitioned node did not return"));
+    context.rule(RuleResult.of("L-2", false, "the partitioned node did not return"));
   }
 
   /** In touch with a majority, in the term of the node that leads. */

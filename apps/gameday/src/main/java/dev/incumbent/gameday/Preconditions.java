@@ -10,20 +10,20 @@ import java.util.stream.Collectors;
 final class Preconditions {
   private Preconditions() {}
 
-  static List<Precondition> of(InitialState survey, String version) {
+  static List<Precondition> of(InitialState initial, String version) {
     List<Precondition> checks = new ArrayList<>();
     checks.add(new Precondition("version", true, "this is " + version));
-    checks.add(cluster(survey));
-    checks.add(quorum(survey));
-    checks.add(holder(survey));
-    checks.add(standing(survey));
-    checks.add(unblocked(survey));
+    checks.add(cluster(initial));
+    checks.add(quorum(initial));
+    checks.add(holder(initial));
+    checks.add(standing(initial));
+    checks.add(unblocked(initial));
     return checks;
   }
 
-  private static Precondition cluster(InitialState survey) {
+  private static Precondition cluster(InitialState initial) {
     List<String> ids =
-        survey.nodes().stream()
+        initial.nodes().stream()
             .flatMap(n -> n.view().stream())
             .map(v -> v.cluster())
             .distinct()
@@ -36,12 +36,12 @@ final class Preconditions {
             : "the nodes belong to several clusters: " + String.join(", ", ids));
   }
 
-  private static Precondition quorum(InitialState survey) {
+  private static Precondition quorum(InitialState initial) {
     List<String> silent =
-        survey.nodes().stream().filter(n -> n.view().isEmpty()).map(NodeReport::address).toList();
-    boolean ok = survey.hasQuorum() && survey.leader().isPresent() && silent.isEmpty();
+        initial.nodes().stream().filter(n -> n.view().isEmpty()).map(NodeReport::address).toList();
+    boolean ok = initial.hasQuorum() && initial.leader().isPresent() && silent.isEmpty();
     String leader =
-        survey
+        initial
             .leader()
             .map(l -> "leader " + l.address() + ", term " + l.term())
             .orElse("no leader");
@@ -49,12 +49,12 @@ final class Preconditions {
         "quorum",
         ok,
         silent.isEmpty()
-            ? survey.nodes().size() + " nodes, " + leader
+            ? initial.nodes().size() + " nodes, " + leader
             : leader + "; not responding: " + String.join(", ", silent));
   }
 
-  private static Precondition holder(InitialState survey) {
-    return survey
+  private static Precondition holder(InitialState initial) {
+    return initial
         .view()
         .holder()
         .map(
@@ -76,8 +76,8 @@ final class Preconditions {
         .orElseGet(() -> new Precondition("holder", false, "the election has no leader"));
   }
 
-  private static Precondition standing(InitialState survey) {
-    List<ElectionView.Waiting> queue = survey.view().queue();
+  private static Precondition standing(InitialState initial) {
+    List<ElectionView.Waiting> queue = initial.view().queue();
     return new Precondition(
         "standing",
         !queue.isEmpty(),
@@ -89,8 +89,8 @@ final class Preconditions {
                 .collect(Collectors.joining(", ")));
   }
 
-  private static Precondition unblocked(InitialState survey) {
-    boolean blocked = survey.view().conditions().paused() || survey.view().conditions().heldOff();
+  private static Precondition unblocked(InitialState initial) {
+    boolean blocked = initial.view().conditions().paused() || initial.view().conditions().heldOff();
     return new Precondition(
         "grants",
         !blocked,

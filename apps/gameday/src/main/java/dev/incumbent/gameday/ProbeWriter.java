@@ -8,27 +8,27 @@ import java.time.Duration;
 final class ProbeWriter {
   private static final long PAUSE_MILLIS = 20;
 
-  private final GameDayContext stage;
+  private final GameDayContext context;
   private final FencedStore.Writer writer;
   private final ElectionView.Holder holder;
   private int writes;
 
-  ProbeWriter(GameDayContext stage, ElectionView.Holder holder) {
-    this.stage = stage;
+  ProbeWriter(GameDayContext context, ElectionView.Holder holder) {
+    this.context = context;
     this.holder = holder;
-    this.writer = stage.writer(holder);
+    this.writer = context.writer(holder);
   }
 
   /** Writes once; whether it was acknowledged. It is shown if {@code when} says something. */
   boolean once(String when) {
-    ProbeWrites.Offered offered = stage.offers().put(writer, "write " + ++writes);
+    ProbeWrites.Offered offered = context.offers().put(writer, "write " + ++writes);
     if (offered.accepted()) {
-      stage.unavailable().acknowledged();
+      context.unavailable().acknowledged();
     }
     if (!when.isEmpty()) {
       TimelineEvent.Kind kind =
           offered.accepted() ? TimelineEvent.Kind.ACCEPTED : TimelineEvent.Kind.NOTE;
-      stage.mark(kind, holder, "write " + when + ": " + offered.words());
+      context.mark(kind, holder, "write " + when + ": " + offered.words());
     }
     return offered.accepted();
   }
@@ -38,7 +38,7 @@ final class ProbeWriter {
     long start = System.nanoTime();
     while (System.nanoTime() - start < atMost.toNanos()) {
       if (once("")) {
-        stage.mark(TimelineEvent.Kind.ACCEPTED, holder, "first write after the fault");
+        context.mark(TimelineEvent.Kind.ACCEPTED, holder, "first write after the fault");
         return true;
       }
       Thread.sleep(PAUSE_MILLIS);

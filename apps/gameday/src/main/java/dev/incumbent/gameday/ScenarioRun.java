@@ -5,17 +5,17 @@ import java.util.List;
 /** A scenario: what it needs, what it would do, and how it is done. */
 interface ScenarioRun {
   /** What must be so besides what each scenario needs; finds on whom it acts. Changes nothing. */
-  List<Precondition> checks(InitialState survey);
+  List<Precondition> checks(InitialState initial);
 
   /** What it does, to whom, a step a line; asked only after all checks held. */
-  List<String> plan(InitialState survey);
+  List<String> plan(InitialState initial);
 
   /**
    * Does it. What it stops is continued by the stage's stopper if it is interrupted.
    *
    * @throws InterruptedException if the game day was aborted
    */
-  void play(GameDayContext stage) throws InterruptedException;
+  void play(GameDayContext context) throws InterruptedException;
 
   /** The play of a scenario. */
   static ScenarioRun of(GamedayConfig config) {

@@ -7,12 +7,12 @@ final class SloWatch implements Runnable {
   private static final long LOOK_MILLIS = 20;
 
   private final Slos slos;
-  private final GameDayContext stage;
+  private final GameDayContext context;
   private final AbortSignal abort;
 
-  SloWatch(Slos slos, GameDayContext stage, AbortSignal abort) {
+  SloWatch(Slos slos, GameDayContext context, AbortSignal abort) {
     this.slos = slos;
-    this.stage = stage;
+    this.context = context;
     this.abort = abort;
   }
 
@@ -29,12 +29,12 @@ final class SloWatch implements Runnable {
   }
 
   private void look() {
-    Timeline timeline = stage.timeline();
+    Timeline timeline = context.timeline();
     Duration promotion =
         GameDayReport.longest(GameDayReport.promotions(timeline.marks(), System.nanoTime()));
     slos
         .outcomes(
-            Duration.ofNanos(timeline.leaderlessNanos()), promotion, stage.unavailable().worst())
+            Duration.ofNanos(timeline.leaderlessNanos()), promotion, context.unavailable().worst())
         .stream()
         .filter(Slos.Outcome::broken)
         .findFirst()

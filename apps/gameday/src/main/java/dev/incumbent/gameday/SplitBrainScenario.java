@@ -26,19 +26,19 @@ final class SplitBrainScenario implements ScenarioRun {
   }
 
   @Override
-  public List<Precondition> checks(InitialState survey) {
-    return List.of(leader.find(survey));
+  public List<Precondition> checks(InitialState initial) {
+    return List.of(leader.find(initial));
   }
 
   @Override
-  public List<String> plan(InitialState survey) {
+  public List<String> plan(InitialState initial) {
     return List.of(
         "write a test key with the leader's token "
-            + survey.holder().token()
+            + initial.holder().token()
             + ", which must be accepted",
         "send SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
         "wait for a new leader, and at least for the lease of "
-            + survey.holder().ttlMillis()
+            + initial.holder().ttlMillis()
             + " ms",
         "write the key with the old token, which must be rejected",
         "send SIGCONT to its work, and "
@@ -47,24 +47,24 @@ final class SplitBrainScenario implements ScenarioRun {
   }
 
   @Override
-  public void play(GameDayContext stage) throws InterruptedException {
-    ElectionView.Holder old = stage.survey().holder();
-    StaleWriter stale = new StaleWriter(stage, old);
+  public void play(GameDayContext context) throws InterruptedException {
+    ElectionView.Holder old = context.survey().holder();
+    StaleWriter stale = new StaleWriter(context, old);
     if (!stale.control()) {
       return;
     }
     long fault = System.nanoTime();
-    stage.timeline().leaderDown();
-    List<ProcessEntry> stopped = stage.stopper().stop(leader.candidate());
-    stage.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
-    boolean followed = stage.awaitSuccessor(old, fault);
+    context.timeline().leaderDown();
+    List<ProcessEntry> stopped = context.stopper().stop(leader.candidate());
+    context.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
+    boolean followed = context.awaitSuccessor(old, fault);
     outlastLease(old, fault);
     if (followed) {
       stale.offer("while it is paused");
     }
-    resume(stage, old, stopped);
-    stage.measure("paused", System.nanoTime() - fault);
-    awaitReturn(stage, old);
+    resume(context, old, stopped);
+    context.measure("paused", System.nanoTime() - fault);
+    awaitReturn(context, old);
     if (followed) {
       stale.offer("after it resumed");
       stale.conclude();
@@ -79,7 +79,7 @@ final class SplitBrainScenario implements ScenarioRun {
     }
   }
 
-  private void resume(GameDayContext stage, ElectionView.Holder old, List<ProcessEntry> stopped)
+  private void resume(GameDayContext context, ElectionView.Holder old, List<ProcessEntry> stopped)
       throws InterruptedException {
     CandidateProcesses.Parts parts = leader.candidate().parts();
     List<ProcessEntry> work =
@@ -87,20 +87,20 @@ final class SplitBrainScenario implements ScenarioRun {
             .filter(e -> parts.work().stream().anyMatch(w -> w.pid() == e.pid()))
             .toList();
     if (!work.isEmpty()) {
-      stage.stopper().resume(work);
-      stage.mark(TimelineEvent.Kind.NOTE, old, "SIGCONT to its work " + ProcessStopper.ids(work));
+      context.stopper().resume(work);
+      context.mark(TimelineEvent.Kind.NOTE, old, "SIGCONT to its work " + ProcessStopper.ids(work));
       Thread.sleep(config.headStart().toMillis());
     }
-    int unused = stage.stopper().resumeAll();
-    stage.mark(TimelineEvent.Kind.HEALED, old, "SIGCONT to all");
+    int unused = context.stopper().resumeAll();
+    context.mark(TimelineEvent.Kind.HEALED, old, "SIGCONT to all");
   }
 
   /** Until it stands again, or has ended; it may do neither, which breaks no rule. */
-  private void awaitReturn(GameDayContext stage, ElectionView.Holder old)
+  private void awaitReturn(GameDayContext context, ElectionView.Holder old)
       throws InterruptedException {
     long resumed = System.nanoTime();
     Optional<TimelineEvent> back =
-        stage
+        context
             .timeline()
             .awaitMark(
                 m ->
@@ -108,10 +108,10 @@ final class SplitBrainScenario implements ScenarioRun {
                         && m.atNanos() > resumed
                         && m.candidate().equals(old.candidate().value()),
                 RETURN_PATIENCE);
-    back.ifPresent(m -> stage.measure("resumedToStanding", m.atNanos() - resumed));
+    back.ifPresent(m -> context.measure("resumedToStanding", m.atNanos() - resumed));
     if (back.isEmpty()) {
       boolean lives = leader.candidate().isAlive();
-      stage.mark(
+      context.mark(
           TimelineEvent.Kind.NOTE,
           old,
           lives ? "it is running but has not rejoined the election" : "its process has exited");
@@ -122,66 +122,66 @@ final class SplitBrainScenario implements ScenarioRun {
   private static final class StaleWriter {
     private static final String BEFORE = "written while it led";
 
-    private final GameDayContext stage;
+    private final GameDayContext context;
     private final ElectionView.Holder old;
     private final FencedStore.Writer writer;
     private final long refusedBefore;
     private long refusedOwn;
     private boolean accepted;
 
-    StaleWriter(GameDayContext stage, ElectionView.Holder old) {
-      this.stage = stage;
+    StaleWriter(GameDayContext context, ElectionView.Holder old) {
+      this.context = context;
       this.old = old;
-      this.writer = stage.writer(old);
-      this.refusedBefore = InitialState.refusedWrites(stage.coordinator().nodes());
+      this.writer = context.writer(old);
+      this.refusedBefore = InitialState.refusedWrites(context.coordinator().nodes());
     }
 
     /** The same write is accepted while it leads: else its refusal would show nothing. */
     boolean control() {
-      ProbeWrites.Offered control = stage.offers().put(writer, BEFORE);
-      stage.mark(
+      ProbeWrites.Offered control = context.offers().put(writer, BEFORE);
+      context.mark(
           control.accepted() ? TimelineEvent.Kind.ACCEPTED : TimelineEvent.Kind.NOTE,
           old,
-          "write to '" + stage.offers().key() + "' before: " + control.words());
+          "write to '" + context.offers().key() + "' before: " + control.words());
       if (!control.accepted()) {
-        stage.rule(RuleResult.notJudged("S-3", "the leader changed before the fault"));
+        context.rule(RuleResult.notJudged("S-3", "the leader changed before the fault"));
       }
       return control.accepted();
     }
 
     void offer(String when) {
-      ProbeWrites.Offered offered = stage.offers().put(writer, "stale");
+      ProbeWrites.Offered offered = context.offers().put(writer, "stale");
       refusedOwn += offered.stale() ? 1 : 0;
       accepted |= offered.accepted();
       TimelineEvent.Kind kind =
           offered.accepted()
               ? TimelineEvent.Kind.VIOLATION
               : offered.stale() ? TimelineEvent.Kind.REFUSED : TimelineEvent.Kind.NOTE;
-      stage.mark(kind, old, "stale write " + when + ": " + offered.words());
+      context.mark(kind, old, "stale write " + when + ": " + offered.words());
     }
 
     void conclude() {
       long byItself =
-          InitialState.refusedWrites(stage.coordinator().nodes()) - refusedBefore - refusedOwn;
+          InitialState.refusedWrites(context.coordinator().nodes()) - refusedBefore - refusedOwn;
       if (byItself > 0) {
-        stage.mark(
+        context.mark(
             TimelineEvent.Kind.REFUSED,
             old,
             "the nodes report " + byItself + " more rejected stale writes");
       }
       boolean unchanged =
-          stage
+          context
               .offers()
               .read()
               .filter(s -> s.token().equals(old.token()))
               .filter(s -> s.value().equals(dev.incumbent.codec.Bytes.utf8(BEFORE)))
               .isPresent();
       boolean held = !accepted && unchanged;
-      stage.rule(
+      context.rule(
           held && refusedOwn == 0
               ? RuleResult.notJudged("S-3", "no stale write received a response")
               : RuleResult.of("S-3", held, words(byItself, unchanged)));
-      stage.proof(words(byItself, unchanged));
+      context.proof(words(byItself, unchanged));
     }
 
     private String words(long byItself, boolean unchanged) {

@@ -59,15 +59,15 @@ final class Timeline implements ElectionObserver {
   /** Adds what somebody else than the coordinator saw. */
   synchronized TimelineEvent add(
       TimelineEvent.Kind kind, String candidate, long token, String text) {
-    TimelineEvent mark = new TimelineEvent(System.nanoTime(), kind, candidate, token, text);
+    TimelineEvent event = new TimelineEvent(System.nanoTime(), kind, candidate, token, text);
     if (marks.size() < MAX_MARKS) {
-      marks.add(mark);
-      listener.accept(mark);
+      marks.add(event);
+      listener.accept(event);
     } else {
       dropped++;
     }
     notifyAll();
-    return mark;
+    return event;
   }
 
   /** The leader does not work from now on, whatever the coordinator says. */

@@ -32,9 +32,9 @@ final class TimelineSvg {
 
   TimelineSvg(GameDayReport report) {
     this.report = report;
-    for (TimelineEvent mark : report.marks()) {
-      if (!mark.candidate().isEmpty() && lanes.size() < MAX_LANES) {
-        lanes.putIfAbsent(mark.candidate(), lanes.size());
+    for (TimelineEvent event : report.marks()) {
+      if (!event.candidate().isEmpty() && lanes.size() < MAX_LANES) {
+        lanes.putIfAbsent(event.candidate(), lanes.size());
       }
     }
   }
@@ -125,26 +125,26 @@ final class TimelineSvg {
 
   private void faults() {
     int bottom = TOP + lanes.size() * LANE;
-    for (TimelineEvent mark : report.marks()) {
-      boolean fault = mark.kind() == TimelineEvent.Kind.FAULT;
-      if (fault || mark.kind() == TimelineEvent.Kind.HEALED) {
-        double x = x(mark.atNanos());
+    for (TimelineEvent event : report.marks()) {
+      boolean fault = event.kind() == TimelineEvent.Kind.FAULT;
+      if (fault || event.kind() == TimelineEvent.Kind.HEALED) {
+        double x = x(event.atNanos());
         svg.line("faultline", x, 34, x, bottom);
         String shape = fault ? "M%1$.1f 32l-7 -13h14z" : "M%1$.1f 19l-7 13h14z";
         svg.path(
-            fault ? "faultmark" : "healmark", String.format(Locale.ROOT, shape, x), mark.text());
+            fault ? "faultmark" : "healmark", String.format(Locale.ROOT, shape, x), event.text());
         boolean late = x > WIDTH - 220;
-        svg.text(late ? "soft end" : "soft", x + (late ? -11 : 11), 30, label(mark));
+        svg.text(late ? "soft end" : "soft", x + (late ? -11 : 11), 30, label(event));
       }
     }
   }
 
   /** Without the process ids, which the table has. */
-  private static String label(TimelineEvent mark) {
-    int to = mark.text().indexOf(" to ");
+  private static String label(TimelineEvent event) {
+    int to = event.text().indexOf(" to ");
     boolean ids =
-        to > 0 && to + 4 < mark.text().length() && Character.isDigit(mark.text().charAt(to + 4));
-    return shortened(ids ? mark.text().substring(0, to) : mark.text());
+        to > 0 && to + 4 < event.text().length() && Character.isDigit(event.text().charAt(to + 4));
+    return shortened(ids ? event.text().substring(0, to) : event.text());
   }
 
   private void leaseEnds() {
@@ -160,17 +160,17 @@ final class TimelineSvg {
     }
   }
 
-  private void write(TimelineEvent mark) {
-    if (!lanes.containsKey(mark.candidate())) {
+  private void write(TimelineEvent event) {
+    if (!lanes.containsKey(event.candidate())) {
       return;
     }
-    double x = x(mark.atNanos());
-    int middle = y(mark.candidate()) + LANE / 2;
+    double x = x(event.atNanos());
+    int middle = y(event.candidate()) + LANE / 2;
     String diamond = String.format(Locale.ROOT, "M%.1f %dl7 7l-7 7l-7 -7z", x, middle - 7);
-    switch (mark.kind()) {
-      case REFUSED -> svg.path("refusedmark", diamond, mark.text());
-      case VIOLATION -> svg.path("badmark", diamond, mark.text());
-      case ACCEPTED -> svg.path("goodmark", diamond, mark.text());
+    switch (event.kind()) {
+      case REFUSED -> svg.path("refusedmark", diamond, event.text());
+      case VIOLATION -> svg.path("badmark", diamond, event.text());
+      case ACCEPTED -> svg.path("goodmark", diamond, event.text());
       case JOINED,
           LEFT,
           GRANTED,

@@ -40,8 +40,8 @@ final class StoreCoordinatorTest {
   private static final ElectionName ELECTION = new ElectionName("orders");
 
   private final MemoryRecords records = new MemoryRecords();
-  private final InMemoryLeaseStore way = new InMemoryLeaseStore(records, true);
-  private final Coordinator coordinator = connect(way, Duration.ofSeconds(2));
+  private final InMemoryLeaseStore leaseStore = new InMemoryLeaseStore(records, true);
+  private final Coordinator coordinator = connect(leaseStore, Duration.ofSeconds(2));
 
   private static Coordinator connect(LeaseStore store, Duration ttl) {
     return StoreCoordinators.connect(
@@ -53,7 +53,7 @@ final class StoreCoordinatorTest {
 
   @AfterEach
   void close() {
-    way.mend();
+    leaseStore.mend();
     coordinator.close();
   }
 
@@ -128,19 +128,19 @@ final class StoreCoordinatorTest {
   @Test
   void s7_callsThatHangCostTheLeadershipAndNoMore() throws Exception {
     Leadership held = within(lead(coordinator, "a"));
-    way.slow(Duration.ofSeconds(20));
+    leaseStore.slow(Duration.ofSeconds(20));
     CompletableFuture<Void> lost =
         held.stopSignal().asStage().toCompletableFuture().thenAccept(cause -> {});
     within(lost);
     assertThat(held.remaining()).isZero();
-    way.slow(Duration.ZERO);
+    leaseStore.slow(Duration.ZERO);
     assertThat(coordinator.health().state()).isNotNull();
   }
 
   @Test
   void s10_saysWhatHindersAStoreThatServedBefore() throws Exception {
     within(lead(coordinator, "a"));
-    way.cut();
+    leaseStore.cut();
     while (!coordinator.health().why().contains("the records are unreachable")) {
       TimeUnit.MILLISECONDS.sleep(10);
     }

@@ -19,17 +19,17 @@ import java.util.Optional;
  * successor.
  */
 final class CampaignOperations {
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final Leaderships leaderships;
 
-  CampaignOperations(StateTransaction draft, Leaderships leaderships) {
-    this.draft = draft;
+  CampaignOperations(StateTransaction transaction, Leaderships leaderships) {
+    this.transaction = transaction;
     this.leaderships = leaderships;
   }
 
   OperationResult campaign(SessionId id, Operation.Campaign campaign) {
     ElectionName name = campaign.election();
-    SessionRecord session = draft.session(id).orElseThrow();
+    SessionRecord session = transaction.session(id).orElseThrow();
     if (session.candidacies().containsKey(new Campaign.Standing(name, campaign.candidate()))) {
       return RefusedResults.rejected(
           "candidate",
@@ -37,12 +37,12 @@ final class CampaignOperations {
           "once per election and session, and it is already campaigning");
     }
     ElectionRecord election =
-        draft
+        transaction
             .election(name)
             .orElseGet(
                 () ->
                     ElectionRecord.unknown(name)
-                        .withDeletedVersion(draft.totals().removedVersion()));
+                        .withDeletedVersion(transaction.totals().removedVersion()));
     if (campaign.onlyIfVacant() && !leaderships.isOpenTo(election, session)) {
       return RefusedResults.failed(
           FailureCode.UNAVAILABLE,
@@ -54,9 +54,9 @@ final class CampaignOperations {
   }
 
   OperationResult cancel(SessionId id, Operation.Cancel cancel) {
-    Optional<ElectionRecord> election = draft.election(cancel.election());
+    Optional<ElectionRecord> election = transaction.election(cancel.election());
     Optional<Campaign> waiting =
-        draft
+        transaction
             .session(id)
             .flatMap(
                 s ->
@@ -68,13 +68,13 @@ final class CampaignOperations {
   }
 
   OperationResult requestHandover(Operation.RequestHandover request) {
-    Optional<ElectionRecord> election = draft.election(request.election());
+    Optional<ElectionRecord> election = transaction.election(request.election());
     Optional<Grant> holder = election.flatMap(ElectionRecord::holder);
     if (holder.isEmpty()) {
       return RefusedResults.notFound(
           "leadership of election", request.election().value(), "an election that has a leader");
     }
-    if (election.orElseThrow().upkeep().paused()) {
+    if (election.orElseThrow().conditions().paused()) {
       return RefusedResults.failed(
           FailureCode.NOT_FOUND,
           "election '" + request.election() + "' is paused, so no candidate can be elected");
@@ -92,16 +92,16 @@ final class CampaignOperations {
   }
 
   private void enter(SessionRecord session, ElectionRecord election, Operation.Campaign campaign) {
-    long order = draft.totals().lastOrder() + 1;
-    draft.set(draft.totals().withLastOrder(order));
+    long order = transaction.totals().lastOrder() + 1;
+    transaction.set(transaction.totals().withLastOrder(order));
     Campaign candidate = session.kept(Campaign.of(session.id(), order, campaign));
     Campaign.Standing standing = new Campaign.Standing(election.name(), candidate.name());
-    draft.put(session.withCandidacies(session.candidacies().put(standing, candidate)));
-    draft.put(
+    transaction.put(session.withCandidacies(session.candidacies().put(standing, candidate)));
+    transaction.put(
         election
             .withQueue(election.queue().put(candidate.place(), candidate))
             .withPredecessors(election.predecessors().without(candidate)));
-    draft.observe(ElectionEvent.Kind.JOINED, election.name(), candidate);
+    transaction.observe(ElectionEvent.Kind.JOINED, election.name(), candidate);
   }
 
   private static List<Campaign> waiting(ElectionRecord election, CandidateName name) {
@@ -142,21 +142,22 @@ final class CampaignOperations {
    * counts on its own clock.
    */
   static final class StandingOperations {
-    private final StateTransaction draft;
+    private final StateTransaction transaction;
     private final Leaderships leaderships;
 
-    StandingOperations(StateTransaction draft, Leaderships leaderships) {
-      this.draft = draft;
+    StandingOperations(StateTransaction transaction, Leaderships leaderships) {
+      this.transaction = transaction;
       this.leaderships = leaderships;
     }
 
     OperationResult prefer(SessionId id, Operation.Prefer prefer) {
-      Optional<ElectionRecord> election = draft.election(prefer.election());
-      Optional<Campaign> wishes = standing(id, prefer.election(), prefer.candidate());
+      Optional<ElectionRecord> election = transaction.election(prefer.election());
+      Optional<Campaign> requested = standing(id, prefer.election(), prefer.candidate());
       Optional<Grant> lower =
           election
               .flatMap(ElectionRecord::holder)
-              .filter(g -> wishes.filter(c -> c.priority() > g.candidate().priority()).isPresent());
+              .filter(
+                  g -> requested.filter(c -> c.priority() > g.candidate().priority()).isPresent());
       if (lower.isEmpty()) {
         return new OperationResult.Done();
       }
@@ -170,37 +171,37 @@ final class CampaignOperations {
     }
 
     OperationResult updateMetadata(SessionId id, Operation.UpdateMetadata update) {
-      Optional<Campaign> standing = standing(id, update.election(), update.candidate());
-      if (standing.isEmpty()) {
+      Optional<Campaign> existing = standing(id, update.election(), update.candidate());
+      if (existing.isEmpty()) {
         return RefusedResults.notFound(
             "candidate",
             update.candidate().value(),
             "a candidate of this session that is campaigning in '" + update.election() + "'");
       }
-      if (!standing.get().metadata().equals(update.metadata())) {
-        replace(update.election(), standing.get(), update.metadata());
+      if (!existing.get().metadata().equals(update.metadata())) {
+        replace(update.election(), existing.get(), update.metadata());
       }
       return new OperationResult.Done();
     }
 
     private void replace(ElectionName name, Campaign before, Bytes metadata) {
       Campaign after = before.withMetadata(metadata);
-      SessionRecord session = draft.session(before.session()).orElseThrow();
-      draft.put(
+      SessionRecord session = transaction.session(before.session()).orElseThrow();
+      transaction.put(
           session.withCandidacies(
               session.candidacies().put(new Campaign.Standing(name, after.name()), after)));
-      ElectionRecord election = draft.election(name).orElseThrow();
+      ElectionRecord election = transaction.election(name).orElseThrow();
       PersistentMap<Campaign.Place, Campaign> queue = election.queue();
-      draft.put(
+      transaction.put(
           queue.containsKey(after.place())
               ? election.withQueue(queue.put(after.place(), after))
               : election.withHolder(election.holder().orElseThrow().withCandidate(after)));
-      draft.observe(ElectionEvent.Kind.UPDATED, name, after);
+      transaction.observe(ElectionEvent.Kind.UPDATED, name, after);
     }
 
     private Optional<Campaign> standing(
         SessionId id, ElectionName election, CandidateName candidate) {
-      return draft
+      return transaction
           .session(id)
           .flatMap(s -> s.candidacies().find(new Campaign.Standing(election, candidate)));
     }

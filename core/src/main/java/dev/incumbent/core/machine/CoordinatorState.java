@@ -268,25 +268,25 @@ public final class CoordinatorState implements StateView {
           queue,
           election.history(),
           conditions(election),
-          election.upkeep().lastRun());
+          election.conditions().lastRun());
     }
 
     private Conditions conditions(ElectionRecord election) {
-      ElectionConditions upkeep = election.upkeep();
+      ElectionConditions conditions = election.conditions();
       Predecessors predecessors = election.predecessors();
-      if (upkeep.equals(ElectionConditions.NONE)
+      if (conditions.equals(ElectionConditions.NONE)
           && predecessors.equals(Predecessors.NONE)
           && !totals.heldOff()) {
         return Conditions.NONE;
       }
       return new Conditions(
-          upkeep.paused(),
+          conditions.paused(),
           totals.heldOff(),
-          upkeep.lockDelay(),
-          upkeep.raises().size(),
-          upkeep.failedPromotion(),
+          conditions.lockDelay(),
+          conditions.raises().size(),
+          conditions.failedPromotion(),
           inherited(predecessors),
-          upkeep.notes());
+          conditions.notes());
     }
 
     private static Conditions.Inherited inherited(Predecessors predecessors) {

@@ -62,20 +62,20 @@ public final class CoordinatorStateMachine {
               + " and index "
               + (state.index() + 1));
     }
-    StateTransaction draft = new StateTransaction(state, term, index, entry);
-    CommandRules commands = new CommandRules(draft);
+    StateTransaction transaction = new StateTransaction(state, term, index, entry);
+    CommandRules commands = new CommandRules(transaction);
     List<OperationResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
       results.add(commands.apply(command));
     }
-    state = draft.toState();
-    return draft.toApplied(results);
+    state = transaction.toState();
+    return transaction.toApplied(results);
   }
 
   /** Which rule each command and operation falls under. */
   static final class CommandRules implements Command.Cases<OperationResult> {
     private final SessionOperations sessions;
-    private final CampaignOperations contest;
+    private final CampaignOperations campaigns;
     private final HolderOperations holders;
     private final KeyValues keyValues;
     private final DelayExpiry delays;
@@ -83,16 +83,16 @@ public final class CoordinatorStateMachine {
     private final OperatorActs operators;
     private final StandingOperations standings;
 
-    CommandRules(StateTransaction draft) {
-      Leaderships leaderships = new Leaderships(draft);
-      this.sessions = new SessionOperations(draft, leaderships);
-      this.contest = new CampaignOperations(draft, leaderships);
-      this.holders = new HolderOperations(draft, leaderships);
-      this.keyValues = new KeyValues(draft);
-      this.delays = new DelayExpiry(draft, leaderships);
-      this.floor = new TokenFloor(draft, leaderships);
-      this.operators = new OperatorActs(draft, leaderships, floor);
-      this.standings = new StandingOperations(draft, leaderships);
+    CommandRules(StateTransaction transaction) {
+      Leaderships leaderships = new Leaderships(transaction);
+      this.sessions = new SessionOperations(transaction, leaderships);
+      this.campaigns = new CampaignOperations(transaction, leaderships);
+      this.holders = new HolderOperations(transaction, leaderships);
+      this.keyValues = new KeyValues(transaction);
+      this.delays = new DelayExpiry(transaction, leaderships);
+      this.floor = new TokenFloor(transaction, leaderships);
+      this.operators = new OperatorActs(transaction, leaderships, floor);
+      this.standings = new StandingOperations(transaction, leaderships);
     }
 
     OperationResult apply(Command command) {
@@ -153,12 +153,12 @@ public final class CoordinatorStateMachine {
 
       @Override
       public OperationResult campaign(Operation.Campaign operation) {
-        return contest.campaign(session, operation);
+        return campaigns.campaign(session, operation);
       }
 
       @Override
       public OperationResult cancel(Operation.Cancel operation) {
-        return contest.cancel(session, operation);
+        return campaigns.cancel(session, operation);
       }
 
       @Override
@@ -188,7 +188,7 @@ public final class CoordinatorStateMachine {
 
       @Override
       public OperationResult requestHandover(Operation.RequestHandover operation) {
-        return contest.requestHandover(operation);
+        return campaigns.requestHandover(operation);
       }
 
       @Override

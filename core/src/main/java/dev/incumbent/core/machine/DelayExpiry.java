@@ -14,40 +14,46 @@ import java.util.Optional;
  * of the floor are counted). As in lease rule 3, an expiry decided in another term has no effect.
  */
 final class DelayExpiry {
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final Leaderships leaderships;
 
-  DelayExpiry(StateTransaction draft, Leaderships leaderships) {
-    this.draft = draft;
+  DelayExpiry(StateTransaction transaction, Leaderships leaderships) {
+    this.transaction = transaction;
     this.leaderships = leaderships;
   }
 
   void elapsed(Command.Elapsed command) {
-    if (command.term() != draft.term()) {
+    if (command.term() != transaction.term()) {
       return;
     }
     Delay delay = command.delay();
-    Optional<ElectionRecord> election = delay.election().flatMap(draft::election);
+    Optional<ElectionRecord> election = delay.election().flatMap(transaction::election);
     switch (delay.kind()) {
       case HOLD_OFF -> endHoldOff();
       case LOCK -> election.ifPresent(e -> endLock(e, delay.token()));
       case RAISE ->
-          election.ifPresent(e -> draft.put(e.withUpkeep(e.upkeep().withoutRaise(delay.token()))));
+          election.ifPresent(
+              e -> transaction.put(e.withConditions(e.conditions().withoutRaise(delay.token()))));
     }
   }
 
   private void endHoldOff() {
-    if (draft.totals().heldOff()) {
-      draft.set(draft.totals().withHeldOff(false));
-      for (ElectionRecord election : draft.tables().elections().values()) {
+    if (transaction.totals().heldOff()) {
+      transaction.set(transaction.totals().withHeldOff(false));
+      for (ElectionRecord election : transaction.tables().elections().values()) {
         leaderships.grantNext(election.name());
       }
     }
   }
 
   private void endLock(ElectionRecord election, long token) {
-    if (election.upkeep().lockDelay().filter(lock -> lock.token().value() == token).isPresent()) {
-      draft.put(election.withUpkeep(election.upkeep().withLockDelay(Optional.empty())));
+    if (election
+        .conditions()
+        .lockDelay()
+        .filter(lock -> lock.token().value() == token)
+        .isPresent()) {
+      transaction.put(
+          election.withConditions(election.conditions().withLockDelay(Optional.empty())));
       leaderships.grantNext(election.name());
     }
   }
@@ -65,14 +71,14 @@ final class DelayExpiry {
     List<Delay.Running> running = new ArrayList<>();
     holdOff(config, totals).ifPresent(running::add);
     for (ElectionName name : tables.notable().values()) {
-      ElectionConditions upkeep = tables.election(name).orElseThrow().upkeep();
-      upkeep
+      ElectionConditions conditions = tables.election(name).orElseThrow().conditions();
+      conditions
           .lockDelay()
           .ifPresent(
               lock ->
                   running.add(
                       new Delay.Running(Delay.lock(name, lock.token().value()), lock.millis())));
-      for (long token : upkeep.raises()) {
+      for (long token : conditions.raises()) {
         running.add(new Delay.Running(Delay.raise(name, token), TokenFloor.RAISE_COUNTS_MILLIS));
       }
     }

@@ -29,7 +29,7 @@ record ElectionRecord(
     Optional<Claimed> lastEnded,
     Predecessors predecessors,
     long deletedVersion,
-    ElectionConditions upkeep) {
+    ElectionConditions conditions) {
   ElectionRecord {
     history = List.copyOf(history);
   }
@@ -94,7 +94,14 @@ record ElectionRecord(
   /** The same with its current leadership changed. */
   ElectionRecord withHolder(Grant grant) {
     return new ElectionRecord(
-        name, Optional.of(grant), queue, history, lastEnded, predecessors, deletedVersion, upkeep);
+        name,
+        Optional.of(grant),
+        queue,
+        history,
+        lastEnded,
+        predecessors,
+        deletedVersion,
+        conditions);
   }
 
   /** The same with a waiting candidate turned into the holder. */
@@ -107,7 +114,7 @@ record ElectionRecord(
         Optional.empty(),
         predecessors,
         deletedVersion,
-        upkeep);
+        conditions);
   }
 
   /** The same without that holder, and with its end in the history. */
@@ -133,7 +140,7 @@ record ElectionRecord(
         Optional.of(Claimed.by(grant)),
         end.clean() ? predecessors : predecessors.plus(grant),
         deletedVersion,
-        upkeep.after(grant, end, atMillis));
+        conditions.after(grant, end, atMillis));
   }
 
   /** The same with so many of its newest ends. */
@@ -146,17 +153,17 @@ record ElectionRecord(
         lastEnded,
         predecessors,
         deletedVersion,
-        upkeep);
+        conditions);
   }
 
   ElectionRecord withQueue(PersistentMap<Campaign.Place, Campaign> newQueue) {
     return new ElectionRecord(
-        name, holder, newQueue, history, lastEnded, predecessors, deletedVersion, upkeep);
+        name, holder, newQueue, history, lastEnded, predecessors, deletedVersion, conditions);
   }
 
   ElectionRecord withPredecessors(Predecessors newPredecessors) {
     return new ElectionRecord(
-        name, holder, queue, history, lastEnded, newPredecessors, deletedVersion, upkeep);
+        name, holder, queue, history, lastEnded, newPredecessors, deletedVersion, conditions);
   }
 
   ElectionRecord withDeletedVersion(long version) {
@@ -168,11 +175,11 @@ record ElectionRecord(
         lastEnded,
         predecessors,
         Math.max(version, deletedVersion),
-        upkeep);
+        conditions);
   }
 
-  ElectionRecord withUpkeep(ElectionConditions newUpkeep) {
+  ElectionRecord withConditions(ElectionConditions newConditions) {
     return new ElectionRecord(
-        name, holder, queue, history, lastEnded, predecessors, deletedVersion, newUpkeep);
+        name, holder, queue, history, lastEnded, predecessors, deletedVersion, newConditions);
   }
 }

@@ -24,16 +24,16 @@ import java.util.Optional;
  * abandon it.
  */
 final class HolderOperations {
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final Leaderships leaderships;
 
-  HolderOperations(StateTransaction draft, Leaderships leaderships) {
-    this.draft = draft;
+  HolderOperations(StateTransaction transaction, Leaderships leaderships) {
+    this.transaction = transaction;
     this.leaderships = leaderships;
   }
 
   OperationResult release(SessionId id, Operation.Release release) {
-    Optional<ElectionRecord> election = draft.election(release.election());
+    Optional<ElectionRecord> election = transaction.election(release.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(release.token()));
     if (current.isEmpty()) {
       return new OperationResult.Done();
@@ -56,7 +56,7 @@ final class HolderOperations {
   }
 
   OperationResult reportPromoted(SessionId id, Operation.ReportPromoted report) {
-    Optional<ElectionRecord> election = draft.election(report.election());
+    Optional<ElectionRecord> election = transaction.election(report.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(report.token()));
     if (current.isEmpty()) {
       return lost(report.election(), report.token());
@@ -73,7 +73,7 @@ final class HolderOperations {
 
   /** S-5: what a stale leader completed is none of its successor's runs. */
   OperationResult recordRun(SessionId id, Operation.RecordRun run) {
-    Optional<ElectionRecord> election = draft.election(run.election());
+    Optional<ElectionRecord> election = transaction.election(run.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(run.token()));
     if (current.isEmpty()) {
       return lost(run.election(), run.token());
@@ -83,12 +83,12 @@ final class HolderOperations {
     }
     ElectionRecord held = election.orElseThrow();
     ElectionView.Run completed = new ElectionView.Run(run.token(), run.beganAtMillis());
-    draft.put(held.withUpkeep(held.upkeep().withRun(completed)));
+    transaction.put(held.withConditions(held.conditions().withRun(completed)));
     return new OperationResult.Done();
   }
 
   OperationResult abandon(SessionId id, Operation.Abandon abandon) {
-    Optional<ElectionRecord> election = draft.election(abandon.election());
+    Optional<ElectionRecord> election = transaction.election(abandon.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(abandon.token()));
     if (current.isEmpty()) {
       return new OperationResult.Done();
@@ -104,7 +104,7 @@ final class HolderOperations {
   }
 
   OperationResult revoke(Operation.Revoke revoke) {
-    Optional<ElectionRecord> election = draft.election(revoke.election());
+    Optional<ElectionRecord> election = transaction.election(revoke.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(revoke.token()));
     if (current.isEmpty()) {
       String allowed =
@@ -129,9 +129,9 @@ final class HolderOperations {
 
   /** The coordinator's own end of one leadership: see the transition table for when. */
   void end(Command.EndLeadership command) {
-    Optional<ElectionRecord> election = draft.election(command.election());
+    Optional<ElectionRecord> election = transaction.election(command.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(command.token()));
-    if (current.isPresent() && command.term() == draft.term()) {
+    if (current.isPresent() && command.term() == transaction.term()) {
       Grant grant = current.get();
       Optional<EndReason> reason = endedFor(grant, command.reason());
       if (reason.isPresent()) {

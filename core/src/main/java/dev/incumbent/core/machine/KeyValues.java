@@ -26,14 +26,14 @@ import java.util.OptionalLong;
  * it.
  */
 final class KeyValues {
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
 
-  KeyValues(StateTransaction draft) {
-    this.draft = draft;
+  KeyValues(StateTransaction transaction) {
+    this.transaction = transaction;
   }
 
   OperationResult put(Operation.Put put) {
-    Optional<Answer.Stored> stored = draft.tables().keys().find(put.key());
+    Optional<Answer.Stored> stored = transaction.tables().keys().find(put.key());
     Optional<Failure> refused =
         RefusedResults.first(
             refusal(new KeyWriter(put.election(), put.token(), put.grant())),
@@ -43,7 +43,7 @@ final class KeyValues {
   }
 
   OperationResult delete(Operation.Delete delete) {
-    Optional<Answer.Stored> stored = draft.tables().keys().find(delete.key());
+    Optional<Answer.Stored> stored = transaction.tables().keys().find(delete.key());
     Optional<Failure> refused =
         RefusedResults.first(
             refusal(new KeyWriter(delete.election(), delete.token(), delete.grant())),
@@ -59,7 +59,7 @@ final class KeyValues {
   private record KeyWriter(ElectionName election, FencingToken token, GrantId grant) {}
 
   private Optional<Failure> refusal(KeyWriter writer) {
-    Optional<ElectionRecord> election = draft.election(writer.election());
+    Optional<ElectionRecord> election = transaction.election(writer.election());
     if (election.isEmpty()) {
       return Optional.of(
           new Failure(
@@ -157,23 +157,25 @@ final class KeyValues {
   }
 
   private OperationResult write(Operation.Put put, Optional<Answer.Stored> before) {
-    ElectionRecord election = draft.election(put.election()).orElseThrow();
+    ElectionRecord election = transaction.election(put.election()).orElseThrow();
     long version = before.map(Answer.Stored::version).orElse(election.deletedVersion()) + 1;
-    draft.putKey(put.key(), new Answer.Stored(put.value(), version, put.election(), put.token()));
+    transaction.putKey(
+        put.key(), new Answer.Stored(put.value(), version, put.election(), put.token()));
     countBytes(
         put.value().length() - before.map(Answer.Stored::value).map(Bytes::length).orElse(0));
     return new OperationResult.Written(version);
   }
 
   private OperationResult remove(Operation.Delete delete, Answer.Stored before) {
-    ElectionRecord election = draft.election(delete.election()).orElseThrow();
-    draft.put(election.withDeletedVersion(before.version()));
-    draft.removeKey(delete.key());
+    ElectionRecord election = transaction.election(delete.election()).orElseThrow();
+    transaction.put(election.withDeletedVersion(before.version()));
+    transaction.removeKey(delete.key());
     countBytes(-before.value().length());
     return new OperationResult.Written(before.version());
   }
 
   private void countBytes(int more) {
-    draft.set(draft.totals().withStoredBytes(draft.totals().storedBytes() + more));
+    transaction.set(
+        transaction.totals().withStoredBytes(transaction.totals().storedBytes() + more));
   }
 }

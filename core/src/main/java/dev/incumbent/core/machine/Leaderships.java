@@ -45,15 +45,15 @@ import java.util.Optional;
  * change number). Once the tokens are exhausted, nothing is granted.
  */
 final class Leaderships {
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
 
-  Leaderships(StateTransaction draft) {
-    this.draft = draft;
+  Leaderships(StateTransaction transaction) {
+    this.transaction = transaction;
   }
 
   /** Grants the election if it is vacant and a present candidate waits. */
   void grantNext(ElectionName name) {
-    ElectionRecord election = draft.election(name).orElseThrow();
+    ElectionRecord election = transaction.election(name).orElseThrow();
     if (mayBeGranted(election)) {
       firstPresent(election).ifPresent(candidate -> grant(election, candidate));
     }
@@ -61,9 +61,9 @@ final class Leaderships {
 
   /** Grants the election to {@code successor} if it waits and is present, else to the next. */
   void grantNext(ElectionName name, Operation.Successor successor) {
-    ElectionRecord election = draft.election(name).orElseThrow();
+    ElectionRecord election = transaction.election(name).orElseThrow();
     Optional<Campaign> named =
-        draft
+        transaction
             .session(successor.session())
             .flatMap(s -> s.candidacies().find(new Campaign.Standing(name, successor.candidate())))
             .filter(this::isPresent);
@@ -77,71 +77,76 @@ final class Leaderships {
   /** Whether a candidate of that session could be granted the election by this very command. */
   boolean isOpenTo(ElectionRecord election, SessionRecord session) {
     return mayBeGranted(election)
-        && session.presentTerm() == draft.term()
+        && session.presentTerm() == transaction.term()
         && firstPresent(election).isEmpty();
   }
 
   void promote(ElectionRecord election, Grant grant) {
     Grant promoted = grant.asPromoted();
-    draft.put(
+    transaction.put(
         election
             .withHolder(promoted)
             .withPredecessors(Predecessors.NONE)
-            .withUpkeep(election.upkeep().withFailedPromotion(Optional.empty())));
-    draft.observe(ElectionEvent.Kind.PROMOTED, election.name(), promoted, Optional.empty());
+            .withConditions(election.conditions().withFailedPromotion(Optional.empty())));
+    transaction.observe(ElectionEvent.Kind.PROMOTED, election.name(), promoted, Optional.empty());
   }
 
   void withdraw(ElectionRecord election, Grant grant, EndReason reason) {
-    Grant withdrawn = grant.withWithdrawal(new Grant.Withdrawal(reason, draft.index()));
-    draft.put(election.withHolder(withdrawn));
-    draft.tell(grant.session(), new SessionEvent.Withdrawn(election.name(), grant.token(), reason));
-    draft.observe(ElectionEvent.Kind.WITHDRAWN, election.name(), withdrawn, Optional.of(reason));
+    Grant withdrawn = grant.withWithdrawal(new Grant.Withdrawal(reason, transaction.index()));
+    transaction.put(election.withHolder(withdrawn));
+    transaction.tell(
+        grant.session(), new SessionEvent.Withdrawn(election.name(), grant.token(), reason));
+    transaction.observe(
+        ElectionEvent.Kind.WITHDRAWN, election.name(), withdrawn, Optional.of(reason));
   }
 
   void requestHandover(ElectionRecord election, Grant grant, Operation.Successor to) {
-    draft.put(election.withHolder(grant.withHandover(to)));
-    draft.tell(
+    transaction.put(election.withHolder(grant.withHandover(to)));
+    transaction.tell(
         grant.session(), new SessionEvent.HandoverRequested(election.name(), grant.token(), to));
   }
 
   /** Ends a leadership; the election stays vacant until {@link #grantNext}. */
   void end(ElectionRecord election, Grant grant, LeadershipEnd end) {
     ElectionName name = election.name();
-    draft.put(
+    transaction.put(
         election.ended(
-            grant, end, draft.entry().submittedAtMillis(), draft.config().historyKept()));
+            grant,
+            end,
+            transaction.entry().submittedAtMillis(),
+            transaction.config().historyKept()));
     long lockDelay = grant.candidate().lockDelayMillis();
     if (!end.clean() && lockDelay > 0) {
-      draft.begin(Delay.lock(name, grant.token().value()), lockDelay);
+      transaction.begin(Delay.lock(name, grant.token().value()), lockDelay);
     }
     forgetStanding(name, grant.candidate());
-    draft.tell(grant.session(), new SessionEvent.Ended(name, grant.token(), end.reason()));
-    draft.observe(ElectionEvent.Kind.ENDED, name, grant, Optional.of(end.reason()));
+    transaction.tell(grant.session(), new SessionEvent.Ended(name, grant.token(), end.reason()));
+    transaction.observe(ElectionEvent.Kind.ENDED, name, grant, Optional.of(end.reason()));
   }
 
   /** Ends a leadership and grants a new one to the same candidate, which keeps its place. */
   void grantAnew(ElectionRecord election, Grant grant, LeadershipEnd end) {
     end(election, grant, end);
     Campaign candidate = grant.candidate();
-    SessionRecord session = draft.session(candidate.session()).orElseThrow();
+    SessionRecord session = transaction.session(candidate.session()).orElseThrow();
     Campaign.Standing standing = new Campaign.Standing(election.name(), candidate.name());
-    draft.put(session.withCandidacies(session.candidacies().put(standing, candidate)));
-    ElectionRecord vacant = draft.election(election.name()).orElseThrow();
-    draft.put(vacant.withQueue(vacant.queue().put(candidate.place(), candidate)));
-    draft.observe(ElectionEvent.Kind.JOINED, election.name(), candidate);
+    transaction.put(session.withCandidacies(session.candidacies().put(standing, candidate)));
+    ElectionRecord vacant = transaction.election(election.name()).orElseThrow();
+    transaction.put(vacant.withQueue(vacant.queue().put(candidate.place(), candidate)));
+    transaction.observe(ElectionEvent.Kind.JOINED, election.name(), candidate);
     grantNext(election.name(), new Operation.Successor(candidate.session(), candidate.name()));
   }
 
   /** Takes a waiting candidate out of the queue. */
   void leave(ElectionRecord election, Campaign candidate) {
-    draft.put(election.withQueue(election.queue().remove(candidate.place())));
+    transaction.put(election.withQueue(election.queue().remove(candidate.place())));
     forgetStanding(election.name(), candidate);
-    draft.observe(ElectionEvent.Kind.LEFT, election.name(), candidate);
+    transaction.observe(ElectionEvent.Kind.LEFT, election.name(), candidate);
   }
 
   private void grant(ElectionRecord election, Campaign candidate) {
-    GrantNumbers numbers = GrantNumbers.next(draft.totals().lastToken(), draft.entry());
-    draft.set(draft.totals().withLastToken(numbers.token().value()));
+    GrantNumbers numbers = GrantNumbers.next(transaction.totals().lastToken(), transaction.entry());
+    transaction.set(transaction.totals().withLastToken(numbers.token().value()));
     Grant grant =
         new Grant(
             candidate,
@@ -151,9 +156,9 @@ final class Leaderships {
             false,
             Optional.empty(),
             Optional.empty(),
-            draft.entry().submittedAtMillis());
-    draft.put(election.granted(grant));
-    draft.tell(
+            transaction.entry().submittedAtMillis());
+    transaction.put(election.granted(grant));
+    transaction.tell(
         candidate.session(),
         new SessionEvent.Granted(
             election.name(),
@@ -162,7 +167,7 @@ final class Leaderships {
             grant.id(),
             grant.fencesToClaim(),
             election.predecessors().told()));
-    draft.observe(ElectionEvent.Kind.GRANTED, election.name(), grant, Optional.empty());
+    transaction.observe(ElectionEvent.Kind.GRANTED, election.name(), grant, Optional.empty());
   }
 
   private Optional<Campaign> firstPresent(ElectionRecord election) {
@@ -176,29 +181,29 @@ final class Leaderships {
 
   /** Whether its session has opened or renewed since the leader of this term became ready (L-5). */
   private boolean isPresent(Campaign candidate) {
-    return draft
+    return transaction
         .session(candidate.session())
-        .filter(session -> session.presentTerm() == draft.term())
+        .filter(session -> session.presentTerm() == transaction.term())
         .isPresent();
   }
 
   private boolean mayBeGranted(ElectionRecord election) {
     return election.holder().isEmpty()
-        && !draft.totals().heldOff()
-        && !election.upkeep().paused()
-        && election.upkeep().lockDelay().isEmpty()
+        && !transaction.totals().heldOff()
+        && !election.conditions().paused()
+        && election.conditions().lockDelay().isEmpty()
         && hasToken();
   }
 
   private boolean hasToken() {
-    return draft.totals().lastToken() < FencingToken.MAX_VALUE;
+    return transaction.totals().lastToken() < FencingToken.MAX_VALUE;
   }
 
   private void forgetStanding(ElectionName name, Campaign candidate) {
-    SessionRecord session = draft.session(candidate.session()).orElseThrow();
+    SessionRecord session = transaction.session(candidate.session()).orElseThrow();
     PersistentMap<Campaign.Standing, Campaign> candidacies =
         session.candidacies().remove(new Campaign.Standing(name, candidate.name()));
-    draft.put(session.withCandidacies(candidacies));
+    transaction.put(session.withCandidacies(candidacies));
   }
 
   /**

@@ -21,19 +21,19 @@ import java.util.stream.Collectors;
 final class OperatorActs {
   private static final int SHOWN_TOKENS = 16;
 
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final Leaderships leaderships;
   private final TokenFloor floor;
 
-  OperatorActs(StateTransaction draft, Leaderships leaderships, TokenFloor floor) {
-    this.draft = draft;
+  OperatorActs(StateTransaction transaction, Leaderships leaderships, TokenFloor floor) {
+    this.transaction = transaction;
     this.leaderships = leaderships;
     this.floor = floor;
   }
 
   OperationResult operate(SessionId by, Operation.Operate operate) {
     ElectionName name = operate.election();
-    Optional<ElectionRecord> found = draft.election(name);
+    Optional<ElectionRecord> found = transaction.election(name);
     if (found.isEmpty()) {
       return RefusedResults.notFound(
           "election", name.value(), "an election that has had a candidate");
@@ -52,7 +52,7 @@ final class OperatorActs {
 
   /** Notes an operator's revocation, which is a transition of the leadership. */
   void noteRevoked(SessionId by, Operation.Revoke revoke) {
-    draft
+    transaction
         .election(revoke.election())
         .ifPresent(e -> note(by, e, "revoked token " + revoke.token()));
   }
@@ -62,7 +62,7 @@ final class OperatorActs {
    * next leader of that name has a larger token, and goes on with their versions.
    */
   OperationResult remove(ElectionName name) {
-    Optional<ElectionRecord> found = draft.election(name);
+    Optional<ElectionRecord> found = transaction.election(name);
     if (found.isEmpty()) {
       return RefusedResults.notFound(
           "election", name.value(), "an election that has had a candidate");
@@ -72,7 +72,7 @@ final class OperatorActs {
     if (kept.isPresent()) {
       return RefusedResults.rejected("removal of election", name.value(), kept.get());
     }
-    draft.remove(election);
+    transaction.remove(election);
     return new OperationResult.Done();
   }
 
@@ -89,16 +89,16 @@ final class OperatorActs {
       return Optional.of("only when it has no candidates, but it has " + election.queue().size());
     }
     return election
-        .upkeep()
+        .conditions()
         .lockDelay()
         .map(delay -> "only after its lock delay of " + delay.millis() + " ms has passed");
   }
 
   private OperationResult setPaused(SessionId by, ElectionRecord election, boolean paused) {
-    if (election.upkeep().paused() != paused) {
+    if (election.conditions().paused() != paused) {
       note(
           by,
-          election.withUpkeep(election.upkeep().withPaused(paused)),
+          election.withConditions(election.conditions().withPaused(paused)),
           paused ? "paused" : "resumed");
       leaderships.grantNext(election.name());
     }
@@ -136,21 +136,22 @@ final class OperatorActs {
     } else if (without.equals(election.predecessors())) {
       return noPredecessor(election, token);
     } else {
-      ElectionConditions upkeep = election.upkeep();
-      boolean waits = upkeep.lockDelay().filter(delay -> delay.token().equals(token)).isPresent();
-      draft.put(
+      ElectionConditions conditions = election.conditions();
+      boolean waits =
+          conditions.lockDelay().filter(delay -> delay.token().equals(token)).isPresent();
+      transaction.put(
           election
               .withPredecessors(without)
-              .withUpkeep(waits ? upkeep.withLockDelay(Optional.empty()) : upkeep));
+              .withConditions(waits ? conditions.withLockDelay(Optional.empty()) : conditions));
     }
-    ElectionRecord now = draft.election(election.name()).orElseThrow();
+    ElectionRecord now = transaction.election(election.name()).orElseThrow();
     note(by, now, "confirmed that the holder of token " + token + " is dead");
     leaderships.grantNext(election.name());
     return new OperationResult.Done();
   }
 
   private OperationResult raiseFloor(SessionId by, ElectionRecord election, long above) {
-    if (above > draft.totals().lastToken()) {
+    if (above > transaction.totals().lastToken()) {
       floor.raiseTo(above);
       note(by, election, "raised the floor above " + above);
     }
@@ -158,9 +159,12 @@ final class OperatorActs {
   }
 
   private void note(SessionId by, ElectionRecord election, String what) {
-    String label = draft.session(by).map(SessionRecord::client).orElse("");
-    Conditions.Note note = new Conditions.Note(draft.entry().submittedAtMillis(), label, what);
-    draft.put(election.withUpkeep(election.upkeep().withNote(note, draft.config().historyKept())));
+    String label = transaction.session(by).map(SessionRecord::client).orElse("");
+    Conditions.Note note =
+        new Conditions.Note(transaction.entry().submittedAtMillis(), label, what);
+    transaction.put(
+        election.withConditions(
+            election.conditions().withNote(note, transaction.config().historyKept())));
   }
 
   private static OperationResult noPredecessor(ElectionRecord election, FencingToken token) {

@@ -53,10 +53,10 @@ record Predecessors(List<Known> known, List<String> mergedFences) {
     }
 
     /** Whether it was the same candidate of the same client: its work has returned (S-5). */
-    boolean wasHeldBy(Campaign anew) {
-      Optional<Incarnation> process = Incarnation.find(anew.incarnation());
-      return predecessor.candidate().equals(anew.name())
-          && (predecessor.session().equals(anew.session())
+    boolean wasHeldBy(Campaign renewed) {
+      Optional<Incarnation> process = Incarnation.find(renewed.incarnation());
+      return predecessor.candidate().equals(renewed.name())
+          && (predecessor.session().equals(renewed.session())
               || (process.isPresent() && process.equals(predecessor.process())));
     }
   }
@@ -82,10 +82,10 @@ record Predecessors(List<Known> known, List<String> mergedFences) {
    * These less the former leaderships of a candidate that campaigns anew in the same session, or in
    * a later one of the same client: its work has returned (S-5).
    */
-  Predecessors without(Campaign anew) {
+  Predecessors without(Campaign renewed) {
     List<Known> others = new ArrayList<>();
     for (Known predecessor : known) {
-      if (!predecessor.wasHeldBy(anew)) {
+      if (!predecessor.wasHeldBy(renewed)) {
         others.add(predecessor);
       }
     }

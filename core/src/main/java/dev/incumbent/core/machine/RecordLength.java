@@ -135,8 +135,11 @@ final class RecordLength {
 
   private static Optional<RecordState> fewerNotes(RecordState record) {
     return election(record)
-        .filter(it -> !it.upkeep().notes().isEmpty())
-        .map(it -> it.withUpkeep(it.upkeep().withNotesKept(it.upkeep().notes().size() / 2)))
+        .filter(it -> !it.conditions().notes().isEmpty())
+        .map(
+            it ->
+                it.withConditions(
+                    it.conditions().withNotesKept(it.conditions().notes().size() / 2)))
         .map(it -> record.with(record.state().tables().with(it)));
   }
 

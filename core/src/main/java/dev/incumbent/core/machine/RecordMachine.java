@@ -31,7 +31,7 @@ final class RecordMachine {
 
   private final RecordState before;
   private final RecordEntry entry;
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final CommandRules commands;
   private final Leaderships leaderships;
 
@@ -42,9 +42,9 @@ final class RecordMachine {
     LogEntry log =
         new LogEntry(
             entry.randomHigh(), entry.randomLow(), entry.writer().atMillis(), entry.asked());
-    draft = new StateTransaction(before.state(), term, term, log);
-    commands = new CommandRules(draft);
-    leaderships = new Leaderships(draft);
+    transaction = new StateTransaction(before.state(), term, term, log);
+    commands = new CommandRules(transaction);
+    leaderships = new Leaderships(transaction);
   }
 
   static RecordWrite apply(RecordState before, RecordEntry entry) {
@@ -52,12 +52,12 @@ final class RecordMachine {
   }
 
   private RecordWrite apply() {
-    new TokenFloor(draft, leaderships).raiseTo(entry.floor());
+    new TokenFloor(transaction, leaderships).raiseTo(entry.floor());
     hold(true);
     entry.decided().forEach(commands::apply);
     enter();
     for (Operation.Campaign campaign : entry.rejoins()) {
-      new CampaignOperations(draft, leaderships).campaign(entry.writer().session(), campaign);
+      new CampaignOperations(transaction, leaderships).campaign(entry.writer().session(), campaign);
     }
     hold(!mayGrantWithin());
     List<OperationResult> results = new ArrayList<>();
@@ -69,7 +69,7 @@ final class RecordMachine {
     hold(false);
     storeHints();
     forgetIdle();
-    RecordState.Mark mark = new RecordState.Mark(draft.index(), entry.randomLow());
+    RecordState.Mark mark = new RecordState.Mark(transaction.index(), entry.randomLow());
     RecordState after = after(mark, results, reserved);
     return new RecordWrite(
         entry.asked().isEmpty() ? RecordLength.steady(after) : after, mark, results);
@@ -78,21 +78,22 @@ final class RecordMachine {
   /** A record has no log: whoever writes it decides. What was applied before is never refused. */
   private Optional<OperationResult> exhausts(Command command) {
     return command instanceof Command.Sequenced numbered
-        ? TokenFloor.exhausts(draft.totals(), numbered.operation()).map(RefusedResults::failed)
+        ? TokenFloor.exhausts(transaction.totals(), numbered.operation())
+            .map(RefusedResults::failed)
         : Optional.empty();
   }
 
   /** Nothing is granted while it is held off. */
   private void hold(boolean off) {
-    draft.set(draft.totals().withHeldOff(off));
+    transaction.set(transaction.totals().withHeldOff(off));
   }
 
   private void enter() {
     RecordEntry.Writer writer = entry.writer();
     commands.apply(new Command.OpenSession(writer.session(), writer.ttlMillis(), writer.client()));
-    draft
+    transaction
         .session(writer.session())
-        .ifPresent(session -> draft.put(session.withReads(writer.reads())));
+        .ifPresent(session -> transaction.put(session.withReads(writer.reads())));
   }
 
   /** What a program in the record could not read is not written, so that each can be replaced. */
@@ -101,7 +102,7 @@ final class RecordMachine {
         && numbered.operation() instanceof Operation.RecordRun)) {
       return Optional.empty();
     }
-    for (SessionRecord session : draft.tables().sessions().values()) {
+    for (SessionRecord session : transaction.tables().sessions().values()) {
       if (session.reads() < RecordCodec.VERSION) {
         return Optional.of(
             RefusedResults.rejected(
@@ -141,7 +142,8 @@ final class RecordMachine {
       leaderships.grantNext(
           before.name(), new Operation.Successor(candidate.session(), candidate.name()));
     }
-    boolean vacant = draft.election(before.name()).filter(e -> e.holder().isEmpty()).isPresent();
+    boolean vacant =
+        transaction.election(before.name()).filter(e -> e.holder().isEmpty()).isPresent();
     return vacant ? next : Optional.empty();
   }
 
@@ -151,12 +153,15 @@ final class RecordMachine {
 
   /** The contest as it is within this entry. */
   private final class Now {
-    private final Optional<ElectionRecord> election = draft.election(before.name());
+    private final Optional<ElectionRecord> election = transaction.election(before.name());
 
     boolean isOpenOrNew() {
       return election
           .map(
-              e -> e.holder().isEmpty() && !e.upkeep().paused() && e.upkeep().lockDelay().isEmpty())
+              e ->
+                  e.holder().isEmpty()
+                      && !e.conditions().paused()
+                      && e.conditions().lockDelay().isEmpty())
           .orElse(true);
     }
 
@@ -179,7 +184,7 @@ final class RecordMachine {
     }
 
     private Optional<Campaign> waiting(Operation.Successor to) {
-      return draft
+      return transaction
           .session(to.session())
           .flatMap(s -> s.candidacies().find(new Campaign.Standing(before.name(), to.candidate())))
           .filter(c -> election.filter(e -> e.queue().containsKey(c.place())).isPresent());
@@ -192,7 +197,7 @@ final class RecordMachine {
       if (command instanceof Command.Sequenced numbered
           && numbered.operation() instanceof Operation.Release release
           && release.successor().isPresent()
-          && draft.election(before.name()).filter(e -> e.holder().isEmpty()).isPresent()) {
+          && transaction.election(before.name()).filter(e -> e.holder().isEmpty()).isPresent()) {
         return release.successor();
       }
     }
@@ -202,22 +207,23 @@ final class RecordMachine {
   private void storeHints() {
     RecordEntry.Writer writer = entry.writer();
     boolean holds =
-        draft
+        transaction
             .election(before.name())
             .flatMap(ElectionRecord::holder)
             .filter(grant -> grant.session().equals(writer.session()))
             .isPresent();
-    draft
+    transaction
         .session(writer.session())
         .ifPresent(
-            it -> draft.put(HolderHints.written(it, holds ? writer.hints() : new TreeMap<>())));
+            it ->
+                transaction.put(HolderHints.written(it, holds ? writer.hints() : new TreeMap<>())));
   }
 
   private void forgetIdle() {
-    List<SessionRecord> idle = RecordLength.idle(draft.tables());
+    List<SessionRecord> idle = RecordLength.idle(transaction.tables());
     idle.removeIf(session -> session.id().equals(entry.writer().session()));
     for (SessionRecord old : idle.subList(0, Math.max(0, idle.size() - IDLE_SESSIONS_KEPT))) {
-      draft.removeSession(old.id());
+      transaction.removeSession(old.id());
     }
   }
 
@@ -225,17 +231,17 @@ final class RecordMachine {
       RecordState.Mark mark,
       List<OperationResult> results,
       Optional<Operation.Successor> reserved) {
-    if (before.view().isPresent() && draft.election(before.name()).isEmpty()) {
+    if (before.view().isPresent() && transaction.election(before.name()).isEmpty()) {
       return removed(mark);
     }
     List<ElectionEvent> events = new ArrayList<>(before.extras().events());
-    events.addAll(draft.toApplied(results).electionEvents());
+    events.addAll(transaction.toApplied(results).electionEvents());
     int dropped = Math.max(0, events.size() - RecordState.MAX_EVENTS);
     long forgotten =
         dropped == 0 ? before.extras().forgottenUpTo() : events.get(dropped - 1).position().index();
     return new RecordState(
         before.name(),
-        draft.toState(),
+        transaction.toState(),
         new RecordState.Extras(
             reserved, before.marksAnd(mark), events.subList(dropped, events.size()), forgotten));
   }
@@ -246,9 +252,9 @@ final class RecordMachine {
    * that nobody has stood in, whose tokens go on from there (S-1).
    */
   private RecordState removed(RecordState.Mark mark) {
-    CoordinatorState state = draft.toState();
+    CoordinatorState state = transaction.toState();
     StateTables left =
-        StateTables.empty().with(draft.session(entry.writer().session()).orElseThrow());
+        StateTables.empty().with(transaction.session(entry.writer().session()).orElseThrow());
     return new RecordState(
         before.name(),
         new CoordinatorState(CONFIG, state.term(), state.index(), state.totals(), left),
@@ -275,7 +281,7 @@ final class RecordMachine {
     return seen.state()
         .tables()
         .election(seen.name())
-        .map(it -> withSeen(healed, it.upkeep()))
+        .map(it -> withSeen(healed, it.conditions()))
         .orElse(healed);
   }
 
@@ -286,7 +292,7 @@ final class RecordMachine {
     if (election.isEmpty()) {
       return now;
     }
-    ElectionConditions kept = election.get().upkeep().withOperatorActsOf(seen);
+    ElectionConditions kept = election.get().conditions().withOperatorActsOf(seen);
     boolean readable = true;
     for (SessionRecord session : tables.sessions().values()) {
       readable &= session.reads() >= RecordCodec.VERSION;
@@ -294,7 +300,7 @@ final class RecordMachine {
     if (readable && seen.lastRun().isPresent()) {
       kept = kept.withRun(seen.lastRun().get());
     }
-    return now.with(tables.with(election.get().withUpkeep(kept)));
+    return now.with(tables.with(election.get().withConditions(kept)));
   }
 
   private static RecordState withLost(

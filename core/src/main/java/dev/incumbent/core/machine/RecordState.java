@@ -156,7 +156,7 @@ public final class RecordState {
 
   /** The last run of its work that was completed. */
   Optional<ElectionView.Run> lastRun() {
-    return state.tables().election(name).flatMap(election -> election.upkeep().lastRun());
+    return state.tables().election(name).flatMap(election -> election.conditions().lastRun());
   }
 
   /** Whether a session has a part in it, or had until lately. */
@@ -217,7 +217,7 @@ public final class RecordState {
   }
 
   private static boolean isOpenOnceVacant(ElectionRecord election) {
-    return !election.upkeep().paused() && election.upkeep().lockDelay().isEmpty();
+    return !election.conditions().paused() && election.conditions().lockDelay().isEmpty();
   }
 
   /** The sessions whose candidates wait, in the order in which it is their turn. */

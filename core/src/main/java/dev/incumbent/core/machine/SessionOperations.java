@@ -24,39 +24,40 @@ import java.util.Optional;
  * creates an unrelated session, so clients generate a new id.
  */
 final class SessionOperations {
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final Leaderships leaderships;
 
-  SessionOperations(StateTransaction draft, Leaderships leaderships) {
-    this.draft = draft;
+  SessionOperations(StateTransaction transaction, Leaderships leaderships) {
+    this.transaction = transaction;
     this.leaderships = leaderships;
   }
 
   OperationResult open(Command.OpenSession open) {
-    if (draft.session(open.session()).isPresent()) {
+    if (transaction.session(open.session()).isPresent()) {
       present(open.session());
       return new OperationResult.Done();
     }
-    return OperationLimits.ofOpen(draft.config(), draft.tables(), open.ttlMillis(), open.client())
+    return OperationLimits.ofOpen(
+            transaction.config(), transaction.tables(), open.ttlMillis(), open.client())
         .map(RefusedResults::failed)
         .orElseGet(
             () -> {
-              draft.put(
+              transaction.put(
                   SessionRecord.opened(
-                      open.session(), open.ttlMillis(), open.client(), draft.term()));
+                      open.session(), open.ttlMillis(), open.client(), transaction.term()));
               return new OperationResult.Done();
             });
   }
 
   void present(Command.SessionPresent command) {
-    if (command.term() == draft.term()) {
+    if (command.term() == transaction.term()) {
       present(command.session());
     }
   }
 
   void expire(Command.ExpireSession command) {
-    Optional<SessionRecord> session = draft.session(command.session());
-    if (session.isPresent() && command.term() == draft.term()) {
+    Optional<SessionRecord> session = transaction.session(command.session());
+    if (session.isPresent() && command.term() == transaction.term()) {
       end(session.get(), EndReason.EXPIRED);
     }
   }
@@ -66,7 +67,7 @@ final class SessionOperations {
    * has not returned, so its lease has to run out (S-5).
    */
   OperationResult close(Command.CloseSession close) {
-    Optional<SessionRecord> session = draft.session(close.session());
+    Optional<SessionRecord> session = transaction.session(close.session());
     if (session.isEmpty()) {
       return new OperationResult.Done();
     }
@@ -83,7 +84,7 @@ final class SessionOperations {
 
   /** Applies a session's operation unless it was applied before. */
   OperationResult once(Command.Sequenced command, Operation.Cases<OperationResult> operations) {
-    Optional<SessionRecord> session = draft.session(command.session());
+    Optional<SessionRecord> session = transaction.session(command.session());
     if (session.isEmpty()) {
       return RefusedResults.failed(
           FailureCode.OUTCOME_UNKNOWN, "session " + command.session() + " has ended");
@@ -94,7 +95,7 @@ final class SessionOperations {
     }
     Optional<OperationResult> stored = session.get().replies().find(sequence);
     SessionRecord acknowledged = session.get().withAcknowledged(command.acknowledged());
-    draft.put(acknowledged);
+    transaction.put(acknowledged);
     if (stored.isPresent()) {
       return stored.get();
     }
@@ -106,18 +107,23 @@ final class SessionOperations {
       Command.Sequenced command, Operation.Cases<OperationResult> operations) {
     SessionId id = command.session();
     Optional<Failure> refused =
-        OperationLimits.of(draft.config(), draft.tables(), draft.totals(), id, command.operation());
+        OperationLimits.of(
+            transaction.config(),
+            transaction.tables(),
+            transaction.totals(),
+            id,
+            command.operation());
     OperationResult result =
         refused.isPresent()
             ? RefusedResults.failed(refused.get())
             : command.operation().match(operations);
-    draft.put(draft.session(id).orElseThrow().withReply(command.sequence(), result));
+    transaction.put(transaction.session(id).orElseThrow().withReply(command.sequence(), result));
     return result;
   }
 
   /** The answer to a number whose answer is not kept: whether it was applied is not known. */
   private Optional<OperationResult> forgotten(SessionRecord session, long sequence) {
-    int bound = draft.config().bounds().unacknowledged();
+    int bound = transaction.config().bounds().unacknowledged();
     if (sequence <= session.acknowledged()) {
       return Optional.of(
           RefusedResults.failed(
@@ -140,9 +146,9 @@ final class SessionOperations {
   }
 
   private void present(SessionId id) {
-    Optional<SessionRecord> session = draft.session(id);
-    if (session.isPresent() && session.get().presentTerm() != draft.term()) {
-      draft.put(session.get().withPresentTerm(draft.term()));
+    Optional<SessionRecord> session = transaction.session(id);
+    if (session.isPresent() && session.get().presentTerm() != transaction.term()) {
+      transaction.put(session.get().withPresentTerm(transaction.term()));
       for (var candidacy : session.get().candidacies()) {
         leaderships.grantNext(candidacy.key().election());
       }
@@ -152,7 +158,7 @@ final class SessionOperations {
   private void end(SessionRecord session, EndReason reason) {
     List<ElectionName> held = new ArrayList<>();
     for (var candidacy : session.candidacies()) {
-      ElectionRecord election = draft.election(candidacy.key().election()).orElseThrow();
+      ElectionRecord election = transaction.election(candidacy.key().election()).orElseThrow();
       if (election.queue().containsKey(candidacy.value().place())) {
         leaderships.leave(election, candidacy.value());
       } else {
@@ -160,10 +166,10 @@ final class SessionOperations {
       }
     }
     for (ElectionName name : held) {
-      ElectionRecord election = draft.election(name).orElseThrow();
+      ElectionRecord election = transaction.election(name).orElseThrow();
       leaderships.end(election, election.holder().orElseThrow(), LeadershipEnd.decided(reason));
     }
-    draft.removeSession(session.id());
+    transaction.removeSession(session.id());
     held.forEach(leaderships::grantNext);
   }
 
@@ -171,7 +177,7 @@ final class SessionOperations {
     for (var candidacy : session.candidacies()) {
       ElectionName name = candidacy.key().election();
       boolean abandoned =
-          draft
+          transaction
               .tables()
               .withdrawn()
               .find(name)

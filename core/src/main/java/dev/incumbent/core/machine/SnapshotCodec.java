@@ -334,7 +334,7 @@ public final class SnapshotCodec {
           .optional(election.lastGrant(), ElectionCodec::writeClaimed);
       ValueCodec.writeStrings(out, election.predecessors().mergedFences())
           .varint(election.deletedVersion());
-      return writeUpkeep(out, election.upkeep());
+      return writeConditions(out, election.conditions());
     }
 
     static ElectionRecord readElection(ByteReader in) {
@@ -350,23 +350,23 @@ public final class SnapshotCodec {
           holder.isPresent() ? Optional.empty() : lastGrant,
           new Predecessors(List.of(), ValueCodec.readStrings(in)),
           in.varint(),
-          readUpkeep(in));
+          readConditions(in));
     }
 
     /** The last run comes last, and only if there is one: earlier versions know none. */
-    private static ByteWriter writeUpkeep(ByteWriter out, ElectionConditions upkeep) {
-      out.bool(upkeep.paused())
-          .optional(upkeep.lockDelay(), ConditionsCodec::writeLockDelay)
-          .list(upkeep.raises(), ByteWriter::varint)
-          .optional(upkeep.failedPromotion(), ConditionsCodec::writeFailedPromotion)
-          .list(upkeep.notes(), ConditionsCodec::writeNote);
-      upkeep
+    private static ByteWriter writeConditions(ByteWriter out, ElectionConditions conditions) {
+      out.bool(conditions.paused())
+          .optional(conditions.lockDelay(), ConditionsCodec::writeLockDelay)
+          .list(conditions.raises(), ByteWriter::varint)
+          .optional(conditions.failedPromotion(), ConditionsCodec::writeFailedPromotion)
+          .list(conditions.notes(), ConditionsCodec::writeNote);
+      conditions
           .lastRun()
           .ifPresent(run -> ValueCodec.writeToken(out, run.token()).varint(run.beganAtMillis()));
       return out;
     }
 
-    private static ElectionConditions readUpkeep(ByteReader in) {
+    private static ElectionConditions readConditions(ByteReader in) {
       return new ElectionConditions(
           in.bool(),
           in.optional(ConditionsCodec::readLockDelay),

@@ -53,7 +53,7 @@ record StateTables(
         withdrawnGrant
             .map(grant -> withdrawn.put(election.name(), grant))
             .orElseGet(() -> withdrawn.remove(election.name())),
-        election.upkeep().isNotable()
+        election.conditions().isNotable()
             ? notable.put(election.name(), election.name())
             : notable.remove(election.name()),
         keys);

@@ -33,11 +33,11 @@ final class TokenFloor {
   /** How long a raise counts. */
   static final long RAISE_COUNTS_MILLIS = 3_600_000;
 
-  private final StateTransaction draft;
+  private final StateTransaction transaction;
   private final Leaderships leaderships;
 
-  TokenFloor(StateTransaction draft, Leaderships leaderships) {
-    this.draft = draft;
+  TokenFloor(StateTransaction transaction, Leaderships leaderships) {
+    this.transaction = transaction;
     this.leaderships = leaderships;
   }
 
@@ -52,7 +52,8 @@ final class TokenFloor {
               Long.toString(raise.refused()),
               raise.token() + " to " + highest + "; only an operator can raise it further"));
     }
-    int raises = tables.election(raise.election()).map(e -> e.upkeep().raises().size()).orElse(0);
+    int raises =
+        tables.election(raise.election()).map(e -> e.conditions().raises().size()).orElse(0);
     return raises < MAX_RAISES
         ? Optional.empty()
         : Optional.of(
@@ -94,7 +95,7 @@ final class TokenFloor {
 
   /** The holder's raise: its leadership ends, and a new one begins above the refused token. */
   OperationResult raise(SessionId id, Operation.RaiseFloor raise) {
-    Optional<ElectionRecord> election = draft.election(raise.election());
+    Optional<ElectionRecord> election = transaction.election(raise.election());
     Optional<Grant> current = election.flatMap(e -> e.holderWith(raise.token()));
     if (current.isEmpty() || current.get().withdrawal().isPresent()) {
       return HolderOperations.lost(raise.election(), raise.token());
@@ -110,14 +111,15 @@ final class TokenFloor {
     raiseTo(raise.refused());
     long token = raise.token().value();
     ElectionRecord counted = election.orElseThrow();
-    counted = counted.withUpkeep(counted.upkeep().withRaise(token));
-    draft.begin(Delay.raise(raise.election(), token), RAISE_COUNTS_MILLIS);
+    counted = counted.withConditions(counted.conditions().withRaise(token));
+    transaction.begin(Delay.raise(raise.election(), token), RAISE_COUNTS_MILLIS);
     leaderships.grantAnew(counted, grant, LeadershipEnd.unstarted(raise.detail()));
     return new OperationResult.Done();
   }
 
   /** Every later grant has a token above that one. */
   void raiseTo(long token) {
-    draft.set(draft.totals().withLastToken(Math.max(draft.totals().lastToken(), token)));
+    transaction.set(
+        transaction.totals().withLastToken(Math.max(transaction.totals().lastToken(), token)));
   }
 }

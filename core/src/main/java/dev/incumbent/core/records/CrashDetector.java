@@ -73,7 +73,7 @@ final class CrashDetector {
   private static boolean waitsIn(RecordSync sync) {
     return sync.part()
         .map(Participation::told)
-        .filter(told -> told.stands() && told.held().isEmpty())
+        .filter(reported -> reported.stands() && reported.held().isEmpty())
         .isPresent();
   }
 

@@ -62,14 +62,14 @@ final class DeadProcessWatch {
    *
    * @param alone no other request waits behind it. One that does, such as a release, is not delayed
    */
-  boolean defers(Asked asked, boolean alone, RecordState state, ObservedDeadlines watches) {
+  boolean defers(Asked asked, boolean alone, RecordState state, ObservedDeadlines deadlines) {
     if (awaitsRollCall(asked)) {
       return asked.isRemoval() ? state.turns().isEmpty() && state.lease().isEmpty() : alone;
     }
     if (!alone || state.heldBy(session.id()).isPresent()) {
       return false;
     }
-    RenewalStamp stamp = new RenewalStamp(step, state, watches);
+    RenewalStamp stamp = new RenewalStamp(step, state, deadlines);
     if (asked.isRemoval()) {
       return missedRenewal(state, stamp) || stamp.isLockDelayOverdue();
     }

@@ -15,7 +15,7 @@ import java.util.TreeMap;
  * candidacies and leaderships.
  */
 final class LocalSession {
-  private final RecordStep desk;
+  private final RecordStep step;
   private final SessionId id;
   private final long ttlMillis;
   private final String client;
@@ -24,8 +24,8 @@ final class LocalSession {
   private long change;
   private boolean closing;
 
-  LocalSession(RecordStep desk, long connection, SessionId id, long ttlMillis, String client) {
-    this.desk = desk;
+  LocalSession(RecordStep step, long connection, SessionId id, long ttlMillis, String client) {
+    this.step = step;
     this.connection = connection;
     this.id = id;
     this.ttlMillis = ttlMillis;
@@ -66,7 +66,7 @@ final class LocalSession {
   }
 
   void send(ServerMessage message) {
-    desk.send(connection, message);
+    step.send(connection, message);
   }
 
   void tell(SessionEvent event) {

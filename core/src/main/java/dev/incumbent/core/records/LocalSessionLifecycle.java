@@ -20,14 +20,14 @@ import java.util.Optional;
  * which it leads, and closed in every record that lists it.
  */
 final class LocalSessionLifecycle {
-  private final RecordStep desk;
-  private final RecordSyncs tracks;
+  private final RecordStep step;
+  private final RecordSyncs syncs;
   private final RenewalRounds renewing;
   private Optional<LocalSession> session = Optional.empty();
 
-  LocalSessionLifecycle(RecordStep desk, RecordSyncs tracks, RenewalRounds renewing) {
-    this.desk = desk;
-    this.tracks = tracks;
+  LocalSessionLifecycle(RecordStep step, RecordSyncs syncs, RenewalRounds renewing) {
+    this.step = step;
+    this.syncs = syncs;
     this.renewing = renewing;
   }
 
@@ -43,15 +43,15 @@ final class LocalSessionLifecycle {
   void open(long connection, ClientMessage.Open message) {
     Optional<Failure> refusal = refusal(message);
     if (refusal.isPresent()) {
-      desk.send(connection, new ServerMessage.OpenRefused(message.session(), refusal.get()));
+      step.send(connection, new ServerMessage.OpenRefused(message.session(), refusal.get()));
       return;
     }
     if (find(message.session()).isEmpty()) {
-      tracks.all().forEach(RecordSync::leave);
+      syncs.all().forEach(RecordSync::leave);
       session =
           Optional.of(
               new LocalSession(
-                  desk, connection, message.session(), message.ttlMillis(), message.client()));
+                  step, connection, message.session(), message.ttlMillis(), message.client()));
       renewing.begin(session);
     }
     session.orElseThrow().attach(connection);
@@ -78,7 +78,7 @@ final class LocalSessionLifecycle {
     }
     Command command =
         new Command.Sequenced(it.id(), message.sequence(), message.acknowledged(), operation);
-    tracks
+    syncs
         .at(operation.election())
         .partOf(it)
         .ask(command, message.sequence(), Optional.of(operation));
@@ -89,10 +89,10 @@ final class LocalSessionLifecycle {
     if (closing.isPresent() && !closing.get().isClosing()) {
       closing.get().close();
       renewing.begin(Optional.empty());
-      for (RecordSync track : tracks.all()) {
-        boolean known = track.state().filter(it -> it.knows(message.session())).isPresent();
-        track.part().ifPresent(it -> it.close(known));
-        tracks.at(track.name());
+      for (RecordSync sync : syncs.all()) {
+        boolean known = sync.state().filter(it -> it.knows(message.session())).isPresent();
+        sync.part().ifPresent(it -> it.close(known));
+        syncs.at(sync.name());
       }
     }
   }
@@ -101,12 +101,12 @@ final class LocalSessionLifecycle {
   void settle() {
     boolean closed =
         session.filter(LocalSession::isClosing).isPresent()
-            && tracks.all().stream()
+            && syncs.all().stream()
                 .noneMatch(it -> it.part().filter(Participation::hasAsked).isPresent());
     if (closed) {
       LocalSession it = session.orElseThrow();
       session = Optional.empty();
-      tracks.all().forEach(RecordSync::leave);
+      syncs.all().forEach(RecordSync::leave);
       it.send(new ServerMessage.SessionGone(it.id()));
     }
   }
@@ -119,15 +119,15 @@ final class LocalSessionLifecycle {
     Optional<LocalSession> found = find(id);
     found.ifPresent(it -> it.attach(connection));
     if (found.isEmpty()) {
-      desk.send(connection, new ServerMessage.SessionGone(id));
+      step.send(connection, new ServerMessage.SessionGone(id));
     }
     return found;
   }
 
   private Optional<Failure> refusal(ClientMessage.Open message) {
     Duration least = LeaseTimings.MIN_TTL;
-    if (desk.capabilities().smallestLease().compareTo(least) > 0) {
-      least = desk.capabilities().smallestLease();
+    if (step.capabilities().smallestLease().compareTo(least) > 0) {
+      least = step.capabilities().smallestLease();
     }
     long longest = RecordState.LONGEST_TTL.toMillis();
     boolean inRange = message.ttlMillis() >= least.toMillis() && message.ttlMillis() <= longest;
@@ -143,12 +143,13 @@ final class LocalSessionLifecycle {
   private ServerMessage stateOf(LocalSession it) {
     List<ServerMessage.Held> held = new ArrayList<>();
     List<ServerMessage.Queued> queued = new ArrayList<>();
-    for (RecordSync track : tracks.all()) {
-      Optional<ReportedState> told = track.part().map(Participation::told);
-      told.flatMap(ReportedState::held).ifPresent(held::add);
-      told.map(ReportedState::queued)
+    for (RecordSync sync : syncs.all()) {
+      Optional<ReportedState> reported = sync.part().map(Participation::told);
+      reported.flatMap(ReportedState::held).ifPresent(held::add);
+      reported
+          .map(ReportedState::queued)
           .orElse(List.of())
-          .forEach(name -> queued.add(new ServerMessage.Queued(track.name(), name)));
+          .forEach(name -> queued.add(new ServerMessage.Queued(sync.name(), name)));
     }
     return new ServerMessage.SessionState(it.id(), it.change(), held, queued);
   }

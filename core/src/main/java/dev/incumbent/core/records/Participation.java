@@ -36,23 +36,23 @@ final class Participation {
    */
   private static final int REJOIN_BYTES = 512;
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final LocalSession session;
-  private final ReportedState told;
-  private final UnconfirmedWrites doubts;
+  private final ReportedState reported;
+  private final UnconfirmedWrites unconfirmed;
   private final DeadProcessWatch dead;
   private final SuccessorWindow window;
   private final ArrayDeque<Asked> asked = new ArrayDeque<>();
   private long renewalStamp;
   private long writtenStamp;
 
-  Participation(RecordStep desk, LocalSession session) {
-    this.desk = desk;
+  Participation(RecordStep step, LocalSession session) {
+    this.step = step;
     this.session = session;
-    this.told = new ReportedState(session);
-    this.window = new SuccessorWindow(desk);
-    this.doubts = new UnconfirmedWrites();
-    this.dead = new DeadProcessWatch(desk, session);
+    this.reported = new ReportedState(session);
+    this.window = new SuccessorWindow(step);
+    this.unconfirmed = new UnconfirmedWrites();
+    this.dead = new DeadProcessWatch(step, session);
   }
 
   LocalSession session() {
@@ -60,11 +60,11 @@ final class Participation {
   }
 
   ReportedState told() {
-    return told;
+    return reported;
   }
 
   boolean isActive() {
-    return told.hasPart() || !asked.isEmpty() || !doubts.isEmpty() || dead.isRevoking();
+    return reported.hasPart() || !asked.isEmpty() || !unconfirmed.isEmpty() || dead.isRevoking();
   }
 
   /**
@@ -73,14 +73,14 @@ final class Participation {
    * @param granting whether a write of this process made it
    */
   void accepted(RecordState state, boolean granting) {
-    told.sync(state, granting);
+    reported.sync(state, granting);
     dead.see(state);
   }
 
   void ask(Command command, long sequence, Optional<Operation> operation) {
     boolean pending = sequence > 0 && asked.stream().anyMatch(it -> it.sequence() == sequence);
     if (!pending) {
-      asked.add(new Asked(command, sequence, operation, desk.stamp()));
+      asked.add(new Asked(command, sequence, operation, step.stamp()));
     }
   }
 
@@ -95,9 +95,9 @@ final class Participation {
 
   /** The session closes: nothing is entered any more, and what the record knows of it ends. */
   void close(boolean known) {
-    told.forgetStanding();
+    reported.forgetStanding();
     // No write has carried such a request, and its waiters have not had their time.
-    asked.removeIf(it -> dead.awaitsRollCall(it) && !doubts.contain(it));
+    asked.removeIf(it -> dead.awaitsRollCall(it) && !unconfirmed.contain(it));
     if (known || isActive()) {
       ask(new Command.CloseSession(session.id()), 0, Optional.empty());
     }
@@ -110,24 +110,26 @@ final class Participation {
 
   /** Whether the session holds the election, or may come to hold it by a write under way. */
   boolean binds(Optional<KnownRecord> known) {
-    return told.held().isPresent()
-        || doubts.mayGrant(session.id())
+    return reported.held().isPresent()
+        || unconfirmed.mayGrant(session.id())
         || known.filter(it -> it.state().heldBy(session.id()).isPresent()).isPresent();
   }
 
   /** The time at which {@link #next} may have something more to write. */
-  OptionalLong wakeAt(KnownRecord known, ObservedDeadlines watches, long guardNanos) {
+  OptionalLong wakeAt(KnownRecord known, ObservedDeadlines deadlines, long guardNanos) {
     if (!isActive()) {
       return OptionalLong.empty();
     }
-    TakeoverOrder turn = turn(known, watches, guardNanos);
+    TakeoverOrder takeoverOrder = turn(known, deadlines, guardNanos);
     OptionalLong decided =
-        decides(known, watches) ? watches.next(known.state(), session.id()) : OptionalLong.empty();
+        decides(known, deadlines)
+            ? deadlines.next(known.state(), session.id())
+            : OptionalLong.empty();
     if (decided.isPresent()) {
-      decided = OptionalLong.of(decided.getAsLong() + patience(turn));
+      decided = OptionalLong.of(decided.getAsLong() + patience(takeoverOrder));
     }
-    boolean waits = !told.queued().isEmpty() || entersIfVacant();
-    OptionalLong own = waits ? turn.atNanos() : OptionalLong.empty();
+    boolean waits = !reported.queued().isEmpty() || entersIfVacant();
+    OptionalLong own = waits ? takeoverOrder.atNanos() : OptionalLong.empty();
     OptionalLong rollCall = asked.isEmpty() ? OptionalLong.empty() : dead.wakeAt(asked.getFirst());
     OptionalLong deferred =
         asked.isEmpty() ? rollCall : MonotonicTimes.earlier(rollCall, window.wakeAt());
@@ -135,26 +137,30 @@ final class Participation {
   }
 
   /** Whether this session ends the leases and delays that it has watched to their end. */
-  private boolean decides(KnownRecord known, ObservedDeadlines watches) {
-    return told.hasPart() || entersIfVacant() || dead.isRevoking() || isDeferred(known, watches);
+  private boolean decides(KnownRecord known, ObservedDeadlines deadlines) {
+    return reported.hasPart()
+        || entersIfVacant()
+        || dead.isRevoking()
+        || isDeferred(known, deadlines);
   }
 
   private boolean entersIfVacant() {
     return !asked.isEmpty() && asked.getFirst().isOnlyIfVacant();
   }
 
-  private boolean isDeferred(KnownRecord known, ObservedDeadlines watches) {
+  private boolean isDeferred(KnownRecord known, ObservedDeadlines deadlines) {
     return !asked.isEmpty()
-        && dead.defers(asked.getFirst(), asked.size() == 1, known.state(), watches);
+        && dead.defers(asked.getFirst(), asked.size() == 1, known.state(), deadlines);
   }
 
   /** The write that is due now, if any is. */
-  Optional<PendingWrite> next(KnownRecord known, ObservedDeadlines watches, WriteContext now) {
+  Optional<PendingWrite> next(KnownRecord known, ObservedDeadlines deadlines, WriteContext now) {
     while (true) {
-      TakeoverOrder turn = turn(known, watches, now.guardNanos());
-      Optional<Asked> first = isDeferred(known, watches) ? Optional.empty() : ready(known, turn);
-      RecordEntry entry = withRoom(known, entry(known, watches, turn, now, first));
-      if (!isDue(known, turn, now, entry)) {
+      TakeoverOrder takeoverOrder = turn(known, deadlines, now.guardNanos());
+      Optional<Asked> first =
+          isDeferred(known, deadlines) ? Optional.empty() : ready(known, takeoverOrder);
+      RecordEntry entry = withRoom(known, entry(known, deadlines, takeoverOrder, now, first));
+      if (!isDue(known, takeoverOrder, now, entry)) {
         return Optional.empty();
       }
       RecordWrite write = known.state().apply(entry);
@@ -203,7 +209,7 @@ final class Participation {
     dead.callsRoll(
         request.isRemoval()
             ? state.longestWaiterTtlMillis() * 1_000_000
-            : TakeoverOrder.turnNanos(session, desk.pollNanos()));
+            : TakeoverOrder.turnNanos(session, step.pollNanos()));
     return Optional.of(
         attempt(known, state.apply(cleared.withoutAsked()), Optional.empty()).asRollCall(request));
   }
@@ -213,83 +219,85 @@ final class Participation {
    * write has to; but none makes a record for a name that may just be mistyped.
    */
   private boolean isShownByReads(KnownRecord known) {
-    return !desk.capabilities().staleReads() || known.version() == 0;
+    return !step.capabilities().staleReads() || known.version() == 0;
   }
 
-  private TakeoverOrder turn(KnownRecord known, ObservedDeadlines watches, long guardNanos) {
-    return TakeoverOrder.of(watches, known.state(), session, desk.pollNanos(), guardNanos);
+  private TakeoverOrder turn(KnownRecord known, ObservedDeadlines deadlines, long guardNanos) {
+    return TakeoverOrder.of(deadlines, known.state(), session, step.pollNanos(), guardNanos);
   }
 
   /** What was asked first, unless it has to wait for its turn. */
-  private Optional<Asked> ready(KnownRecord known, TakeoverOrder turn) {
+  private Optional<Asked> ready(KnownRecord known, TakeoverOrder takeoverOrder) {
     Optional<Asked> first = Optional.ofNullable(asked.peekFirst());
     boolean waits =
         first.filter(Asked::isOnlyIfVacant).isPresent()
             && known.state().isOpen()
-            && !turn.ahead().isEmpty()
-            && !turn.hasCome(desk.nanos());
-    return waits ? Optional.empty() : first.filter(it -> !window.defers(it, known.state(), turn));
+            && !takeoverOrder.ahead().isEmpty()
+            && !takeoverOrder.hasCome(step.nanos());
+    return waits
+        ? Optional.empty()
+        : first.filter(it -> !window.defers(it, known.state(), takeoverOrder));
   }
 
   private boolean isDue(
-      KnownRecord known, TakeoverOrder turn, WriteContext now, RecordEntry entry) {
+      KnownRecord known, TakeoverOrder takeoverOrder, WriteContext now, RecordEntry entry) {
     return now.mustHeal()
         || !entry.asked().isEmpty()
         || !entry.decided().isEmpty()
         || !entry.rejoins().isEmpty()
-        || (isWaiting() && turn.hasCome(desk.nanos()))
+        || (isWaiting() && takeoverOrder.hasCome(step.nanos()))
         || holdsUp(Optional.of(known), renewalStamp);
   }
 
   private boolean isWaiting() {
-    return !told.queued().isEmpty() && !session.isClosing();
+    return !reported.queued().isEmpty() && !session.isClosing();
   }
 
   private RecordEntry entry(
       KnownRecord known,
-      ObservedDeadlines watches,
-      TakeoverOrder turn,
+      ObservedDeadlines deadlines,
+      TakeoverOrder takeoverOrder,
       WriteContext now,
       Optional<Asked> first) {
     List<Command> decided = new ArrayList<>();
-    if (told.isGhost(known.state())) {
+    if (reported.isGhost(known.state())) {
       decided.add(new Command.ExpireSession(session.id(), known.state().nextTerm()));
     }
-    if (decides(known, watches)) {
-      long past = desk.nanos() - patience(turn);
-      decided.addAll(watches.decided(known.state(), session.id(), past));
+    if (decides(known, deadlines)) {
+      long past = step.nanos() - patience(takeoverOrder);
+      decided.addAll(deadlines.decided(known.state(), session.id(), past));
     }
-    if ((isWaiting() || entersIfVacant()) && turn.hasCome(desk.nanos())) {
-      decided.addAll(turn.passesOver(known.state().nextTerm()));
+    if ((isWaiting() || entersIfVacant()) && takeoverOrder.hasCome(step.nanos())) {
+      decided.addAll(takeoverOrder.passesOver(known.state().nextTerm()));
     }
     return new RecordEntry(
         new RecordEntry.Writer(
             session.id(),
             session.ttlMillis(),
             session.client(),
-            desk.wallMillis(),
+            step.wallMillis(),
             RecordState.FORMAT,
             hints()),
-        desk.random().nextLong(),
-        desk.random().nextLong(),
+        step.random().nextLong(),
+        step.random().nextLong(),
         now.floor(),
-        now.guardNanos() - desk.nanos() <= 0 && !session.isClosing(),
+        now.guardNanos() - step.nanos() <= 0 && !session.isClosing(),
         decided,
-        session.isClosing() ? List.of() : told.missingIn(known.state()),
+        session.isClosing() ? List.of() : reported.missingIn(known.state()),
         first.map(it -> List.of(it.command())).orElse(List.of()));
   }
 
   /** What the record says about this session while it holds the election. */
   private Map<String, String> hints() {
     Map<String, String> hints = new TreeMap<>();
-    hints.put(RenewalStamp.HINT, Long.toString(desk.wallMillis()));
-    desk.lock().hint(campaigns()).ifPresent(it -> hints.put(AdvertisedLock.HINT, it));
+    hints.put(RenewalStamp.HINT, Long.toString(step.wallMillis()));
+    step.lock().hint(campaigns()).ifPresent(it -> hints.put(AdvertisedLock.HINT, it));
     return hints;
   }
 
   /** This session's campaigns in the election, entered or asked for. */
   List<Operation.Campaign> campaigns() {
-    List<Operation.Campaign> campaigns = new ArrayList<>(told.campaigns());
+    List<Operation.Campaign> campaigns = new ArrayList<>(reported.campaigns());
     for (Asked one : asked) {
       if (one.operation().orElse(null) instanceof Operation.Campaign campaign) {
         campaigns.add(campaign);
@@ -299,8 +307,8 @@ final class Participation {
   }
 
   /** Who holds the election decides at once; of those who wait each in its turn. */
-  private long patience(TakeoverOrder turn) {
-    return told.held().isPresent() ? 0 : turn.patienceNanos();
+  private long patience(TakeoverOrder takeoverOrder) {
+    return reported.held().isPresent() ? 0 : takeoverOrder.patienceNanos();
   }
 
   /** Candidates that the record lost wait until there is room for them. */
@@ -326,7 +334,7 @@ final class Participation {
    * that another client, told of a larger bound, has made too long already may shrink.
    */
   private Optional<Failure> excess(KnownRecord known, RecordState after, int slackBytes) {
-    int largest = desk.capabilities().largestBodyBytes();
+    int largest = step.capabilities().largestBodyBytes();
     int needed = after.neededBytes();
     return needed <= largest + slackBytes || needed <= known.state().neededBytes()
         ? Optional.empty()
@@ -340,14 +348,14 @@ final class Participation {
   }
 
   private PendingWrite attempt(KnownRecord known, RecordWrite whole, Optional<Asked> first) {
-    RecordState.Fitted fitted = whole.after().within(desk.capabilities().largestBodyBytes());
+    RecordState.Fitted fitted = whole.after().within(step.capabilities().largestBodyBytes());
     RecordState after = fitted.record();
     long version = nextVersion(known.version());
     String holder =
         after.view().flatMap(view -> view.holder().map(it -> it.candidate().value())).orElse("");
     StoredRecord next = new StoredRecord(version, after.lastToken(), holder, fitted.body());
     RecordWrite write = new RecordWrite(after, whole.mark(), whole.results());
-    return new PendingWrite(known.version(), next, write, first, desk.stamp(), Optional.empty());
+    return new PendingWrite(known.version(), next, write, first, step.stamp(), Optional.empty());
   }
 
   /**
@@ -356,41 +364,41 @@ final class Participation {
    */
   private long nextVersion(long version) {
     return version == 0
-        ? (desk.random().nextLong() >>> 2) + 1
-        : version + 1 + desk.random().nextLong(MAX_VERSION_STEP);
+        ? (step.random().nextLong() >>> 2) + 1
+        : version + 1 + step.random().nextLong(MAX_VERSION_STEP);
   }
 
-  void sent(PendingWrite attempt) {
-    doubts.add(attempt);
+  void sent(PendingWrite write) {
+    unconfirmed.add(write);
   }
 
   /** The last write surely changed nothing. */
-  void surelyNot(PendingWrite attempt) {
-    doubts.remove(attempt);
+  void surelyNot(PendingWrite write) {
+    unconfirmed.remove(write);
   }
 
   /** A write is known to have taken effect. */
-  void confirmed(PendingWrite attempt) {
-    writtenStamp = Math.max(writtenStamp, attempt.stamp());
-    doubts.clear();
-    attempt.rollCall().ifPresent(dead::calledRoll);
-    attempt
+  void confirmed(PendingWrite write) {
+    writtenStamp = Math.max(writtenStamp, write.stamp());
+    unconfirmed.clear();
+    write.rollCall().ifPresent(dead::calledRoll);
+    write
         .asked()
         .ifPresent(
             it -> {
-              OperationResult result = attempt.write().results().get(0);
-              it.operation().ifPresent(operation -> told.applied(operation, result));
+              OperationResult result = write.write().results().get(0);
+              it.operation().ifPresent(operation -> reported.applied(operation, result));
             });
-    told.sync(attempt.write().after(), true);
-    attempt.asked().ifPresent(it -> settle(it, attempt.write().results().get(0)));
+    reported.sync(write.write().after(), true);
+    write.asked().ifPresent(it -> settle(it, write.write().results().get(0)));
   }
 
   /** A record was read: what became of the writes that were not answered. */
   void resolve(KnownRecord read) {
-    doubts.confirmedBy(read.state()).ifPresent(this::confirmed);
-    for (Asked lost : doubts.unclearIn(read)) {
+    unconfirmed.confirmedBy(read.state()).ifPresent(this::confirmed);
+    for (Asked lost : unconfirmed.unclearIn(read)) {
       OperationResult result = read.state().answerTo(session.id(), lost.sequence());
-      lost.operation().ifPresent(operation -> told.applied(operation, result));
+      lost.operation().ifPresent(operation -> reported.applied(operation, result));
       settle(lost, result);
     }
   }
@@ -398,7 +406,7 @@ final class Participation {
   /** Nothing was to be had from the storage: what was surely not tried is refused. */
   void unavailable(Failure failure) {
     for (Asked one : List.copyOf(asked)) {
-      if (one.operation().isPresent() && !doubts.contain(one)) {
+      if (one.operation().isPresent() && !unconfirmed.contain(one)) {
         asked.remove(one);
         session.refuse(one.sequence(), failure);
       }

@@ -35,15 +35,15 @@ import java.util.TreeMap;
  * times and random numbers produce the same decisions.
  */
 public final class RecordCoordinator {
-  private final RecordStep desk;
+  private final RecordStep step;
   private final StoreCallTable calls;
   private final NodeSelf self;
   private final StoreObservers observers;
-  private final RecordSyncs tracks;
+  private final RecordSyncs syncs;
   private final RenewalRounds renewing;
   private final LocalSessionLifecycle sessions;
   private final StoreReads reads;
-  private final StoreReachability contact;
+  private final StoreReachability reachability;
   private final CrashDetector crashes;
 
   /**
@@ -53,23 +53,23 @@ public final class RecordCoordinator {
    */
   public RecordCoordinator(
       String label, StoreCapabilities capabilities, RandomSource random, ClockReading now) {
-    desk = new RecordStep(random, capabilities, now);
-    calls = new StoreCallTable(desk);
+    step = new RecordStep(random, capabilities, now);
+    calls = new StoreCallTable(step);
     self = new NodeSelf(label);
-    observers = new StoreObservers(desk, calls);
-    tracks = new RecordSyncs(desk, calls, observers::accepted);
-    observers.follow(tracks);
-    renewing = new RenewalRounds(desk, calls, tracks);
-    sessions = new LocalSessionLifecycle(desk, tracks, renewing);
-    crashes = new CrashDetector(desk, calls, tracks);
-    reads = new StoreReads(desk, calls, tracks, self);
-    contact =
-        new StoreReachability(desk, calls, self, () -> renewing.hasSession() || tracks.anyActive());
+    observers = new StoreObservers(step, calls);
+    syncs = new RecordSyncs(step, calls, observers::accepted);
+    observers.follow(syncs);
+    renewing = new RenewalRounds(step, calls, syncs);
+    sessions = new LocalSessionLifecycle(step, syncs, renewing);
+    crashes = new CrashDetector(step, calls, syncs);
+    reads = new StoreReads(step, calls, syncs, self);
+    reachability =
+        new StoreReachability(step, calls, self, () -> renewing.hasSession() || syncs.anyActive());
   }
 
   /** Something happened at that time: what is to be done now, in this order. */
   public List<StoreAction> on(StoreEvent event, ClockReading now) {
-    desk.begin(now);
+    step.begin(now);
     Optional<? extends StoreEvent> next = Optional.of(event);
     while (next.isPresent()) {
       next.get().match(new Dispatch());
@@ -77,28 +77,28 @@ public final class RecordCoordinator {
       next = calls.takeWithheld();
     }
     calls.denials().settle();
-    return desk.take();
+    return step.take();
   }
 
   private void settle() {
-    tracks.wake();
+    syncs.wake();
     do {
-      List<RecordSync> settled = tracks.settle();
+      List<RecordSync> settled = syncs.settle();
       renewing.settle(settled);
       crashes.follow(settled);
-    } while (tracks.anyTouched());
+    } while (syncs.anyTouched());
     crashes.settle();
     observers.settle();
     sessions.settle();
-    contact.settle();
+    reachability.settle();
   }
 
   /** When {@link StoreEvent.Woken} is due, if nothing happens before. */
   public OptionalLong wakeAtNanos() {
     return MonotonicTimes.earlier(
         MonotonicTimes.earlier(
-            MonotonicTimes.earlier(tracks.wakeAt(), crashes.wakeAt()),
-            MonotonicTimes.earlier(contact.wakeAt(), calls.denials().wakeAt())),
+            MonotonicTimes.earlier(syncs.wakeAt(), crashes.wakeAt()),
+            MonotonicTimes.earlier(reachability.wakeAt(), calls.denials().wakeAt())),
         MonotonicTimes.earlier(renewing.wakeAt(), observers.wakeAt()));
   }
 
@@ -111,7 +111,7 @@ public final class RecordCoordinator {
     @Override
     public void disconnected(StoreEvent.Disconnected event) {
       observers.disconnected(event.connection());
-      contact.disconnected(event.connection());
+      reachability.disconnected(event.connection());
     }
 
     @Override
@@ -121,46 +121,45 @@ public final class RecordCoordinator {
 
     @Override
     public void read(StoreEvent.Read event) {
-      contact.answered();
+      reachability.answered();
       calls.read(event);
     }
 
     @Override
     public void wasSet(StoreEvent.WasSet event) {
-      contact.answered();
+      reachability.answered();
       calls.wasSet(event);
     }
 
     @Override
     public void listed(StoreEvent.Listed event) {
-      contact.answered();
+      reachability.answered();
       calls.listed(event);
     }
 
     @Override
     public void failed(StoreEvent.Failed event) {
-      contact.failed(event.failure());
+      reachability.failed(event.failure());
       calls.failed(event);
       crashes.failed(event.call());
     }
 
     @Override
     public void changed(StoreEvent.Changed event) {
-      tracks.changed(event.election());
+      syncs.changed(event.election());
     }
 
     /** Holders write immediately: standbys must stop trusting a lost lock within the grace. */
     @Override
     public void lockChanged(StoreEvent.LockChanged event) {
-      desk.lock().changed(event);
-      for (RecordSync track : tracks.all()) {
-        track
-            .part()
+      step.lock().changed(event);
+      for (RecordSync sync : syncs.all()) {
+        sync.part()
             .filter(part -> AdvertisedLock.isWanted(part.campaigns()))
             .ifPresent(
                 part -> {
-                  part.renew(desk.stamp());
-                  tracks.touched(track);
+                  part.renew(step.stamp());
+                  syncs.touched(sync);
                 });
       }
     }
@@ -258,9 +257,9 @@ public final class RecordCoordinator {
       }
       self.identified(cluster);
       List<String> addresses = List.of(self.label());
-      desk.send(
+      step.send(
           connection, new ServerMessage.Welcome(WireFormat.VERSION, cluster, "store", addresses));
-      contact.greeted(connection);
+      reachability.greeted(connection);
     }
 
     @Override
@@ -269,13 +268,13 @@ public final class RecordCoordinator {
         self.saysWhy = true;
         boolean denied = calls.denials().isDenied(StoreDenials.LOGIN);
         String prefix = denied ? "" : "elections are unavailable: ";
-        desk.act(new StoreAction.Log(true, prefix + failure.message()));
+        step.act(new StoreAction.Log(true, prefix + failure.message()));
       }
       refuse(Failure.of(FailureCode.UNAVAILABLE, failure.message()));
     }
 
     private void refuse(Failure failure) {
-      desk.send(connection, new ServerMessage.Refused(failure));
+      step.send(connection, new ServerMessage.Refused(failure));
     }
   }
 

@@ -25,7 +25,7 @@ final class RecordKnowledge {
   private final RollbackGuard rollbacks;
   private final StaleReadGuard staleReads;
   private final ReadContinuity continuity = new ReadContinuity();
-  private ObservedDeadlines watches = new ObservedDeadlines();
+  private ObservedDeadlines deadlines = new ObservedDeadlines();
   private Optional<KnownRecord> known = Optional.empty();
   private Optional<RecordState> doubted = Optional.empty();
 
@@ -71,8 +71,8 @@ final class RecordKnowledge {
         .orElse(read);
   }
 
-  ObservedDeadlines watches() {
-    return watches;
+  ObservedDeadlines deadlines() {
+    return deadlines;
   }
 
   /** The server that answered last; empty if the store does not name it. */
@@ -117,7 +117,7 @@ final class RecordKnowledge {
       state().ifPresent(this::guard);
     }
     if (!continuity.seen(server, step.nanos(), failedCalls, patienceNanos)) {
-      watches = new ObservedDeadlines();
+      deadlines = new ObservedDeadlines();
     }
   }
 
@@ -154,8 +154,8 @@ final class RecordKnowledge {
   /** A rollback is not believed before a write has proved it. */
   private void doubt(KnownRecord read, RecordState best) {
     if (step.capabilities().staleReads()) {
-      staleReads.test(known.orElseThrow(), watches);
-      watches = new ObservedDeadlines();
+      staleReads.test(known.orElseThrow(), deadlines);
+      deadlines = new ObservedDeadlines();
     } else if (doubted.isEmpty()) {
       step.warn("record '" + name + "' appears to have been rolled back; rewriting it");
       guard(best);
@@ -163,7 +163,7 @@ final class RecordKnowledge {
     doubted = Optional.of(best);
     RecordState healed = read.state().healedBy(best, step.wallMillis());
     known = Optional.of(new KnownRecord(read.version(), healed, read.stamp()));
-    watches.see(healed, step.nanos());
+    deadlines.see(healed, step.nanos());
   }
 
   /** The last known holder may have renewed just before the rollback: its lease runs from now. */
@@ -173,28 +173,27 @@ final class RecordKnowledge {
             lease -> part.get().filter(it -> lease.session().equals(it.session().id())).isEmpty())
         .ifPresent(lease -> rollbacks.guard(step.nanos() + lease.ttlMillis() * 1_000_000));
     // Another write may have the number of one that was seen.
-    watches = new ObservedDeadlines();
+    deadlines = new ObservedDeadlines();
   }
 
   private void accept(KnownRecord now, boolean granting) {
     staleReads.accepted(now.version(), granting);
     known = Optional.of(now);
     rollbacks.accepted(now.state());
-    watches.see(now.state(), step.nanos());
+    deadlines.see(now.state(), step.nanos());
     part.get().ifPresent(it -> it.accepted(now.state(), granting));
     accepted.run();
   }
 
   /** A write took effect. */
-  void wasWritten(Participation writer, PendingWrite attempt) {
+  void wasWritten(Participation participation, PendingWrite write) {
     if (staleReads.isTesting()) {
       step.warn("record '" + name + "' was rolled back and has been rewritten");
       doubted.ifPresent(this::guard);
     }
     doubted = Optional.empty();
-    writer.confirmed(attempt);
-    accept(
-        new KnownRecord(attempt.next().version(), attempt.write().after(), attempt.stamp()), true);
+    participation.confirmed(write);
+    accept(new KnownRecord(write.next().version(), write.write().after(), write.stamp()), true);
   }
 
   /** A write was refused or failed, so it proved no rollback: what was known before still is. */
@@ -205,7 +204,7 @@ final class RecordKnowledge {
             before -> {
               doubted = Optional.empty();
               known = Optional.of(before.known());
-              watches = before.watches();
+              deadlines = before.deadlines();
             });
   }
 }

@@ -34,10 +34,10 @@ import java.util.OptionalLong;
 final class RecordSync {
   /** Who is told of each record that is accepted. */
   interface Listener {
-    void accepted(RecordSync track);
+    void accepted(RecordSync sync);
 
     /** A call was answered, or failed: {@link #step} may have something to do. */
-    void touched(RecordSync track);
+    void touched(RecordSync sync);
   }
 
   /** A lease has room for some calls: one that takes longer has failed. */
@@ -117,7 +117,7 @@ final class RecordSync {
 
   /** See {@link ObservedDeadlines#suspect}. */
   boolean suspect(Optional<CrashDetector.Crash> crash) {
-    return knowledge.watches().suspect(crash);
+    return knowledge.deadlines().suspect(crash);
   }
 
   /** The store notified a change of the record. */
@@ -129,7 +129,7 @@ final class RecordSync {
   ObservedDeadlines watchesOf(RecordState state) {
     boolean same =
         knowledge.known().filter(it -> it.state().lease().equals(state.lease())).isPresent();
-    return same ? knowledge.watches() : new ObservedDeadlines();
+    return same ? knowledge.deadlines() : new ObservedDeadlines();
   }
 
   /** The time left to the holder's lease as it is counted here. */
@@ -137,7 +137,7 @@ final class RecordSync {
     OptionalLong end =
         knowledge
             .known()
-            .map(it -> knowledge.watches().leaseEnd(it.state()))
+            .map(it -> knowledge.deadlines().leaseEnd(it.state()))
             .orElse(OptionalLong.empty());
     return end.isEmpty()
         ? end
@@ -179,7 +179,7 @@ final class RecordSync {
       return poll;
     }
     return MonotonicTimes.earlier(
-        poll, part.get().wakeAt(known.get(), knowledge.watches(), knowledge.guardNanos()));
+        poll, part.get().wakeAt(known.get(), knowledge.deadlines(), knowledge.guardNanos()));
   }
 
   /** Begins the call that is due, if any is. */
@@ -189,7 +189,7 @@ final class RecordSync {
     }
     Optional<KnownRecord> known = knowledge.known();
     if (!mustRead() && known.isPresent() && part.isPresent()) {
-      part.get().next(known.get(), knowledge.watches(), writeContext()).ifPresent(this::write);
+      part.get().next(known.get(), knowledge.deadlines(), writeContext()).ifPresent(this::write);
     }
     if (!busy && mustRead()) {
       busy = true;
@@ -269,22 +269,22 @@ final class RecordSync {
         .orElseGet(() -> RecordState.none(name));
   }
 
-  private void write(PendingWrite attempt) {
+  private void write(PendingWrite write) {
     busy = true;
-    Participation writer = part.orElseThrow();
-    writer.sent(attempt);
-    calls.set(name, attempt, knowledge.server(), new WriteCall(writer, attempt, step.nanos()));
+    Participation participation = part.orElseThrow();
+    participation.sent(write);
+    calls.set(name, write, knowledge.server(), new WriteCall(participation, write, step.nanos()));
   }
 
   /** A write that is not answered yet. */
   private final class WriteCall implements StoreCallTable.Setting {
-    private final Participation writer;
-    private final PendingWrite attempt;
+    private final Participation participation;
+    private final PendingWrite write;
     private final long sentNanos;
 
-    WriteCall(Participation writer, PendingWrite attempt, long sentNanos) {
-      this.writer = writer;
-      this.attempt = attempt;
+    WriteCall(Participation participation, PendingWrite write, long sentNanos) {
+      this.participation = participation;
+      this.write = write;
       this.sentNanos = sentNanos;
     }
 
@@ -296,9 +296,9 @@ final class RecordSync {
         if (step.capabilities().staleReads()) {
           askedNanos = OptionalLong.of(sentNanos);
         }
-        knowledge.wasWritten(writer, attempt);
+        knowledge.wasWritten(participation, write);
       } else {
-        writer.surelyNot(attempt);
+        participation.surelyNot(write);
         polls.want();
         knowledge.wasNotWritten();
         staleReads.refuted();
@@ -310,7 +310,7 @@ final class RecordSync {
       answered();
       polls.want();
       if (failure.code().surelyNotApplied()) {
-        writer.surelyNot(attempt);
+        participation.surelyNot(write);
       }
       knowledge.wasNotWritten();
       loseIfGone(failure);
@@ -323,7 +323,7 @@ final class RecordSync {
    */
   void loseIfGone(Failure failure) {
     Optional<ReportedState> leading =
-        part.map(Participation::told).filter(told -> told.held().isPresent());
+        part.map(Participation::told).filter(reported -> reported.held().isPresent());
     if (failure.code() == FailureCode.LEADERSHIP_LOST && leading.isPresent()) {
       step.warn("the leadership of '" + name + "' is lost: " + failure.message());
       leading.get().sync(RecordState.none(name), false);

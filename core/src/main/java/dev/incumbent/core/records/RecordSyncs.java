@@ -28,7 +28,7 @@ final class RecordSyncs implements RecordSync.Listener {
     }
   }
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final StoreCallTable calls;
   private final Consumer<RecordSync> accepted;
   private final TreeMap<ElectionName, RecordSync> byName = new TreeMap<>();
@@ -36,8 +36,8 @@ final class RecordSyncs implements RecordSync.Listener {
   private final TreeSet<Alarm> byTime = new TreeSet<>();
   private final TreeSet<ElectionName> touched = new TreeSet<>();
 
-  RecordSyncs(RecordStep desk, StoreCallTable calls, Consumer<RecordSync> accepted) {
-    this.desk = desk;
+  RecordSyncs(RecordStep step, StoreCallTable calls, Consumer<RecordSync> accepted) {
+    this.step = step;
     this.calls = calls;
     this.accepted = accepted;
   }
@@ -45,7 +45,7 @@ final class RecordSyncs implements RecordSync.Listener {
   /** The track of that election, which is looked at before this event is over. */
   RecordSync at(ElectionName name) {
     touched.add(name);
-    return byName.computeIfAbsent(name, it -> new RecordSync(desk, calls, this, it));
+    return byName.computeIfAbsent(name, it -> new RecordSync(step, calls, this, it));
   }
 
   List<RecordSync> all() {
@@ -62,13 +62,13 @@ final class RecordSyncs implements RecordSync.Listener {
   }
 
   @Override
-  public void accepted(RecordSync track) {
-    accepted.accept(track);
+  public void accepted(RecordSync sync) {
+    accepted.accept(sync);
   }
 
   @Override
-  public void touched(RecordSync track) {
-    touched.add(track.name());
+  public void touched(RecordSync sync) {
+    touched.add(sync.name());
   }
 
   /** The storage says that it was changed. */
@@ -76,8 +76,8 @@ final class RecordSyncs implements RecordSync.Listener {
     find(name)
         .filter(RecordSync::isActive)
         .ifPresent(
-            track -> {
-              track.notified();
+            sync -> {
+              sync.notified();
               touched.add(name);
             });
   }
@@ -85,7 +85,7 @@ final class RecordSyncs implements RecordSync.Listener {
   /** Lets each whose time has come do what is due. */
   void wake() {
     for (Alarm alarm : List.copyOf(byTime)) {
-      if (alarm.atNanos() - desk.nanos() > 0) {
+      if (alarm.atNanos() - step.nanos() > 0) {
         break;
       }
       touched.add(alarm.name());
@@ -98,11 +98,11 @@ final class RecordSyncs implements RecordSync.Listener {
     while (!touched.isEmpty()) {
       ElectionName name = touched.first();
       touched.remove(name);
-      RecordSync track = byName.get(name);
-      if (track != null) {
-        track.step();
-        set(name, track.wakeAt());
-        settled.add(track);
+      RecordSync sync = byName.get(name);
+      if (sync != null) {
+        sync.step();
+        set(name, sync.wakeAt());
+        settled.add(sync);
       }
     }
     forgetIdle();
@@ -124,8 +124,8 @@ final class RecordSyncs implements RecordSync.Listener {
     }
     if (at.isPresent()) {
       // What is due was done just now, or waits for an answer.
-      long wait = Math.max(at.getAsLong() - desk.nanos(), LEAST_WAIT_NANOS);
-      Alarm alarm = new Alarm(desk.nanos() + wait, name);
+      long wait = Math.max(at.getAsLong() - step.nanos(), LEAST_WAIT_NANOS);
+      Alarm alarm = new Alarm(step.nanos() + wait, name);
       alarms.put(name, alarm);
       byTime.add(alarm);
     }
@@ -134,9 +134,9 @@ final class RecordSyncs implements RecordSync.Listener {
   private void forgetIdle() {
     if (byName.size() > 2 * IDLE_KEPT) {
       List<RecordSync> idle = all().stream().filter(it -> !it.isActive()).toList();
-      for (RecordSync track : idle.subList(0, Math.max(0, idle.size() - IDLE_KEPT))) {
-        byName.remove(track.name());
-        set(track.name(), OptionalLong.empty());
+      for (RecordSync sync : idle.subList(0, Math.max(0, idle.size() - IDLE_KEPT))) {
+        byName.remove(sync.name());
+        set(sync.name(), OptionalLong.empty());
       }
     }
   }

@@ -24,9 +24,9 @@ import java.util.TreeSet;
 final class RenewalRounds {
   private record Renewal(long number, long stamp, boolean opens) {}
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final StoreCallTable calls;
-  private final RecordSyncs tracks;
+  private final RecordSyncs syncs;
   private final StoreRetryTimer retries;
   private final ArrayDeque<Renewal> waiting = new ArrayDeque<>();
   private final TreeSet<ElectionName> heldUpBy = new TreeSet<>();
@@ -35,11 +35,11 @@ final class RenewalRounds {
   private boolean asking;
   private OptionalLong askAtNanos = OptionalLong.empty();
 
-  RenewalRounds(RecordStep desk, StoreCallTable calls, RecordSyncs tracks) {
-    this.desk = desk;
+  RenewalRounds(RecordStep step, StoreCallTable calls, RecordSyncs syncs) {
+    this.step = step;
     this.calls = calls;
-    this.tracks = tracks;
-    this.retries = new StoreRetryTimer(desk);
+    this.syncs = syncs;
+    this.retries = new StoreRetryTimer(step);
   }
 
   /** From now on it is this session that is renewed. */
@@ -53,7 +53,7 @@ final class RenewalRounds {
 
   void arrived(long number, boolean opens) {
     waiting.removeIf(it -> it.number() == number);
-    waiting.add(new Renewal(number, desk.stamp(), opens));
+    waiting.add(new Renewal(number, step.stamp(), opens));
   }
 
   /** Whether a session is open, whose renewals call the store regularly. */
@@ -80,10 +80,10 @@ final class RenewalRounds {
 
   private void begin(long stamp) {
     round = OptionalLong.of(stamp);
-    for (RecordSync track : tracks.all()) {
-      if (track.holdsUp(stamp)) {
-        heldUpBy.add(track.name());
-        tracks.at(track.name()).part().ifPresent(it -> it.renew(stamp));
+    for (RecordSync sync : syncs.all()) {
+      if (sync.holdsUp(stamp)) {
+        heldUpBy.add(sync.name());
+        syncs.at(sync.name()).part().ifPresent(it -> it.renew(stamp));
       }
     }
     finish(stamp);
@@ -113,9 +113,9 @@ final class RenewalRounds {
   private void askIfDue() {
     boolean unanswered = round.isPresent() && calls.answeredStamp() < round.getAsLong();
     if (unanswered && heldUpBy.isEmpty() && askAtNanos.isEmpty()) {
-      askAtNanos = OptionalLong.of(desk.nanos());
+      askAtNanos = OptionalLong.of(step.nanos());
     }
-    if (asking || askAtNanos.isEmpty() || askAtNanos.getAsLong() - desk.nanos() > 0) {
+    if (asking || askAtNanos.isEmpty() || askAtNanos.getAsLong() - step.nanos() > 0) {
       return;
     }
     asking = true;

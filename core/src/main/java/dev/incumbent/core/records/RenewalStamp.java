@@ -19,18 +19,18 @@ final class RenewalStamp {
 
   private final RecordStep step;
   private final RecordState state;
-  private final ObservedDeadlines watches;
+  private final ObservedDeadlines deadlines;
 
-  RenewalStamp(RecordStep step, RecordState state, ObservedDeadlines watches) {
+  RenewalStamp(RecordStep step, RecordState state, ObservedDeadlines deadlines) {
     this.step = step;
     this.state = state;
-    this.watches = watches;
+    this.deadlines = deadlines;
   }
 
   /** The age of the last renewal; empty without a holder, or if that is not known. */
   OptionalLong ageMillis() {
-    long watchedMillis = watches.beatAgeMillis(step.nanos());
-    if (watches.sawRenewal()) {
+    long watchedMillis = deadlines.beatAgeMillis(step.nanos());
+    if (deadlines.sawRenewal()) {
       return OptionalLong.of(watchedMillis);
     }
     return state.holderHint(HINT).filter(text -> text.matches("-?[0-9]{1,18}")).stream()

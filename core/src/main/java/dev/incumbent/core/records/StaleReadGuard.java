@@ -22,25 +22,25 @@ final class StaleReadGuard {
   private static final long READ_NANOS = 50_000_000;
 
   /** What was known, and counted, before an older record was put to the test. */
-  record Before(KnownRecord known, ObservedDeadlines watches) {}
+  record Before(KnownRecord known, ObservedDeadlines deadlines) {}
 
-  private final RecordStep desk;
-  private final StoreRetryTimer writes;
+  private final RecordStep step;
+  private final StoreRetryTimer retryTimer;
   private Optional<Before> before = Optional.empty();
   private boolean refuted;
   private long readAtNanos;
   private long version;
   private long acceptedNanos;
 
-  StaleReadGuard(RecordStep desk) {
-    this.desk = desk;
-    writes = new StoreRetryTimer(desk);
-    acceptedNanos = desk.nanos();
+  StaleReadGuard(RecordStep step) {
+    this.step = step;
+    retryTimer = new StoreRetryTimer(step);
+    acceptedNanos = step.nanos();
   }
 
   /** Whether it is too early to read again. */
   boolean isWaiting() {
-    return refuted && readAtNanos - desk.nanos() > 0;
+    return refuted && readAtNanos - step.nanos() > 0;
   }
 
   /** When that is over. */
@@ -49,28 +49,28 @@ final class StaleReadGuard {
   }
 
   /** Whether a read shows an older record than {@code best}, as it may at any time. */
-  boolean isOlder(RollbackGuard seen, RecordState read, RecordState best) {
-    return desk.capabilities().staleReads() && seen.wentBack(read, best);
+  boolean isOlder(RollbackGuard rollbackGuard, RecordState read, RecordState best) {
+    return step.capabilities().staleReads() && rollbackGuard.wentBack(read, best);
   }
 
   /** Whether a read that may be stale cannot tell whether it follows {@code best}. */
   boolean isUnclear(RecordState read, RecordState best) {
-    return desk.capabilities().staleReads()
+    return step.capabilities().staleReads()
         && best.lastMark().filter(it -> read.has(it).isEmpty()).isPresent();
   }
 
   /** Whether it is time to find out if an older record is what is there. */
   boolean mustTest() {
-    return (refuted && !writes.isWaiting()) || isPatienceOver();
+    return (refuted && !retryTimer.isWaiting()) || isPatienceOver();
   }
 
   /** Whether nothing but older records was read for longer than any lease lasts. */
   boolean isPatienceOver() {
-    return desk.nanos() - acceptedNanos > PATIENCE_NANOS;
+    return step.nanos() - acceptedNanos > PATIENCE_NANOS;
   }
 
-  void test(KnownRecord known, ObservedDeadlines watches) {
-    before = Optional.of(new Before(known, watches));
+  void test(KnownRecord known, ObservedDeadlines deadlines) {
+    before = Optional.of(new Before(known, deadlines));
   }
 
   boolean isTesting() {
@@ -86,20 +86,20 @@ final class StaleReadGuard {
 
   /** A write was refused: another version is there than the one that it was to replace. */
   void refuted() {
-    if (desk.capabilities().staleReads()) {
+    if (step.capabilities().staleReads()) {
       refuted = true;
-      writes.failed();
+      retryTimer.failed();
       readLater();
     }
   }
 
   private void readLater() {
-    readAtNanos = desk.nanos() + READ_NANOS / 2 + desk.random().nextLong(READ_NANOS);
+    readAtNanos = step.nanos() + READ_NANOS / 2 + step.random().nextLong(READ_NANOS);
   }
 
   /** A record was read: whether it showed nothing new, and is to be read again before a write. */
   boolean mustReadAgain() {
-    boolean again = refuted && writes.isWaiting();
+    boolean again = refuted && retryTimer.isWaiting();
     if (again) {
       readLater();
     }
@@ -112,11 +112,11 @@ final class StaleReadGuard {
    * @param written by a write of this process, and not by a read
    */
   void accepted(long newVersion, boolean written) {
-    acceptedNanos = desk.nanos();
+    acceptedNanos = step.nanos();
     if (written || newVersion != version) {
       before = Optional.empty();
       refuted = false;
-      writes.succeeded();
+      retryTimer.succeeded();
     }
     version = newVersion;
   }

@@ -53,7 +53,7 @@ final class StoreCallTable {
   /** No call is made until then, because of that failure. */
   private record Pause(long endNanos, Failure why) {}
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final TreeMap<Long, Open<Reading>> readings = new TreeMap<>();
   private final TreeMap<Long, Open<Setting>> settings = new TreeMap<>();
   private final TreeMap<Long, Open<Listing>> listings = new TreeMap<>();
@@ -65,9 +65,9 @@ final class StoreCallTable {
   private long answered;
   private long failures;
 
-  StoreCallTable(RecordStep desk) {
-    this.desk = desk;
-    this.denials = new StoreDenials(desk);
+  StoreCallTable(RecordStep step) {
+    this.step = step;
+    this.denials = new StoreDenials(step);
   }
 
   StoreDenials denials() {
@@ -80,14 +80,14 @@ final class StoreCallTable {
   }
 
   private void start(StoreAction call) {
-    pause = pause.filter(it -> it.endNanos() - desk.nanos() > 0);
+    pause = pause.filter(it -> it.endNanos() - step.nanos() > 0);
     pause.ifPresentOrElse(
-        it -> withheld.add(new StoreEvent.Failed(last, it.why())), () -> desk.act(call));
+        it -> withheld.add(new StoreEvent.Failed(last, it.why())), () -> step.act(call));
   }
 
   private void pauseFor(Duration time, Failure why) {
     long endNanos =
-        desk.nanos() + (time.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : time).toNanos();
+        step.nanos() + (time.compareTo(LONGEST_PAUSE) > 0 ? LONGEST_PAUSE : time).toNanos();
     if (!time.isZero() && pause.filter(it -> it.endNanos() - endNanos > 0).isEmpty()) {
       pause = Optional.of(new Pause(endNanos, Failure.of(FailureCode.UNAVAILABLE, why.message())));
     }
@@ -109,30 +109,28 @@ final class StoreCallTable {
   }
 
   void identify(Naming sink) {
-    namings.put(++last, new Open<>(desk.stamp(), StoreDenials.LOGIN, sink));
+    namings.put(++last, new Open<>(step.stamp(), StoreDenials.LOGIN, sink));
     start(new StoreAction.Identify(last));
   }
 
   void read(ElectionName election, Reading sink) {
-    readings.put(++last, new Open<>(desk.stamp(), StoreDenials.readOf(election), sink));
+    readings.put(++last, new Open<>(step.stamp(), StoreDenials.readOf(election), sink));
     start(new StoreAction.Read(last, election));
   }
 
-  void set(ElectionName election, PendingWrite attempt, Optional<String> server, Setting sink) {
-    settings.put(++last, new Open<>(desk.stamp(), StoreDenials.writeOf(election), sink));
-    start(
-        new StoreAction.CompareAndSet(
-            last, election, attempt.baseVersion(), attempt.next(), server));
+  void set(ElectionName election, PendingWrite write, Optional<String> server, Setting sink) {
+    settings.put(++last, new Open<>(step.stamp(), StoreDenials.writeOf(election), sink));
+    start(new StoreAction.CompareAndSet(last, election, write.baseVersion(), write.next(), server));
   }
 
   void list(String prefix, String after, int limit, Listing sink) {
-    listings.put(++last, new Open<>(desk.stamp(), StoreDenials.LIST, sink));
+    listings.put(++last, new Open<>(step.stamp(), StoreDenials.LIST, sink));
     start(new StoreAction.ListNames(last, prefix, after, limit, false));
   }
 
   /** Asks anything, to see whether the store answers. */
   void ping(Listing sink) {
-    listings.put(++last, new Open<>(desk.stamp(), "ping", sink));
+    listings.put(++last, new Open<>(step.stamp(), "ping", sink));
     start(new StoreAction.ListNames(last, "", "", 1, true));
   }
 

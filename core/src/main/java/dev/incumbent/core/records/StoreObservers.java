@@ -72,21 +72,21 @@ final class StoreObservers {
     }
   }
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final StoreCallTable calls;
-  private Optional<RecordSyncs> tracks = Optional.empty();
+  private Optional<RecordSyncs> syncs = Optional.empty();
   private final TreeMap<Key, Subscription> subscriptions = new TreeMap<>();
   private boolean listing;
   private OptionalLong listAtNanos = OptionalLong.empty();
   private long position;
 
-  StoreObservers(RecordStep desk, StoreCallTable calls) {
-    this.desk = desk;
+  StoreObservers(RecordStep step, StoreCallTable calls) {
+    this.step = step;
     this.calls = calls;
   }
 
   void follow(RecordSyncs followed) {
-    tracks = Optional.of(followed);
+    syncs = Optional.of(followed);
   }
 
   void observe(long connection, ClientMessage.Observe message) {
@@ -97,14 +97,14 @@ final class StoreObservers {
               "number of subscriptions",
               Integer.toString(subscriptions.size() + 1),
               "up to " + MAX_SUBSCRIPTIONS);
-      desk.send(connection, new ServerMessage.ReadFailed(message.id(), failure));
+      step.send(connection, new ServerMessage.ReadFailed(message.id(), failure));
       return;
     }
     Subscription subscription = new Subscription(key, message.elections());
     subscriptions.put(key, subscription);
     subscription.awaited.forEach(this::beginToFollow);
     if (subscription.ofAll) {
-      listAtNanos = OptionalLong.of(desk.nanos());
+      listAtNanos = OptionalLong.of(step.nanos());
     }
   }
 
@@ -119,14 +119,14 @@ final class StoreObservers {
   }
 
   private void beginToFollow(ElectionName name) {
-    RecordSync track = tracks.orElseThrow().at(name);
-    track.observe(true);
-    track.want();
+    RecordSync sync = syncs.orElseThrow().at(name);
+    sync.observe(true);
+    sync.want();
   }
 
   private void unfollow() {
-    for (RecordSync track : tracks.orElseThrow().all()) {
-      track.observe(subscriptions.values().stream().anyMatch(it -> it.follows(track.name())));
+    for (RecordSync sync : syncs.orElseThrow().all()) {
+      sync.observe(subscriptions.values().stream().anyMatch(it -> it.follows(sync.name())));
     }
     if (subscriptions.values().stream().noneMatch(it -> it.ofAll)) {
       listAtNanos = OptionalLong.empty();
@@ -139,7 +139,7 @@ final class StoreObservers {
 
   /** Looks for elections that are new, for those who observe all. */
   void settle() {
-    if (listing || listAtNanos.isEmpty() || listAtNanos.getAsLong() - desk.nanos() > 0) {
+    if (listing || listAtNanos.isEmpty() || listAtNanos.getAsLong() - step.nanos() > 0) {
       return;
     }
     listing = true;
@@ -174,7 +174,7 @@ final class StoreObservers {
   private void listAgain() {
     listing = false;
     if (subscriptions.values().stream().anyMatch(it -> it.ofAll)) {
-      listAtNanos = OptionalLong.of(desk.nanos() + Math.max(LIST_NANOS, desk.pollNanos()));
+      listAtNanos = OptionalLong.of(step.nanos() + Math.max(LIST_NANOS, step.pollNanos()));
     }
   }
 
@@ -203,13 +203,13 @@ final class StoreObservers {
   }
 
   /** A record was accepted. */
-  void accepted(RecordSync track) {
+  void accepted(RecordSync sync) {
     for (Subscription one : subscriptions.values()) {
-      if (one.awaited.remove(track.name())) {
-        one.told.put(track.name(), Place.of(track.state().orElseThrow()));
+      if (one.awaited.remove(sync.name())) {
+        one.told.put(sync.name(), Place.of(sync.state().orElseThrow()));
         resyncIfComplete(one);
-      } else if (one.told.containsKey(track.name()) && one.live) {
-        tell(one, track.state().orElseThrow());
+      } else if (one.told.containsKey(sync.name()) && one.live) {
+        tell(one, sync.state().orElseThrow());
       }
     }
   }
@@ -227,7 +227,7 @@ final class StoreObservers {
       resync(one);
     } else if (!events.get().isEmpty()) {
       List<ElectionEvent> placed = events.get().stream().map(this::placed).toList();
-      desk.send(one.key.connection(), new ServerMessage.Events(one.key.id(), placed));
+      step.send(one.key.connection(), new ServerMessage.Events(one.key.id(), placed));
     }
   }
 
@@ -255,7 +255,7 @@ final class StoreObservers {
   private void resync(Subscription one) {
     List<ElectionView> views = new ArrayList<>();
     for (ElectionName name : one.told.keySet()) {
-      tracks
+      syncs
           .orElseThrow()
           .find(name)
           .flatMap(RecordSync::state)
@@ -265,7 +265,7 @@ final class StoreObservers {
                 state.view().ifPresent(views::add);
               });
     }
-    desk.send(one.key.connection(), new ServerMessage.Resync(one.key.id(), next(), views, true));
+    step.send(one.key.connection(), new ServerMessage.Resync(one.key.id(), next(), views, true));
   }
 
   private ElectionEvent.Position next() {

@@ -25,7 +25,7 @@ final class StoreReachability {
   private static final long IDLE_NANOS = 1_000_000_000;
   private static final long RETRY_NANOS = 200_000_000;
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final StoreCallTable calls;
   private final NodeSelf self;
   private final BooleanSupplier inUse;
@@ -36,8 +36,8 @@ final class StoreReachability {
   private boolean lost;
   private long term = 1;
 
-  StoreReachability(RecordStep desk, StoreCallTable calls, NodeSelf self, BooleanSupplier inUse) {
-    this.desk = desk;
+  StoreReachability(RecordStep step, StoreCallTable calls, NodeSelf self, BooleanSupplier inUse) {
+    this.step = step;
     this.calls = calls;
     this.self = self;
     this.inUse = inUse;
@@ -46,7 +46,7 @@ final class StoreReachability {
   /** It is welcome: from now on it is told. */
   void greeted(long connection) {
     connections.add(connection);
-    askAtNanos = OptionalLong.of(desk.nanos() + (lost ? RETRY_NANOS : IDLE_NANOS));
+    askAtNanos = OptionalLong.of(step.nanos() + (lost ? RETRY_NANOS : IDLE_NANOS));
     tell(connection);
   }
 
@@ -69,19 +69,19 @@ final class StoreReachability {
 
   /** A call failed. */
   void failed(Failure failure) {
-    long failingNanos = desk.nanos() - failingSinceNanos.orElse(desk.nanos());
+    long failingNanos = step.nanos() - failingSinceNanos.orElse(step.nanos());
     askIn(Math.min(Math.max(RETRY_NANOS, failingNanos / 4), IDLE_NANOS));
     if (failingSinceNanos.isEmpty()) {
-      failingSinceNanos = OptionalLong.of(desk.nanos());
-    } else if (desk.nanos() - failingSinceNanos.getAsLong() >= PATIENCE_NANOS) {
-      desk.outOfReach(Optional.of(failure.message()));
+      failingSinceNanos = OptionalLong.of(step.nanos());
+    } else if (step.nanos() - failingSinceNanos.getAsLong() >= PATIENCE_NANOS) {
+      step.outOfReach(Optional.of(failure.message()));
       turn(true);
     }
   }
 
   private void turn(boolean nowLost) {
     if (!nowLost) {
-      desk.outOfReach(Optional.empty());
+      step.outOfReach(Optional.empty());
     }
     if (lost != nowLost) {
       lost = nowLost;
@@ -91,12 +91,12 @@ final class StoreReachability {
 
   private void tell(long connection) {
     Optional<String> leader = lost ? Optional.empty() : Optional.of(self.label());
-    desk.send(connection, new ServerMessage.Leader(term, !lost, leader));
+    step.send(connection, new ServerMessage.Leader(term, !lost, leader));
   }
 
   private void askIn(long nanos) {
     if (!connections.isEmpty()) {
-      askAtNanos = OptionalLong.of(desk.nanos() + nanos);
+      askAtNanos = OptionalLong.of(step.nanos() + nanos);
     }
   }
 
@@ -106,7 +106,7 @@ final class StoreReachability {
 
   /** Asks anything, if nothing was asked for long. */
   void settle() {
-    if (asking || askAtNanos.isEmpty() || askAtNanos.getAsLong() - desk.nanos() > 0) {
+    if (asking || askAtNanos.isEmpty() || askAtNanos.getAsLong() - step.nanos() > 0) {
       return;
     }
     if (failingSinceNanos.isEmpty() && inUse.getAsBoolean()) {

@@ -39,15 +39,15 @@ final class StoreReads {
   /** How many elections are looked at for those of which an operator should know something. */
   private static final int MAX_NOTABLE_LOOKS = 1_000;
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final StoreCallTable calls;
-  private final RecordSyncs tracks;
+  private final RecordSyncs syncs;
   private final NodeSelf self;
 
-  StoreReads(RecordStep desk, StoreCallTable calls, RecordSyncs tracks, NodeSelf self) {
-    this.desk = desk;
+  StoreReads(RecordStep step, StoreCallTable calls, RecordSyncs syncs, NodeSelf self) {
+    this.step = step;
     this.calls = calls;
-    this.tracks = tracks;
+    this.syncs = syncs;
     this.self = self;
   }
 
@@ -69,7 +69,7 @@ final class StoreReads {
     @Override
     public Boolean election(Query.Election query) {
       Optional<RecordSync> known =
-          tracks.find(query.name()).filter(it -> stale && it.state().isPresent());
+          syncs.find(query.name()).filter(it -> stale && it.state().isPresent());
       return known.isPresent()
           ? answerStale(known.get())
           : new Gathering(this, List.of(query.name()), 1, view -> true, Optional.empty()).begin();
@@ -111,7 +111,7 @@ final class StoreReads {
 
     @Override
     public Boolean nodeStatus(Query.NodeStatus query) {
-      return answer(new Answer.Status(self.view(!desk.isOutOfReach())), 0, false);
+      return answer(new Answer.Status(self.view(!step.isOutOfReach())), 0, false);
     }
 
     @Override
@@ -152,7 +152,7 @@ final class StoreReads {
 
             @Override
             public void failed(Failure failure) {
-              fail(desk.unavailable(failure));
+              fail(step.unavailable(failure));
             }
           });
     }
@@ -162,17 +162,17 @@ final class StoreReads {
     }
 
     boolean answer(Answer answer, long index, boolean linearizable, OptionalLong ageMillis) {
-      desk.send(
+      step.send(
           connection, new ServerMessage.ReadAnswer(id, answer, index, linearizable, ageMillis));
       return true;
     }
 
     /** As it was when it was read last, at once. */
-    private boolean answerStale(RecordSync track) {
-      RecordState state = track.state().orElseThrow();
+    private boolean answerStale(RecordSync sync) {
+      RecordState state = sync.state().orElseThrow();
       List<ElectionView> views = state.view().stream().toList();
       List<Long> leases = views.stream().map(view -> leaseLeftMillis(state)).toList();
-      desk.send(
+      step.send(
           connection,
           new ServerMessage.ReadAnswer(
               id,
@@ -180,12 +180,12 @@ final class StoreReads {
                   views, leases, false, views.stream().map(view -> liveness(state)).toList()),
               state.index(),
               false,
-              track.ageMillis()));
+              sync.ageMillis()));
       return true;
     }
 
     boolean fail(Failure failure) {
-      desk.send(connection, new ServerMessage.ReadFailed(id, failure));
+      step.send(connection, new ServerMessage.ReadFailed(id, failure));
       return false;
     }
   }
@@ -201,7 +201,7 @@ final class StoreReads {
 
   /** As it is watched here, if it is. */
   private long leaseLeftMillis(RecordState state) {
-    return tracks
+    return syncs
         .find(state.name())
         .filter(it -> it.state().flatMap(RecordState::lease).equals(state.lease()))
         .map(it -> it.leaseLeftMillis().orElse(-1))
@@ -209,9 +209,9 @@ final class StoreReads {
   }
 
   private Answer.Liveness liveness(RecordState state) {
-    ObservedDeadlines watches =
-        tracks.find(state.name()).map(it -> it.watchesOf(state)).orElseGet(ObservedDeadlines::new);
-    RenewalStamp stamp = new RenewalStamp(desk, state, watches);
+    ObservedDeadlines deadlines =
+        syncs.find(state.name()).map(it -> it.watchesOf(state)).orElseGet(ObservedDeadlines::new);
+    RenewalStamp stamp = new RenewalStamp(step, state, deadlines);
     return new Answer.Liveness(stamp.ageMillis(), stamp.isStalled());
   }
 
@@ -259,10 +259,10 @@ final class StoreReads {
             @Override
             public void failed(Failure failure) {
               // A storage may say it once only, to whoever asks first.
-              tracks.find(name).ifPresent(it -> it.loseIfGone(failure));
+              syncs.find(name).ifPresent(it -> it.loseIfGone(failure));
               if (!failed) {
                 failed = true;
-                asked.fail(desk.unavailable(failure));
+                asked.fail(step.unavailable(failure));
               }
             }
           });
@@ -273,7 +273,7 @@ final class StoreReads {
           stored
               .map(it -> RecordState.decode(name, it.body()))
               .orElseGet(() -> RecordState.none(name));
-      read.put(name, tracks.find(name).map(it -> it.newer(state)).orElse(state));
+      read.put(name, syncs.find(name).map(it -> it.newer(state)).orElse(state));
       if (read.size() == names.size() && !failed) {
         finish();
       }
@@ -301,7 +301,7 @@ final class StoreReads {
       }
       Answer answer =
           new Answer.Elections(views, leases, more.isPresent() || found > limit, liveness);
-      return desk.capabilities().staleReads()
+      return step.capabilities().staleReads()
           ? asked.answer(answer, index, false, ageMillis())
           : asked.answer(answer, index, true);
     }
@@ -309,7 +309,7 @@ final class StoreReads {
     /** Of a list nobody knows it. */
     private OptionalLong ageMillis() {
       return names.size() == 1
-          ? tracks.find(names.get(0)).map(RecordSync::ageMillis).orElse(OptionalLong.empty())
+          ? syncs.find(names.get(0)).map(RecordSync::ageMillis).orElse(OptionalLong.empty())
           : OptionalLong.empty();
     }
   }

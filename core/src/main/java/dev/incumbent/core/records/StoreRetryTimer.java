@@ -10,13 +10,13 @@ final class StoreRetryTimer {
   private static final long BASE_NANOS = 20_000_000;
   private static final long CAP_NANOS = 1_000_000_000;
 
-  private final RecordStep desk;
+  private final RecordStep step;
   private final Backoff backoff;
   private long atNanos;
 
-  StoreRetryTimer(RecordStep desk) {
-    this.desk = desk;
-    backoff = new Backoff(desk.random(), BASE_NANOS);
+  StoreRetryTimer(RecordStep step) {
+    this.step = step;
+    backoff = new Backoff(step.random(), BASE_NANOS);
   }
 
   void succeeded() {
@@ -29,17 +29,17 @@ final class StoreRetryTimer {
 
   /** The same with a wait of at most that long. */
   void failed(long capNanos) {
-    atNanos = desk.nanos() + backoff.nextAtLeastHalfNanos(Math.min(capNanos, CAP_NANOS));
+    atNanos = step.nanos() + backoff.nextAtLeastHalfNanos(Math.min(capNanos, CAP_NANOS));
   }
 
   /** The store denied the call: retrying soon is pointless, so the wait is the longest. */
   void denied() {
     failed();
-    atNanos = desk.nanos() + CAP_NANOS + desk.random().nextLong(CAP_NANOS);
+    atNanos = step.nanos() + CAP_NANOS + step.random().nextLong(CAP_NANOS);
   }
 
   boolean isWaiting() {
-    return backoff.hasFailed() && atNanos - desk.nanos() > 0;
+    return backoff.hasFailed() && atNanos - step.nanos() > 0;
   }
 
   /** When it is over. */

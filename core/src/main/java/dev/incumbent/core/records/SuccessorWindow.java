@@ -29,9 +29,9 @@ final class SuccessorWindow {
     }
   }
 
-  boolean defers(Asked request, RecordState state, TakeoverOrder turn) {
+  boolean defers(Asked request, RecordState state, TakeoverOrder takeoverOrder) {
     boolean canWait = request.operation().map(Operation.Campaign.class::isInstance).orElse(true);
-    return canWait && wakeAt().isPresent() && state.isOpen() && !turn.ahead().isEmpty();
+    return canWait && wakeAt().isPresent() && state.isOpen() && !takeoverOrder.ahead().isEmpty();
   }
 
   /** When the window closes; empty if it is closed. */

@@ -25,7 +25,7 @@ record TakeoverOrder(List<SessionId> ahead, OptionalLong atNanos, long patienceN
   private static final long MIN_NANOS = 100_000_000;
 
   static TakeoverOrder of(
-      ObservedDeadlines watches,
+      ObservedDeadlines deadlines,
       RecordState state,
       LocalSession session,
       long pollNanos,
@@ -39,7 +39,7 @@ record TakeoverOrder(List<SessionId> ahead, OptionalLong atNanos, long patienceN
     List<SessionId> ahead = place < 0 ? others : others.subList(0, place);
     long turn = turnNanos(session, pollNanos);
     long patience = ahead.isEmpty() ? 0 : turn + turn * (ahead.size() - 1) / others.size();
-    OptionalLong open = watches.openSince(state, own);
+    OptionalLong open = deadlines.openSince(state, own);
     OptionalLong at =
         open.isEmpty()
             ? open

@@ -25,15 +25,15 @@ final class UnconfirmedWrites {
     return attempts.isEmpty();
   }
 
-  void add(PendingWrite attempt) {
-    attempts.add(attempt);
+  void add(PendingWrite write) {
+    attempts.add(write);
     if (attempts.size() > MAX) {
       attempts.remove(0);
     }
   }
 
-  void remove(PendingWrite attempt) {
-    attempts.remove(attempt);
+  void remove(PendingWrite write) {
+    attempts.remove(write);
   }
 
   void clear() {
@@ -62,11 +62,11 @@ final class UnconfirmedWrites {
    */
   List<Asked> unclearIn(KnownRecord read) {
     TreeMap<Long, Asked> unclear = new TreeMap<>();
-    for (PendingWrite attempt : List.copyOf(attempts)) {
-      if (attempt.baseVersion() != read.version()) {
-        attempts.remove(attempt);
-        if (read.state().has(attempt.write().mark()).isEmpty()) {
-          attempt.asked().ifPresent(it -> unclear.put(it.sequence(), it));
+    for (PendingWrite write : List.copyOf(attempts)) {
+      if (write.baseVersion() != read.version()) {
+        attempts.remove(write);
+        if (read.state().has(write.write().mark()).isEmpty()) {
+          write.asked().ifPresent(it -> unclear.put(it.sequence(), it));
         }
       }
     }

@@ -32,7 +32,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
   private final CandidacyContext context;
   private final QueuePlace place;
   private final HealthWatch health;
-  private final PriorityTakeover preference;
+  private final PriorityTakeover takeover;
   private final CampaignEntry entry;
   private final EarlierCampaigns earlier = new EarlierCampaigns();
   private final UnusedGrants unused;
@@ -51,7 +51,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
     health = new HealthWatch(context.step(), id, settings.health(), this::healthChanged);
     unused = new UnusedGrants(context, this::unusedGivenBack);
     backoff = new Backoff(context.step().random(), BACKOFF_BASE_NANOS);
-    preference = new PriorityTakeover(context, id, settings.preference());
+    takeover = new PriorityTakeover(context, id, settings.preference());
   }
 
   @Override
@@ -100,7 +100,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
       unused.release(grant, left || health.isFit() ? EndReason.RESIGNED : EndReason.UNHEALTHY);
       return;
     }
-    preference.end();
+    takeover.end();
     place.granted();
     if (context.lease().isEmpty()) {
       state = CandidacyState.IDLE;
@@ -132,7 +132,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
 
   void sessionGone() {
     earlier.forgetDoubted();
-    preference.end();
+    takeover.end();
     place.forget();
     if (leadership.isPresent()) {
       leadership.get().sessionGone();
@@ -235,7 +235,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
   public void entered(boolean repeated) {
     entry.entered();
     if (state == CandidacyState.WAITING) {
-      preference.begin(operation());
+      takeover.begin(operation());
       if (repeated) {
         context.resync();
       }
@@ -319,7 +319,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
   /** Campaigns again after at most a quarter of a lease (L-5). */
   private void backOff() {
     state = CandidacyState.IDLE;
-    preference.end();
+    takeover.end();
     place.forget();
     long cap = context.step().settings().ttlNanos() / 4;
     context.step().after(timer(), backoff.nextNanos(cap), this::start);
@@ -327,7 +327,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
 
   private void leaveQueue() {
     state = CandidacyState.LEAVING;
-    preference.end();
+    takeover.end();
     if (!place.leave(operation())) {
       left();
     } else if (left) {
@@ -350,7 +350,7 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
   private void conclude(Optional<Failure> failure) {
     state = CandidacyState.FINISHED;
     health.end();
-    preference.end();
+    takeover.end();
     context.step().timers().cancel(timer());
     context.step().act(new ClientAction.Finished(id, lastEnd, failure));
   }

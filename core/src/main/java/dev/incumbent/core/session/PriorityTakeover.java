@@ -31,7 +31,7 @@ final class PriorityTakeover {
   private final long candidacy;
   private final Optional<PreferenceSettings> settings;
   private Optional<FencingToken> seen = Optional.empty();
-  private Optional<Operation.Campaign> standing = Optional.empty();
+  private Optional<Operation.Campaign> existing = Optional.empty();
   private boolean first;
   private long round;
 
@@ -44,8 +44,8 @@ final class PriorityTakeover {
 
   /** It stands in the queue from now on. */
   void begin(Operation.Campaign campaign) {
-    if (settings.isPresent() && standing.isEmpty()) {
-      standing = Optional.of(campaign);
+    if (settings.isPresent() && existing.isEmpty()) {
+      existing = Optional.of(campaign);
       first = true;
       seen = Optional.empty();
       ask();
@@ -54,14 +54,14 @@ final class PriorityTakeover {
 
   /** It stands there no more. */
   void end() {
-    standing = Optional.empty();
+    existing = Optional.empty();
     round++;
     context.step().timers().cancel(timer());
   }
 
   private void ask() {
     round++;
-    Operation.Campaign campaign = standing.orElseThrow();
+    Operation.Campaign campaign = existing.orElseThrow();
     context.submit(
         new Operation.Prefer(campaign.election(), campaign.candidate(), seen),
         new PreferenceAnswer(round));
@@ -88,7 +88,7 @@ final class PriorityTakeover {
 
     @Override
     public void answered(OperationResult result) {
-      if (standing.isPresent() && ofRound == round) {
+      if (existing.isPresent() && ofRound == round) {
         seen(
             result instanceof OperationResult.Noted noted
                 ? Optional.of(noted.token())

@@ -31,14 +31,14 @@ final class OperatorMutationsTest {
 
   @Test
   void convictsAGrantOfAPausedElection() {
-    assertConvicted("granted though kept", upkeep -> upkeep.withPaused(true));
+    assertConvicted("granted though kept", conditions -> conditions.withPaused(true));
   }
 
   @Test
   void convictsAGrantWithinALockDelay() {
     assertConvicted(
         "granted though kept",
-        upkeep -> upkeep.withLockDelay(Optional.of(new Conditions.LockDelay(token(1), 5))));
+        conditions -> conditions.withLockDelay(Optional.of(new Conditions.LockDelay(token(1), 5))));
   }
 
   @Test
@@ -59,7 +59,8 @@ final class OperatorMutationsTest {
   @Test
   void s1_convictsAFourthRaiseWithinAnHour() {
     assertConvicted(
-        "raises that count", upkeep -> upkeep.withRaise(1).withRaise(2).withRaise(3).withRaise(4));
+        "raises that count",
+        conditions -> conditions.withRaise(1).withRaise(2).withRaise(3).withRaise(4));
   }
 
   @Test
@@ -134,7 +135,7 @@ final class OperatorMutationsTest {
   }
 
   private static CoordinatorState counted(CoordinatorState state, long lastToken) {
-    return with(state, state.totals().withLastToken(lastToken), E0, upkeep -> upkeep);
+    return with(state, state.totals().withLastToken(lastToken), E0, conditions -> conditions);
   }
 
   private static CoordinatorState with(
@@ -148,6 +149,6 @@ final class OperatorMutationsTest {
         state.term(),
         state.index(),
         totals,
-        state.tables().with(election.withUpkeep(forgery.apply(election.upkeep()))));
+        state.tables().with(election.withConditions(forgery.apply(election.conditions()))));
   }
 }

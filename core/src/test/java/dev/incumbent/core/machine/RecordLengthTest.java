@@ -76,7 +76,7 @@ final class RecordLengthTest {
     ElectionRecord election = state.state().tables().election(ORDERS).orElseThrow();
     return List.of(
         state.extras().events().size(),
-        election.upkeep().notes().size(),
+        election.conditions().notes().size(),
         election.history().size(),
         RecordLength.idle(state.state().tables()).size(),
         state.extras().marks().size(),

@@ -129,7 +129,7 @@ class RuleMutationsTest {
             mutation(
                 tests,
                 "SessionOperations",
-                "session.isPresent() && command.term() == draft.term()",
+                "session.isPresent() && command.term() == transaction.term()",
                 "session.isPresent()"),
             "leaseRule3_expiresASessionOnlyInTheTermThatDecidedIt"));
   }

@@ -27,7 +27,7 @@ class StandingMutationsTest {
         "prefer.against().equals(Optional.of(grant.token())) && !wished"
             + "|prefer.against().equals(Optional.of(grant.token()))"
             + "|leavesAWithdrawnLeadershipToItsEnd",
-        "draft.observe(ElectionEvent.Kind.UPDATED, name, after);"
+        "transaction.observe(ElectionEvent.Kind.UPDATED, name, after);"
             + "|"
             + "|showsObserversTheNewMetadataOfOneThatWaits"
       })

@@ -65,7 +65,7 @@ class StoreMutationsTest {
         arguments(
             "lease rule 1: acknowledges while a grant is under way",
             tests,
-            mutation(tests, "Participation", "|| doubts.mayGrant(session.id())", ""),
+            mutation(tests, "Participation", "|| unconfirmed.mayGrant(session.id())", ""),
             "leaseRule1_holdsARenewalBackWhileAGrantIsUnderWay"),
         arguments(
             "S-7: takes any answer for an acknowledgement",
@@ -87,7 +87,7 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "Participation",
-                ": version + 1 + desk.random().nextLong(MAX_VERSION_STEP);",
+                ": version + 1 + step.random().nextLong(MAX_VERSION_STEP);",
                 ": version;"),
             "eachWriteRaisesTheVersionByAStepThatNobodyGuesses"));
   }
@@ -101,8 +101,8 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "Participation",
-                "doubts.confirmedBy(read.state()).ifPresent(this::confirmed);",
-                "doubts.confirmedBy(read.state());"),
+                "unconfirmed.confirmedBy(read.state()).ifPresent(this::confirmed);",
+                "unconfirmed.confirmedBy(read.state());"),
             "s9_recognisesItsOwnWriteWhoseReplyWasLost"),
         arguments(
             "S-9: believes that a read shows whether a write will still arrive",
@@ -110,8 +110,8 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "UnconfirmedWrites",
-                "if (attempt.baseVersion() != read.version()) {",
-                "if (attempt.baseVersion() >= 0) {"),
+                "if (write.baseVersion() != read.version()) {",
+                "if (write.baseVersion() >= 0) {"),
             "s9_isNotMisledByAWriteThatArrivesLate"));
   }
 
@@ -133,7 +133,7 @@ class StoreMutationsTest {
             mutation(
                 StoreStaleReadsTest.class,
                 "StaleReadGuard",
-                "return (refuted && !writes.isWaiting()) || isPatienceOver();",
+                "return (refuted && !retryTimer.isWaiting()) || isPatienceOver();",
                 "return true;"),
             "s1_takesAnOlderRecordForOldAndNotForOneThatWentBack"),
         arguments(
@@ -151,7 +151,7 @@ class StoreMutationsTest {
             mutation(
                 StoreStaleReadsTest.class,
                 "Participation",
-                "return !desk.capabilities().staleReads() || known.version() == 0;",
+                "return !step.capabilities().staleReads() || known.version() == 0;",
                 "return known.version() >= 0;"),
             "s10_refusesNothingByWhatItReads"),
         arguments(
@@ -188,8 +188,8 @@ class StoreMutationsTest {
             mutation(
                 StoreDeadProcessesTest.class,
                 "Participation",
-                "long past = desk.nanos() - patience(turn);",
-                "long past = desk.nanos() + (isDeferred(known, watches) ? 1L << 40 : 0);"),
+                "long past = step.nanos() - patience(takeoverOrder);",
+                "long past = step.nanos() + (isDeferred(known, deadlines) ? 1L << 40 : 0);"),
             "s2_timestampOfALiveHolderWithASlowClockEndsNothing"),
         arguments(
             "lease rule 5: tells no withdrawal",
@@ -236,7 +236,7 @@ class StoreMutationsTest {
             mutation(
                 tests,
                 "Participation",
-                "within(desk.capabilities().largestBodyBytes())",
+                "within(step.capabilities().largestBodyBytes())",
                 "within(Integer.MAX_VALUE)"),
             convicting));
   }
@@ -271,8 +271,7 @@ class StoreMutationsTest {
         arguments(
             "S-2: writes to whichever server answers",
             tests,
-            mutation(
-                tests, "RecordSync", "attempt, knowledge.server(),", "attempt, Optional.empty(),"),
+            mutation(tests, "RecordSync", "write, knowledge.server(),", "write, Optional.empty(),"),
             "s2_takesNothingFromAServerThatItHasNotRead"),
         arguments(
             "S-2: believes another server that nobody leads",

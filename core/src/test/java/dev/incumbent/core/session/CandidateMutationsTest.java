@@ -94,7 +94,7 @@ class CandidateMutationsTest {
         mutation(
             "asks on when it leads",
             "PriorityTakeover",
-            "standing = Optional.empty();\n    round++;\n    context.step().timers().cancel(timer());",
+            "existing = Optional.empty();\n    round++;\n    context.step().timers().cancel(timer());",
             "",
             "asksNoMoreOnceItIsGranted"));
   }

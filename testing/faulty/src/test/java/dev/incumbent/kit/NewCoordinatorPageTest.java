@@ -30,16 +30,16 @@ final class NewCoordinatorPageTest {
   private static final Set<String> ELECTIONS =
       Set.of("s1_tokensGrowThroughEveryCleanEnd", "l4_operatorsHandOverIsTheHolders");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void theAdapterOnThePageCompilesAndPasses() throws Exception {
     assertThat(compile(sources())).isEmpty();
-    Path service = folder.resolve(SERVICE);
+    Path service = directory.resolve(SERVICE);
     Files.createDirectories(service.getParent());
     Files.writeString(service, "example.ExampleProvider");
     ClassLoader before = Thread.currentThread().getContextClassLoader();
-    try (URLClassLoader page = new URLClassLoader(new URL[] {folder.toUri().toURL()}, before)) {
+    try (URLClassLoader page = new URLClassLoader(new URL[] {directory.toUri().toURL()}, before)) {
       Thread.currentThread().setContextClassLoader(page);
       Class<?> store = page.loadClass("example.ExampleStoreTest");
       assertPasses(store, KitRun.checks(store));
@@ -62,7 +62,7 @@ final class NewCoordinatorPageTest {
     while (found.find()) {
       Matcher name = NAME.matcher(found.group(1));
       assertThat(name.find()).as("a class in " + found.group(1)).isTrue();
-      sources.add(Files.writeString(folder.resolve(name.group(1) + ".java"), found.group(1)));
+      sources.add(Files.writeString(directory.resolve(name.group(1) + ".java"), found.group(1)));
     }
     return sources;
   }
@@ -77,7 +77,7 @@ final class NewCoordinatorPageTest {
               "-proc:none",
               "-Xlint:all",
               "-d",
-              folder.toString(),
+              directory.toString(),
               "-cp",
               System.getProperty("java.class.path"));
       compiler

@@ -50,11 +50,11 @@ class HistoryFileTest {
           new HistoryEvent.Observed("p", false, 26, 1, "e GRANTED c 2"),
           new HistoryEvent.Fault("kill", "p", "code 137"));
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void readsBackEachKindOfEvent() {
-    Path file = folder.resolve("history.jsonl");
+    Path file = directory.resolve("history.jsonl");
     try (HistoryFile history = new HistoryFile(file)) {
       ONE_OF_EACH.forEach(history::add);
     }
@@ -66,7 +66,7 @@ class HistoryFileTest {
 
   @Test
   void leavesOutALastLineThatWasCutOff() throws IOException {
-    Path file = folder.resolve("history.jsonl");
+    Path file = directory.resolve("history.jsonl");
     try (HistoryFile history = new HistoryFile(file)) {
       history.add(new HistoryEvent.Started("p", 16));
     }
@@ -77,6 +77,6 @@ class HistoryFileTest {
 
   @Test
   void aProcessThatWasKilledBeforeItHadAFileRecordedNothing() {
-    assertThat(HistoryFile.read(folder.resolve("none.jsonl"))).isEmpty();
+    assertThat(HistoryFile.read(directory.resolve("none.jsonl"))).isEmpty();
   }
 }

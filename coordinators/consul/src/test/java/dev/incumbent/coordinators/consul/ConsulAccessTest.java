@@ -31,7 +31,7 @@ final class ConsulAccessTest {
       key_prefix "incumbent/elections/" { policy = "write" }
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void needsThePolicyOfItsPageAndNoMore() throws Exception {
@@ -69,7 +69,7 @@ final class ConsulAccessTest {
   @Test
   void rereadsTheTokenFileAndKeepsTheLastTokenWhileItIsBeingRewritten() throws Exception {
     ConsulServer server = ConsulServer.begin(ACLS);
-    Path file = folder.resolve("token");
+    Path file = directory.resolve("token");
     ConsulAddress address =
         ConsulAddress.of(
             URI.create("consul://127.0.0.1:" + server.port()),
@@ -96,7 +96,7 @@ final class ConsulAccessTest {
 
   /** Makes a token with these rules; returns it. */
   private String token(ConsulServer server, String name, String rules) throws Exception {
-    Path file = Files.writeString(folder.resolve(name), rules);
+    Path file = Files.writeString(directory.resolve(name), rules);
     server.run("acl", "policy", "create", "-name", name, "-rules", "@" + file);
     String made = server.run("acl", "token", "create", "-policy-name", name);
     return made.replaceFirst("(?s).*SecretID:\\s*(\\S+).*", "$1");

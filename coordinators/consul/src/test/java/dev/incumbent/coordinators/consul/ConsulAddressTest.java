@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class ConsulAddressTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static ConsulAddress of(String uri) {
     return ConsulAddress.of(
@@ -65,8 +65,8 @@ final class ConsulAddressTest {
 
   @Test
   void refusesAFileWithoutCertificates() throws Exception {
-    Path text = Files.writeString(folder.resolve("text"), "no certificate");
-    Path none = Files.writeString(folder.resolve("none"), "");
+    Path text = Files.writeString(directory.resolve("text"), "no certificate");
+    Path none = Files.writeString(directory.resolve("none"), "");
     assertThatThrownBy(() -> of("consul://h?ca=" + text))
         .hasMessageContaining("no PEM certificate");
     assertThatThrownBy(() -> of("consul://h?ca=" + none))

@@ -32,7 +32,7 @@ final class ConsulServer implements StoreServer {
   private static final HttpClient HTTP = HttpClient.newHttpClient();
   private static final Path FOLDER = Path.of("target", "consul").toAbsolutePath();
 
-  private final Path folder;
+  private final Path directory;
   private final String settings;
   private final int https;
   private final int port;
@@ -45,7 +45,7 @@ final class ConsulServer implements StoreServer {
   }
 
   private ConsulServer(String settings, int https, int gossip) throws IOException {
-    this.folder = Files.createDirectories(FOLDER.resolve(UUID.randomUUID().toString()));
+    this.directory = Files.createDirectories(FOLDER.resolve(UUID.randomUUID().toString()));
     this.settings = settings;
     this.https = https;
     this.port = Ports.free();
@@ -126,20 +126,20 @@ final class ConsulServer implements StoreServer {
          "limits": {"http_max_conns_per_client": 5000}, "connect": {"enabled": false},
          "performance": {"raft_multiplier": 1}%s}
         """
-            .formatted(port, folder.resolve("data"), ports, settings);
-    Path file = Files.writeString(folder.resolve("config.json"), config);
-    Redirect log = Redirect.appendTo(folder.resolve("log").toFile());
+            .formatted(port, directory.resolve("data"), ports, settings);
+    Path file = Files.writeString(directory.resolve("config.json"), config);
+    Redirect log = Redirect.appendTo(directory.resolve("log").toFile());
     ProcessBuilder agent =
         new ProcessBuilder(
             ServerProgram.CONSUL.path().toString(), "agent", "-config-file", file.toString());
-    agent.environment().put("TMPDIR", folder.toAbsolutePath().toString());
+    agent.environment().put("TMPDIR", directory.toAbsolutePath().toString());
     process = Optional.of(agent.redirectOutput(log).redirectError(log).start());
   }
 
   void awaitLeader() throws Exception {
     for (int i = 0; i < 1_200; i++) {
       if (!process.orElseThrow().isAlive()) {
-        throw new IOException("Consul ended: " + Files.readString(folder.resolve("log")));
+        throw new IOException("Consul ended: " + Files.readString(directory.resolve("log")));
       }
       try {
         if (call("GET", "/v1/kv/any?keys&consistent", "").status() < 500) {
@@ -150,7 +150,7 @@ final class ConsulServer implements StoreServer {
       }
       TimeUnit.MILLISECONDS.sleep(50);
     }
-    throw new IOException("Consul has no leader: " + Files.readString(folder.resolve("log")));
+    throw new IOException("Consul has no leader: " + Files.readString(directory.resolve("log")));
   }
 
   /** Ends it as a crash does. */
@@ -162,7 +162,7 @@ final class ConsulServer implements StoreServer {
 
   /** Starts it without anything that it had stored. */
   void startEmpty() throws Exception {
-    try (var files = Files.walk(folder.resolve("data"))) {
+    try (var files = Files.walk(directory.resolve("data"))) {
       for (Path file : files.sorted((a, b) -> b.compareTo(a)).toList()) {
         Files.delete(file);
       }
@@ -176,7 +176,7 @@ final class ConsulServer implements StoreServer {
 
   /** Saves all that it has; returns the file. */
   Path save() throws Exception {
-    Path file = folder.resolve("snapshot-" + UUID.randomUUID());
+    Path file = directory.resolve("snapshot-" + UUID.randomUUID());
     run("snapshot", "save", file.toString());
     return file;
   }
@@ -192,17 +192,17 @@ final class ConsulServer implements StoreServer {
 
   /** Where it has its files, and those that its command line makes. */
   Path folder() {
-    return folder;
+    return directory;
   }
 
   /** Runs Consul's own command line; returns what it prints. */
   String run(String... arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(ServerProgram.CONSUL.path().toString()));
     command.addAll(List.of(arguments));
-    ProcessBuilder builder = new ProcessBuilder(command).directory(folder.toFile());
+    ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
     builder.environment().put("CONSUL_HTTP_ADDR", "127.0.0.1:" + port);
     builder.environment().put("CONSUL_HTTP_TOKEN", MASTER);
-    builder.environment().put("TMPDIR", folder.toAbsolutePath().toString());
+    builder.environment().put("TMPDIR", directory.toAbsolutePath().toString());
     Process run = builder.redirectErrorStream(true).start();
     String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     if (run.waitFor() != 0) {

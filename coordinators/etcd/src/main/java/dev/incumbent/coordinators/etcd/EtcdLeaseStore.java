@@ -64,7 +64,7 @@ final class EtcdLeaseStore implements LeaseStore {
   private final StoreCapabilities capabilities;
   private final Duration call;
   private final EtcdLayout layout;
-  private final EtcdErrors answers;
+  private final EtcdErrors errors;
   private final EtcdConnection connection;
   private final EtcdHistory history = new EtcdHistory();
   private final AtomicReference<Optional<ChangeWatch>> watch =
@@ -80,7 +80,7 @@ final class EtcdLeaseStore implements LeaseStore {
     this.capabilities = capabilities;
     this.call = call;
     this.layout = new EtcdLayout(address.prefix());
-    this.answers = new EtcdErrors(address);
+    this.errors = new EtcdErrors(address);
     // Shorter than the call, so that its answer is heard.
     this.connection = new EtcdConnection(address, call.multipliedBy(9).dividedBy(10));
   }
@@ -106,7 +106,7 @@ final class EtcdLeaseStore implements LeaseStore {
 
   @Override
   public String clusterId() {
-    return await(identify(), "the cluster id", answers::unreadable);
+    return await(identify(), "the cluster id", errors::unreadable);
   }
 
   /** Reads the id, or creates it. etcd denies a read-only user even a write that would not run. */
@@ -168,12 +168,12 @@ final class EtcdLeaseStore implements LeaseStore {
 
   @Override
   public Sighting sight(ElectionName election) {
-    return await(sightNow(election), named(election), answers::unreadable);
+    return await(sightNow(election), named(election), errors::unreadable);
   }
 
   @Override
   public CompletionStage<Sighting> sightLater(ElectionName election) {
-    return failingAs(sightNow(election), named(election), answers::unreadable);
+    return failingAs(sightNow(election), named(election), errors::unreadable);
   }
 
   private CompletableFuture<Sighting> sightNow(ElectionName election) {
@@ -215,14 +215,13 @@ final class EtcdLeaseStore implements LeaseStore {
   @Override
   public boolean compareAndSet(
       ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
-    return await(setNow(election, ifVersion, next, server), named(election), answers::unwritten);
+    return await(setNow(election, ifVersion, next, server), named(election), errors::unwritten);
   }
 
   @Override
   public CompletionStage<Boolean> compareAndSetLater(
       ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
-    return failingAs(
-        setNow(election, ifVersion, next, server), named(election), answers::unwritten);
+    return failingAs(setNow(election, ifVersion, next, server), named(election), errors::unwritten);
   }
 
   private CompletableFuture<Boolean> setNow(
@@ -232,7 +231,7 @@ final class EtcdLeaseStore implements LeaseStore {
       return CompletableFuture.completedFuture(false);
     }
     long since = server.isPresent() ? known.written() : 0;
-    return failingAs(identify(), "the cluster id", answers::unreadable)
+    return failingAs(identify(), "the cluster id", errors::unreadable)
         .thenCompose(id -> set(id, since, election, ifVersion, next))
         .exceptionallyCompose(
             failure ->
@@ -251,14 +250,14 @@ final class EtcdLeaseStore implements LeaseStore {
         .handle(
             (now, unread) -> {
               if (unread != null) {
-                throw answers.unknown(named(election), full);
+                throw errors.unknown(named(election), full);
               }
               if (now.stored().filter(next::equals).isPresent()) {
                 return true;
               }
               throw now.stored().map(StoredRecord::version).orElse(0L) == ifVersion
-                  ? answers.unwritten(named(election), full)
-                  : answers.unknown(named(election), full);
+                  ? errors.unwritten(named(election), full)
+                  : errors.unknown(named(election), full);
             });
   }
 
@@ -290,7 +289,7 @@ final class EtcdLeaseStore implements LeaseStore {
               }
               requireSame(answer.read(0));
               return answer.read(0).isEmpty()
-                  ? failingAs(makeId(), "the cluster id", answers::unreadable)
+                  ? failingAs(makeId(), "the cluster id", errors::unreadable)
                       .thenApply(again -> false)
                   : CompletableFuture.completedFuture(false);
             });
@@ -314,7 +313,7 @@ final class EtcdLeaseStore implements LeaseStore {
               commit(txn -> txn.Then(Op.get(first, page)))
                   .thenApply(answer -> answer.response().getGetResponses().get(0)),
               "the elections",
-              answers::unreadable);
+              errors::unreadable);
       for (KeyValue one : found.getKvs()) {
         last = layout.text(one.getKey());
         layout.name(one.getKey()).ifPresent(names::add);
@@ -330,7 +329,7 @@ final class EtcdLeaseStore implements LeaseStore {
         await(
             commit(txn -> txn.Then(Op.get(layout.cluster(), GetOption.DEFAULT))),
             "the elections",
-            answers::unreadable);
+            errors::unreadable);
   }
 
   @Override

@@ -15,37 +15,37 @@ import java.util.List;
 final class Certificates {
   private static final String PASSWORD = "only-for-this-test";
 
-  private final Path folder;
+  private final Path directory;
 
-  Certificates(Path folder) throws Exception {
-    this.folder = folder;
+  Certificates(Path directory) throws Exception {
+    this.directory = directory;
     keytool("-genkeypair", "-alias", "ca", "-keyalg", "EC", "-dname", "CN=ca", "-ext", "bc:c");
     write("ca.pem", keytool("-exportcert", "-rfc", "-alias", "ca"));
   }
 
   Path ca() {
-    return folder.resolve("ca.pem");
+    return directory.resolve("ca.pem");
   }
 
   Path cert(String name) {
-    return folder.resolve(name + ".pem");
+    return directory.resolve(name + ".pem");
   }
 
   Path key(String name) {
-    return folder.resolve(name + ".key");
+    return directory.resolve(name + ".key");
   }
 
   /** Makes a key, and a certificate for that name and loopback. */
   void sign(String name) throws Exception {
     keytool("-genkeypair", "-alias", name, "-keyalg", "EC", "-dname", "CN=" + name);
     write(name + ".csr", keytool("-certreq", "-alias", name));
-    String request = folder.resolve(name + ".csr").toString();
+    String request = directory.resolve(name + ".csr").toString();
     String[] sign = {"-gencert", "-rfc", "-alias", "ca", "-ext", "san=ip:127.0.0.1"};
     List<String> command = new ArrayList<>(List.of(sign));
     command.addAll(List.of("-infile", request));
     write(name + ".pem", keytool(command.toArray(String[]::new)));
     KeyStore store = KeyStore.getInstance("PKCS12");
-    try (InputStream in = Files.newInputStream(folder.resolve("keys.p12"))) {
+    try (InputStream in = Files.newInputStream(directory.resolve("keys.p12"))) {
       store.load(in, PASSWORD.toCharArray());
     }
     byte[] key = store.getKey(name, PASSWORD.toCharArray()).getEncoded();
@@ -54,7 +54,7 @@ final class Certificates {
   }
 
   private void write(String file, String content) throws IOException {
-    Files.writeString(folder.resolve(file), content);
+    Files.writeString(directory.resolve(file), content);
   }
 
   private String keytool(String... arguments) throws Exception {
@@ -62,9 +62,9 @@ final class Certificates {
     List<String> command = new ArrayList<>();
     command.addAll(List.of(tool.toString(), "-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
     command.addAll(List.of(arguments));
-    command.addAll(List.of("-keystore", folder.resolve("keys.p12").toString()));
+    command.addAll(List.of("-keystore", directory.resolve("keys.p12").toString()));
     command.addAll(List.of("-storepass", PASSWORD));
-    Path log = folder.resolve("keytool.log");
+    Path log = directory.resolve("keytool.log");
     Process run =
         new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
     String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);

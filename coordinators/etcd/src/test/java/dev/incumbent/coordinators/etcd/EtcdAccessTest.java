@@ -31,14 +31,14 @@ import org.junit.jupiter.api.io.TempDir;
 final class EtcdAccessTest {
   private static final ElectionName ORDERS = Leading.ORDERS;
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static Certificates certificates;
   private static EtcdServer server;
 
   @BeforeAll
   static void begin() throws Exception {
-    certificates = new Certificates(folder);
+    certificates = new Certificates(directory);
     certificates.sign("server");
     certificates.sign("client");
     EtcdServer.Setup setup =
@@ -114,7 +114,7 @@ final class EtcdAccessTest {
   /** That of a stranger's authority, then the client's, in the same files. */
   @Test
   void takesUpARenewedCertificate() throws Exception {
-    Path strange = Files.createDirectory(folder.resolve("strange"));
+    Path strange = Files.createDirectory(directory.resolve("strange"));
     new Certificates(strange).sign("client");
     Path cert = strange.resolve("client.pem");
     Path key = strange.resolve("client.key");

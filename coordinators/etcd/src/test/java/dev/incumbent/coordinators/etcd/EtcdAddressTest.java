@@ -15,7 +15,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** URIs, none of which is connected to. */
 final class EtcdAddressTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static EtcdAddress of(String uri) {
     return EtcdAddress.of(URI.create(uri), Optional.empty());
@@ -63,7 +63,7 @@ final class EtcdAddressTest {
 
   @Test
   void refusesFilesThatAreNoPem() throws Exception {
-    Path text = Files.writeString(folder.resolve("text"), "geheim");
+    Path text = Files.writeString(directory.resolve("text"), "geheim");
     refuses("etcd://h/x?ca=" + text, "one of ca '" + text + "' is not valid PEM");
     refuses("etcd://h/x?cert=" + text + "&key=" + text, "openssl pkcs8 -topk8");
   }

@@ -72,13 +72,13 @@ final class EtcdWatchTest {
   void tellsWhatWasChangedAndCompactedWhileItWasCutOff() throws Exception {
     String place = EtcdStores.newPlace(server);
     List<ElectionName> told = new CopyOnWriteArrayList<>();
-    try (TcpProxy wire = new TcpProxy(server.port());
+    try (TcpProxy proxy = new TcpProxy(server.port());
         EtcdLeaseStore direct = EtcdStores.open(place);
         EtcdLeaseStore store =
-            EtcdStores.open(place.replace(":" + server.port(), ":" + wire.port()))) {
+            EtcdStores.open(place.replace(":" + server.port(), ":" + proxy.port()))) {
       store.onChange(told::add);
       awaitTold(told, OTHER, direct);
-      wire.cut();
+      proxy.cut();
       assertThat(direct.compareAndSet(Leading.ORDERS, 0, EtcdStores.record(1, "x"))).isTrue();
       long version = direct.read(OTHER).orElseThrow().version();
       for (int i = 0; i < 10; i++) {
@@ -89,7 +89,7 @@ final class EtcdWatchTest {
       String status = server.ctl("endpoint", "status", "--write-out=json");
       server.ctl("compact", status.replaceFirst("(?s).*\"revision\":(\\d+).*", "$1"));
       assertThat(told).doesNotContain(Leading.ORDERS);
-      wire.mend();
+      proxy.mend();
       for (int i = 0; i < 1_200 && !told.contains(Leading.ORDERS); i++) {
         TimeUnit.MILLISECONDS.sleep(50);
       }

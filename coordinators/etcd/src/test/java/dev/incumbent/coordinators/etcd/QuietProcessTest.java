@@ -21,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class QuietProcessTest {
   private static final int CALLS = 20;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** Uses one store, and another that nobody answers; closes neither, and returns. */
   public static void main(String[] args) throws Exception {
@@ -44,7 +44,7 @@ final class QuietProcessTest {
   @Test
   void endsByItselfAndHasSaidNothing() throws Exception {
     EtcdServer server = EtcdServer.begin();
-    Path printed = folder.resolve("printed");
+    Path printed = directory.resolve("printed");
     Process process =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),

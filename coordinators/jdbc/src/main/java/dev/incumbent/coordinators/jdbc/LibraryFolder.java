@@ -36,10 +36,10 @@ final class LibraryFolder {
       folders.add(Path.of(System.getProperty("user.home"), ".cache", "incumbent"));
       folders.add(database);
     }
-    for (Path folder : folders) {
-      if (canExecuteIn(folder)) {
-        if (!folder.equals(folders.get(0))) {
-          System.setProperty(SETTING, folder.toString());
+    for (Path directory : folders) {
+      if (canExecuteIn(directory)) {
+        if (!directory.equals(folders.get(0))) {
+          System.setProperty(SETTING, directory.toString());
         }
         return Optional.empty();
       }
@@ -54,10 +54,10 @@ final class LibraryFolder {
   }
 
   /** On a file system that is mounted noexec no file counts as executable, whatever its mode. */
-  private static boolean canExecuteIn(Path folder) {
+  private static boolean canExecuteIn(Path directory) {
     try {
-      Files.createDirectories(folder);
-      Path probe = Files.createTempFile(folder, "incumbent-", ".probe");
+      Files.createDirectories(directory);
+      Path probe = Files.createTempFile(directory, "incumbent-", ".probe");
       try {
         return probe.toFile().setExecutable(true) && Files.isExecutable(probe);
       } finally {

@@ -51,14 +51,14 @@ final class SqliteFile {
     } catch (InvalidPathException e) {
       throw JdbcAddress.refused(place, "the path cannot be encoded in this locale's character set");
     }
-    Path folder = path.getParent();
-    if (folder == null || !Files.isDirectory(folder)) {
-      throw JdbcAddress.refused(place, "directory " + folder + " does not exist");
+    Path directory = path.getParent();
+    if (directory == null || !Files.isDirectory(directory)) {
+      throw JdbcAddress.refused(place, "directory " + directory + " does not exist");
     }
     if (Files.isDirectory(path)) {
       throw JdbcAddress.refused(place, "it is a directory");
     }
-    if (!Files.isWritable(folder) || (Files.exists(path) && !Files.isWritable(path))) {
+    if (!Files.isWritable(directory) || (Files.exists(path) && !Files.isWritable(path))) {
       throw JdbcAddress.refused(
           place,
           "this user cannot write to the file or to its directory, where the write-ahead"

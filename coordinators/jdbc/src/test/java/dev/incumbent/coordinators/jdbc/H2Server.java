@@ -9,25 +9,25 @@ import java.util.UUID;
 
 /** H2 in server mode, with its files in a folder of its own. */
 final class H2Server implements StoreServer {
-  private final Path folder;
+  private final Path directory;
   private final int port;
   private org.h2.tools.Server server;
 
-  private H2Server(Path folder, int port) throws SQLException {
-    this.folder = folder;
+  private H2Server(Path directory, int port) throws SQLException {
+    this.directory = directory;
     this.port = port;
     this.server = serve();
   }
 
   static H2Server begin() throws Exception {
-    Path folder = Path.of("target", "h2-" + UUID.randomUUID()).toAbsolutePath();
-    Files.createDirectories(folder);
-    return new H2Server(folder, Ports.free());
+    Path directory = Path.of("target", "h2-" + UUID.randomUUID()).toAbsolutePath();
+    Files.createDirectories(directory);
+    return new H2Server(directory, Ports.free());
   }
 
   private org.h2.tools.Server serve() throws SQLException {
     return org.h2.tools.Server.createTcpServer(
-            "-tcpPort", Integer.toString(port), "-ifNotExists", "-baseDir", folder.toString())
+            "-tcpPort", Integer.toString(port), "-ifNotExists", "-baseDir", directory.toString())
         .start();
   }
 

@@ -14,7 +14,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 final class JdbcAddressTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static JdbcAddress of(String uri) {
     return JdbcAddress.of(URI.create(uri), Optional.empty());
@@ -60,9 +60,9 @@ final class JdbcAddressTest {
 
   @Test
   void refusesAFileThatIsNoDatabase() throws Exception {
-    Path text = Files.writeString(folder.resolve("text"), "these are not the elections");
+    Path text = Files.writeString(directory.resolve("text"), "these are not the elections");
     refuses("jdbc:sqlite:" + text, "is not a SQLite database");
-    refuses("jdbc:sqlite:" + folder, "it is a directory");
+    refuses("jdbc:sqlite:" + directory, "it is a directory");
   }
 
   @Test
@@ -73,8 +73,8 @@ final class JdbcAddressTest {
         .hasToString("jdbc:mysql://h:1,i/db");
     assertThat(of("jdbc:h2:tcp://h/db;USER=anna;PASSWORD=geheim"))
         .hasToString("jdbc:h2:tcp://h/db");
-    assertThat(of("jdbc:sqlite:" + folder + "/my%20elections.db"))
-        .hasToString("jdbc:sqlite:" + folder + "/my elections.db");
+    assertThat(of("jdbc:sqlite:" + directory + "/my%20elections.db"))
+        .hasToString("jdbc:sqlite:" + directory + "/my elections.db");
   }
 
   @Test

@@ -38,7 +38,7 @@ final class LockoutNoticeTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
   private static final long SECOND = 1_000_000_000;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<String> said = new CopyOnWriteArrayList<>();
   private final Logger log = Logger.getLogger(LockoutNotice.class.getName());
   private final Handler ear = new Ear();
@@ -68,7 +68,7 @@ final class LockoutNoticeTest {
 
   @Test
   void saysOnceWhichStoppedProcessHoldsTheFileAndWritesOnceItGoesOn() throws Exception {
-    String url = "jdbc:sqlite:" + folder.resolve("elections.db");
+    String url = "jdbc:sqlite:" + directory.resolve("elections.db");
     StoreTimeouts hasty = new StoreTimeouts(Duration.ofMillis(400));
     try (JdbcLeaseStore store = Stores.open(url, hasty)) {
       Stores.connect(store);
@@ -94,7 +94,7 @@ final class LockoutNoticeTest {
 
   @Test
   void l1_aCandidateIsNotGrantedTheElectionBeforeThatProcessGoesOn() throws Exception {
-    String url = "jdbc:sqlite:" + folder.resolve("elections.db");
+    String url = "jdbc:sqlite:" + directory.resolve("elections.db");
     try (Coordinator coordinator = Coordinators.connect(url, ClientConfig.of("anna"))) {
       CompletableFuture<Leadership> led;
       try (FileHolder holder = FileHolder.stoppedWithin(url)) {
@@ -141,7 +141,7 @@ final class LockoutNoticeTest {
 
   @Test
   void saysThatItDoesNotKnowTheHolder() {
-    String url = "jdbc:sqlite:" + folder.resolve("unlocked.db");
+    String url = "jdbc:sqlite:" + directory.resolve("unlocked.db");
     LockoutNotice lockedOut =
         new LockoutNotice("file", () -> SqliteStoreDialect.INSTANCE.explainLockout(url));
     lockedOut.refused(0, 2 * SECOND);
@@ -155,7 +155,7 @@ final class LockoutNoticeTest {
   /** Another file's lock, another place of this file, a reader, a waiter, this process, nobody. */
   @Test
   void namesNobodyWhoDoesNotHoldThatLock() throws Exception {
-    Path shared = Files.createFile(folder.resolve("db-shm"));
+    Path shared = Files.createFile(directory.resolve("db-shm"));
     long inode = ((Number) Files.getAttribute(shared, "unix:ino")).longValue();
     long device = ((Number) Files.getAttribute(shared, "unix:dev")).longValue();
     String place = "%02x:%02x:%d".formatted(device >> 8, device & 0xff, inode);
@@ -181,13 +181,14 @@ final class LockoutNoticeTest {
 
   @Test
   void namesNobodyWhereTheSystemTellsOfNoLocks() throws Exception {
-    Files.createFile(folder.resolve("db-shm"));
+    Files.createFile(directory.resolve("db-shm"));
 
-    assertThat(new SqliteWriteLock(folder).holder(folder.resolve("db").toString())).isEmpty();
+    assertThat(new SqliteWriteLock(directory).holder(directory.resolve("db").toString())).isEmpty();
   }
 
   private void assertNames(Optional<String> whom, String... locks) throws Exception {
-    Files.write(folder.resolve("locks"), Arrays.asList(locks));
-    assertThat(new SqliteWriteLock(folder).holder(folder.resolve("db").toString())).isEqualTo(whom);
+    Files.write(directory.resolve("locks"), Arrays.asList(locks));
+    assertThat(new SqliteWriteLock(directory).holder(directory.resolve("db").toString()))
+        .isEqualTo(whom);
   }
 }

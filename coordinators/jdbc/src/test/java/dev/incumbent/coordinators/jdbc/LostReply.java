@@ -24,13 +24,13 @@ final class LostReply {
    */
   static void check(StoreServer server, StoreTimeouts timeouts, String said) throws Exception {
     ElectionName election = new ElectionName("lost-reply-" + UUID.randomUUID());
-    try (TcpProxy wire = new TcpProxy(server.port());
+    try (TcpProxy proxy = new TcpProxy(server.port());
         JdbcLeaseStore direct = Stores.open(server.url());
-        JdbcLeaseStore store = Stores.open(server.url(wire.port()), timeouts)) {
+        JdbcLeaseStore store = Stores.open(server.url(proxy.port()), timeouts)) {
       assertThat(direct.compareAndSet(election, 0, Stores.record(1, "first"))).isTrue();
       Stores.connect(store);
       assertThat(store.read(election)).contains(Stores.record(1, "first"));
-      wire.swallowRepliesTo(said);
+      proxy.swallowRepliesTo(said);
       assertThatThrownBy(() -> store.compareAndSet(election, 1, Stores.record(2, "second")))
           .isInstanceOf(OutcomeUnknownException.class)
           .hasMessageContaining("is unknown")
@@ -39,7 +39,7 @@ final class LostReply {
       Patience patience = new Patience(Duration.ofSeconds(30));
       boolean unused = patience.sees(() -> direct.read(election).orElseThrow().version() > 1);
       assertThat(direct.read(election)).contains(Stores.record(2, "second"));
-      wire.mend();
+      proxy.mend();
       Stores.connect(store);
       assertThat(store.compareAndSet(election, 1, Stores.record(3, "third"))).isFalse();
       assertThat(store.read(election)).contains(Stores.record(2, "second"));

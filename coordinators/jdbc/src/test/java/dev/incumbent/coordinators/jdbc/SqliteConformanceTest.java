@@ -13,11 +13,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("sqlite")
 @SideBySide
 final class SqliteConformanceTest extends CoordinatorKit {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   @Override
   protected CoordinatorUnderTest backend() {
-    String uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    String uri = "jdbc:sqlite:" + directory.resolve("elections.db");
     return CoordinatorUnderTest.of(
         Duration.ofSeconds(3), config -> Coordinators.connect(uri, config));
   }

@@ -41,10 +41,10 @@ import org.junit.jupiter.api.parallel.Isolated;
 final class SqliteFileTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private Path file() {
-    return folder.resolve("elections.db");
+    return directory.resolve("elections.db");
   }
 
   private String url() {
@@ -132,7 +132,7 @@ final class SqliteFileTest {
     ExecutorService threads = Executors.newFixedThreadPool(many);
     try {
       for (int round = 0; round < 25; round++) {
-        String url = "jdbc:sqlite:" + folder.resolve("new-" + round + ".db");
+        String url = "jdbc:sqlite:" + directory.resolve("new-" + round + ".db");
         CyclicBarrier start = new CyclicBarrier(many);
         List<Future<String>> ids = new ArrayList<>();
         for (int i = 0; i < many; i++) {
@@ -190,14 +190,14 @@ final class SqliteFileTest {
   @Test
   void takesAFolderWhereTheDriversLibraryCanBeLoaded() throws Exception {
     String before = System.getProperty("org.sqlite.tmpdir");
-    Path text = Files.createFile(folder.resolve("no-folder"));
+    Path text = Files.createFile(directory.resolve("no-folder"));
     try {
       System.setProperty("org.sqlite.tmpdir", text.toString());
-      assertThat(LibraryFolder.choose(folder))
+      assertThat(LibraryFolder.choose(directory))
           .hasValueSatisfying(
               why -> assertThat(why).contains(text.toString(), "-Dorg.sqlite.tmpdir=DIRECTORY"));
-      System.setProperty("org.sqlite.tmpdir", folder.toString());
-      assertThat(LibraryFolder.choose(folder)).isEmpty();
+      System.setProperty("org.sqlite.tmpdir", directory.toString());
+      assertThat(LibraryFolder.choose(directory)).isEmpty();
     } finally {
       if (before == null) {
         System.clearProperty("org.sqlite.tmpdir");

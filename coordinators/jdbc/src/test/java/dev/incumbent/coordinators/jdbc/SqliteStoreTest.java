@@ -28,11 +28,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class SqliteStoreTest extends StoreContract {
   private static final ElectionName ORDERS = new ElectionName("orders");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Override
   String emptyDatabase() {
-    return "jdbc:sqlite:" + folder.resolve(UUID.randomUUID() + ".db");
+    return "jdbc:sqlite:" + directory.resolve(UUID.randomUUID() + ".db");
   }
 
   @Test

@@ -62,7 +62,7 @@ final class KubernetesLeaseStore implements LeaseStore {
   private final LeaseApi api;
   private final Duration callTimeout;
   private final CoordinatorId id;
-  private final SeenLeases sights = new SeenLeases();
+  private final SeenLeases seenLeases = new SeenLeases();
   private final Optional<LeaderPod> pod;
   private final AtomicReference<Optional<LeaseWatch>> watch =
       new AtomicReference<>(Optional.empty());
@@ -138,7 +138,7 @@ final class KubernetesLeaseStore implements LeaseStore {
         .flatMap(it -> LeaseFormat.annotation(it, LeaseFormat.CLUSTER))
         .ifPresent(it -> id.require(it, LeaseNames.of(election)));
     try {
-      return sights.see(election, lease.map(LeaseView::of).orElse(LeaseView.NONE));
+      return seenLeases.see(election, lease.map(LeaseView::of).orElse(LeaseView.NONE));
     } catch (IllegalArgumentException e) {
       throw ApiErrors.unreadable("the record of election '" + election + "'", e);
     }
@@ -168,7 +168,7 @@ final class KubernetesLeaseStore implements LeaseStore {
   }
 
   private LeadershipLostException overtaken(ElectionName election, SeenLease sight, long token) {
-    sights.told(election, token);
+    seenLeases.told(election, token);
     pod.ifPresent(it -> it.sees(election, 0));
     return new LeadershipLostException(
         Failure.of(
@@ -191,7 +191,7 @@ final class KubernetesLeaseStore implements LeaseStore {
   @Override
   public boolean compareAndSet(ElectionName election, long ifVersion, StoredRecord next) {
     id.requireUnchanged();
-    SeenLease seen = sights.get(election).orElseGet(() -> look(election));
+    SeenLease seen = seenLeases.get(election).orElseGet(() -> look(election));
     SeenLease sight = seen.lease().version() == ifVersion ? seen : look(election);
     if (sight.lease().version() != ifVersion || sight.isLedByAnother(System.nanoTime())) {
       return false;
@@ -216,7 +216,7 @@ final class KubernetesLeaseStore implements LeaseStore {
   private boolean write(ElectionName election, LeaseView before, StoredRecord next) {
     LeaseFormat.Written written = LeaseFormat.Written.of(election, id.get(), before, next);
     Optional<LeaseView> after = send(election, before, written);
-    after.ifPresent(it -> sights.see(election, it));
+    after.ifPresent(it -> seenLeases.see(election, it));
     if (after.isPresent()) {
       pod.ifPresent(it -> tell(it, election, written.leading()));
     }
@@ -278,7 +278,10 @@ final class KubernetesLeaseStore implements LeaseStore {
     boolean done = compareAndSet(election, ifVersion, next, server);
     boolean waits =
         !done
-            && sights.get(election).filter(it -> it.isLedByAnother(System.nanoTime())).isPresent();
+            && seenLeases
+                .get(election)
+                .filter(it -> it.isLedByAnother(System.nanoTime()))
+                .isPresent();
     CompletableFuture<Boolean> answer = new CompletableFuture<>();
     Runnable tell = () -> answer.complete(done);
     if (waits) {

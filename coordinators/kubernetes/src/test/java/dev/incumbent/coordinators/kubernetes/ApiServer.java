@@ -34,20 +34,20 @@ final class ApiServer implements StoreServer {
   private static Optional<ApiServer> shared = Optional.empty();
 
   private final String program;
-  private final Path folder = FOLDER.resolve(UUID.randomUUID().toString());
+  private final Path directory = FOLDER.resolve(UUID.randomUUID().toString());
   private final int port = Ports.free();
   private final int etcdPort = Ports.free();
   private final String etcdPeer = "http://127.0.0.1:" + Ports.free();
-  private Path data = folder.resolve("data");
+  private Path data = directory.resolve("data");
   private Optional<Process> etcd = Optional.empty();
   private Optional<Process> server = Optional.empty();
   private String namespace = "default";
 
   private ApiServer(String program) throws Exception {
     this.program = program;
-    Files.createDirectories(folder);
-    Files.writeString(folder.resolve("tokens.csv"), TOKEN + ",admin,admin,system:masters\n");
-    Files.writeString(folder.resolve("accounts.key"), newKey());
+    Files.createDirectories(directory);
+    Files.writeString(directory.resolve("tokens.csv"), TOKEN + ",admin,admin,system:masters\n");
+    Files.writeString(directory.resolve("accounts.key"), newKey());
     // Nobody else ends them: they are for all tests of this JVM.
     Runtime.getRuntime().addShutdownHook(new Thread(this::end));
   }
@@ -97,7 +97,7 @@ final class ApiServer implements StoreServer {
     users: [{name: test, user: {token: %s}}]
     contexts: [{name: test, context: {cluster: test, user: test}}]
     """
-        .formatted(port, folder.resolve("apiserver.crt"), TOKEN);
+        .formatted(port, directory.resolve("apiserver.crt"), TOKEN);
   }
 
   @Override
@@ -147,12 +147,12 @@ final class ApiServer implements StoreServer {
                 "--advertise-address=127.0.0.1",
                 "--external-hostname=127.0.0.1",
                 "--secure-port=" + port,
-                "--cert-dir=" + folder,
-                "--token-auth-file=" + folder.resolve("tokens.csv"),
+                "--cert-dir=" + directory,
+                "--token-auth-file=" + directory.resolve("tokens.csv"),
                 "--authorization-mode=RBAC",
                 "--service-account-issuer=https://127.0.0.1:" + port,
-                "--service-account-key-file=" + folder.resolve("accounts.key"),
-                "--service-account-signing-key-file=" + folder.resolve("accounts.key"),
+                "--service-account-key-file=" + directory.resolve("accounts.key"),
+                "--service-account-signing-key-file=" + directory.resolve("accounts.key"),
                 "--service-cluster-ip-range=10.0.0.0/24",
                 "--endpoint-reconciler-type=none",
                 // Else it refuses watches over an etcd as old as 3.4.23, which Debian has.
@@ -161,7 +161,7 @@ final class ApiServer implements StoreServer {
                 "--disable-admission-plugins=ServiceAccount"));
     server = Optional.of(started);
     // Written last of what it makes for itself.
-    await(started, () -> Files.exists(folder.resolve("apiserver.key")));
+    await(started, () -> Files.exists(directory.resolve("apiserver.key")));
     Config config = Config.fromKubeconfig(kubeconfig());
     config.setRequestRetryBackoffLimit(0);
     try (KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build()) {
@@ -176,7 +176,7 @@ final class ApiServer implements StoreServer {
       }
       TimeUnit.MILLISECONDS.sleep(100);
     }
-    throw new IllegalStateException("the API server did not start: see " + folder + "/log");
+    throw new IllegalStateException("the API server did not start: see " + directory + "/log");
   }
 
   private static boolean isReady(KubernetesClient client) {
@@ -189,11 +189,11 @@ final class ApiServer implements StoreServer {
 
   /** Keeps all that etcd has; returns what puts that back, in the place of what it has by then. */
   Step backup() throws Exception {
-    Path snapshot = folder.resolve("snapshot-" + UUID.randomUUID());
+    Path snapshot = directory.resolve("snapshot-" + UUID.randomUUID());
     etcdctl(List.of("--endpoints=127.0.0.1:" + etcdPort, "snapshot", "save", snapshot.toString()));
     return () -> {
       end();
-      data = folder.resolve("data-" + UUID.randomUUID());
+      data = directory.resolve("data-" + UUID.randomUUID());
       List<String> restore = new ArrayList<>(List.of("snapshot", "restore", snapshot.toString()));
       restore.addAll(member());
       etcdctl(restore);
@@ -206,12 +206,12 @@ final class ApiServer implements StoreServer {
     List<String> command = new ArrayList<>(List.of("etcdctl"));
     command.addAll(arguments);
     if (launch(command).waitFor() != 0) {
-      throw new IllegalStateException("etcdctl failed: see " + folder + "/log");
+      throw new IllegalStateException("etcdctl failed: see " + directory + "/log");
     }
   }
 
   private Process launch(List<String> command) throws IOException {
-    Redirect log = Redirect.appendTo(folder.resolve("log").toFile());
+    Redirect log = Redirect.appendTo(directory.resolve("log").toFile());
     ProcessBuilder builder = new ProcessBuilder(command).redirectOutput(log).redirectError(log);
     builder.environment().keySet().removeIf(it -> it.startsWith("ETCD"));
     builder.environment().put("ETCDCTL_API", "3");

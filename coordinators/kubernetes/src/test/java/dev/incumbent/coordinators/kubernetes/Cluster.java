@@ -29,8 +29,8 @@ interface Cluster {
   /** The elections of a namespace, with the credentials of that text. */
   static String url(String kubeconfig, String namespace) {
     try {
-      Path folder = Files.createDirectories(Path.of("target", "kubeconfigs"));
-      Path file = Files.createTempFile(folder, "", ".yaml").toAbsolutePath();
+      Path directory = Files.createDirectories(Path.of("target", "kubeconfigs"));
+      Path file = Files.createTempFile(directory, "", ".yaml").toAbsolutePath();
       Files.writeString(file, kubeconfig);
       return "kubernetes://" + namespace + "?kubeconfig=" + file;
     } catch (IOException e) {

@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class CredentialsTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private MockCluster cluster;
 
   @BeforeEach
@@ -46,7 +46,7 @@ final class CredentialsTest {
   /** A password stands for a certificate: the library reads either once. */
   @Test
   void readsThemAgainWhenTheyAreRefused() throws Exception {
-    Path file = folder.resolve("renewed.yaml");
+    Path file = directory.resolve("renewed.yaml");
     Files.writeString(file, kubeconfig("username: a, password: old"));
     URI uri = URI.create("kubernetes://" + cluster.newNamespace() + "?kubeconfig=" + file);
     try (KubernetesLeaseStore store =
@@ -73,7 +73,7 @@ final class CredentialsTest {
   @Test
   @Tag("long")
   void l3_leadsOnWhileASlowProgramIsAskedForTheToken() throws Exception {
-    Path program = folder.resolve("token.sh");
+    Path program = directory.resolve("token.sh");
     Files.writeString(
         program,
         """
@@ -82,7 +82,7 @@ final class CredentialsTest {
         echo '{"apiVersion": "client.authentication.k8s.io/v1", "kind": "ExecCredential",'
         echo ' "status": {"token": "any"}}'
         """
-            .formatted(folder));
+            .formatted(directory));
     String exec =
         "exec: {apiVersion: client.authentication.k8s.io/v1, command: /bin/sh, args: ['%s']}";
     String url = Cluster.url(kubeconfig(exec.formatted(program)), cluster.newNamespace());

@@ -28,12 +28,12 @@ final class KubernetesAddressTest {
       - {name: two, context: {cluster: here, user: anna}}
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Path file;
 
   @BeforeEach
   void write() throws IOException {
-    file = Files.writeString(folder.resolve("a+config"), KUBECONFIG);
+    file = Files.writeString(directory.resolve("a+config"), KUBECONFIG);
   }
 
   private KubernetesAddress of(String uri) {

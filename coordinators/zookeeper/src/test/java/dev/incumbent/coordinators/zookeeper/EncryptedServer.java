@@ -27,18 +27,18 @@ final class EncryptedServer implements AutoCloseable {
     this.process = process;
   }
 
-  static EncryptedServer begin(Path folder) throws Exception {
-    Path keys = folder.resolve("keys.p12");
+  static EncryptedServer begin(Path directory) throws Exception {
+    Path keys = directory.resolve("keys.p12");
     keytool(
-        folder,
+        directory,
         "-genkeypair -keyalg EC -dname CN=localhost -ext SAN=ip:127.0.0.1 -keystore " + keys);
-    Path certificate = folder.resolve("server.pem");
-    keytool(folder, "-exportcert -rfc -file " + certificate + " -keystore " + keys);
+    Path certificate = directory.resolve("server.pem");
+    keytool(directory, "-exportcert -rfc -file " + certificate + " -keystore " + keys);
     for (int i = 0; i < ATTEMPTS; i++) {
       int port = Ports.free();
-      Process process = serve(folder, keys, port);
+      Process process = serve(directory, keys, port);
       String bound = "bound to port " + port;
-      while (process.isAlive() && !Files.readString(folder.resolve("log")).contains(bound)) {
+      while (process.isAlive() && !Files.readString(directory.resolve("log")).contains(bound)) {
         TimeUnit.MILLISECONDS.sleep(50);
       }
       if (process.isAlive()) {
@@ -46,11 +46,11 @@ final class EncryptedServer implements AutoCloseable {
       }
       // Somebody else was faster to take the port.
     }
-    throw new IOException("no server starts:\n" + Files.readString(folder.resolve("log")));
+    throw new IOException("no server starts:\n" + Files.readString(directory.resolve("log")));
   }
 
-  private static Process serve(Path folder, Path keys, int port) throws IOException {
-    Path settings = folder.resolve("zoo.cfg");
+  private static Process serve(Path directory, Path keys, int port) throws IOException {
+    Path settings = directory.resolve("zoo.cfg");
     Files.writeString(
         settings,
         """
@@ -63,35 +63,35 @@ final class EncryptedServer implements AutoCloseable {
         ssl.clientAuth=none
         admin.enableServer=false
         """
-            .formatted(folder.resolve("data"), port, keys, PASSWORD));
+            .formatted(directory.resolve("data"), port, keys, PASSWORD));
     return run(
-        folder,
+        directory,
         List.of(
             BIN.resolve("java").toString(),
             "-XX:TieredStopAtLevel=1",
             "-XX:+UseSerialGC",
-            "-Djava.io.tmpdir=" + folder.toAbsolutePath(),
+            "-Djava.io.tmpdir=" + directory.toAbsolutePath(),
             "-cp",
             System.getProperty("java.class.path"),
             ZooKeeperServerMain.class.getName(),
             settings.toString()));
   }
 
-  private static void keytool(Path folder, String arguments) throws Exception {
+  private static void keytool(Path directory, String arguments) throws Exception {
     List<String> command = new ArrayList<>(List.of(BIN.resolve("keytool").toString()));
     command.addAll(List.of("-J-XX:TieredStopAtLevel=1", "-J-XX:+UseSerialGC"));
     command.addAll(List.of(arguments.split(" ", -1)));
     command.addAll(List.of("-alias", "server", "-storepass", PASSWORD));
-    Process made = run(folder, command);
+    Process made = run(directory, command);
     if (!made.waitFor(60, TimeUnit.SECONDS) || made.exitValue() != 0) {
-      throw new IOException("keytool failed: see " + folder.resolve("log"));
+      throw new IOException("keytool failed: see " + directory.resolve("log"));
     }
   }
 
-  private static Process run(Path folder, List<String> command) throws IOException {
+  private static Process run(Path directory, List<String> command) throws IOException {
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
-        .redirectOutput(ProcessBuilder.Redirect.appendTo(folder.resolve("log").toFile()))
+        .redirectOutput(ProcessBuilder.Redirect.appendTo(directory.resolve("log").toFile()))
         .start();
   }
 

@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 final class EncryptedTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @BeforeAll
   static void begin() {
@@ -28,7 +28,7 @@ final class EncryptedTest {
 
   @Test
   void keepsElectionsOnAServerThatSpeaksTlsAlone() throws Exception {
-    try (EncryptedServer server = EncryptedServer.begin(folder)) {
+    try (EncryptedServer server = EncryptedServer.begin(directory)) {
       System.setProperty("zookeeper.ssl.trustStore.location", server.certificate().toString());
       StoredRecord record = new StoredRecord(1, 1, "anna", Bytes.utf8("x"));
       try (ZooKeeperLeaseStore store =

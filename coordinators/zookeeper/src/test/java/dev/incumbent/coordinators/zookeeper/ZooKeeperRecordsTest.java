@@ -311,16 +311,16 @@ final class ZooKeeperRecordsTest {
   @Test
   void losesNothingWithItsSession() throws Exception {
     Queue<ElectionName> told = new ConcurrentLinkedQueue<>();
-    try (TcpProxy wire = new TcpProxy(server.port());
-        ZooKeeperLeaseStore store = ZooKeeperServer.open(server.url(wire.port()), PATIENT);
+    try (TcpProxy proxy = new TcpProxy(server.port());
+        ZooKeeperLeaseStore store = ZooKeeperServer.open(server.url(proxy.port()), PATIENT);
         ZooKeeperLeaseStore other = open()) {
       store.onChange(told::add);
       assertThat(other.compareAndSet(ORDERS, 0, record(1))).isTrue();
       Waiting.awaitThat("it is told", () -> told.contains(ORDERS));
       Optional<String> before = store.sight(ORDERS).server();
-      wire.fallSilent();
+      proxy.fallSilent();
       Waiting.awaitThat("the session ends", () -> !sessions().contains(before.orElseThrow()));
-      wire.mend();
+      proxy.mend();
       Waiting.awaitThat(
           "it has another session", () -> !store.sight(ORDERS).server().equals(before));
       assertThat(store.read(ORDERS)).contains(record(1));

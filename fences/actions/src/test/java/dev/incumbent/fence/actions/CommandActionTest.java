@@ -21,11 +21,11 @@ final class CommandActionTest {
   private static final Incarnation PROCESS =
       new Incarnation("web-1", 42, Targets.START, "c0ffee", Optional.of("6f1c"));
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void fencesWithExitCodeZeroAndTellsTheCommandWhomToFence() throws Exception {
-    Path seen = folder.resolve("seen");
+    Path seen = directory.resolve("seen");
 
     CommandAction.of("sh", "-c", "env | grep ^INCUMBENT_FENCE_ | sort > " + seen)
         .fence(Targets.of(PROCESS, LONG));
@@ -63,7 +63,7 @@ final class CommandActionTest {
 
   @Test
   void endsTheCommandAndItsChildrenWhenItsTimeIsOver() throws Exception {
-    Path pids = folder.resolve("pids");
+    Path pids = directory.resolve("pids");
     CommandAction action =
         CommandAction.of("sh", "-c", "sleep 1000 & printf '%s\\n' $! $$ > " + pids + "; wait");
 

@@ -129,10 +129,10 @@ final class ConnectionTransaction {
    * fence seems to have gone back, but a fresh read finds no fault.
    */
   private static boolean isRowBehindOnlyInSnapshot(
-      Exception found, Exception explained, FencedWriter worker) {
+      Exception found, Exception explained, FencedWriter writer) {
     return found instanceof LeadershipLostException
         && explained == found
-        && worker.remaining().get().toMillis() > 0;
+        && writer.remaining().get().toMillis() > 0;
   }
 
   /** The lock, or its marker, may have been rolled back: the next use checks again. */
@@ -157,10 +157,10 @@ final class ConnectionTransaction {
    * before the commit, which would close a cursor.
    */
   @Nullable Object executeAlone(
-      FencedWriter worker, Statement statement, Method method, @Nullable Object @Nullable [] args)
+      FencedWriter writer, Statement statement, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     if (begunByCommand) {
-      throw FenceRefusals.begunByCommand(worker).toException();
+      throw FenceRefusals.begunByCommand(writer).toException();
     }
     int fetchSize = statement.getFetchSize();
     if (fetchSize != 0) {
@@ -168,9 +168,9 @@ final class ConnectionTransaction {
     }
     target.setAutoCommit(false);
     try {
-      enter(worker);
+      enter(writer);
       Object result = DriverProxy.pass(statement, method, args);
-      commit(worker);
+      commit(writer);
       return result;
     } catch (SQLException e) {
       throw refusal == null ? failed(e) : e;

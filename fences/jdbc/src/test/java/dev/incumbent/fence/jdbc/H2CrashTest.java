@@ -25,7 +25,7 @@ final class H2CrashTest {
 
   private final List<Process> started = new ArrayList<>();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @AfterEach
   void endServers() throws InterruptedException {
@@ -82,9 +82,9 @@ final class H2CrashTest {
                 "-tcpPort",
                 "0",
                 "-baseDir",
-                folder.toString(),
+                directory.toString(),
                 "-ifNotExists")
-            .redirectError(new File(folder.toFile(), "server-" + started.size() + ".log"))
+            .redirectError(new File(directory.toFile(), "server-" + started.size() + ".log"))
             .start();
     started.add(process);
     return port(process);

@@ -30,10 +30,10 @@ final class H2Database implements Database {
 
   private static H2Database start() {
     try {
-      Path folder = Path.of("target", "h2-" + UUID.randomUUID()).toAbsolutePath();
-      Files.createDirectories(folder);
+      Path directory = Path.of("target", "h2-" + UUID.randomUUID()).toAbsolutePath();
+      Files.createDirectories(directory);
       Server server =
-          Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", folder.toString())
+          Server.createTcpServer("-tcpPort", "0", "-ifNotExists", "-baseDir", directory.toString())
               .start();
       return new H2Database("jdbc:h2:tcp://127.0.0.1:" + server.getPort() + "/fence");
     } catch (Exception e) {

@@ -27,10 +27,11 @@ final class MariadbReconnectTest {
   @Test
   void saysUnknownWhenTheDriverConnectedAnewAtTheCommit() throws Exception {
     Scene scene = Scene.claimed(database, 5);
-    try (TcpProxy wire = new TcpProxy(database.port())) {
+    try (TcpProxy proxy = new TcpProxy(database.port())) {
       // Only its timeout tells the driver of the answer that never comes.
-      JdbcFence fence = JdbcFence.of(through(wire, "&socketTimeout=1000"), scene.scope(), "ledger");
-      wire.swallowRepliesTo("COMMIT");
+      JdbcFence fence =
+          JdbcFence.of(through(proxy, "&socketTimeout=1000"), scene.scope(), "ledger");
+      proxy.swallowRepliesTo("COMMIT");
       assertThatThrownBy(() -> Writes.write(fence, scene, 5))
           .isInstanceOf(OutcomeUnknownException.class)
           .hasCauseInstanceOf(SQLException.class);
@@ -54,8 +55,8 @@ final class MariadbReconnectTest {
   /** Returns what a leader is told whose successor claims within its transaction. */
   private Throwable writeAfterAClaim(String settings) throws Exception {
     Scene scene = Scene.claimed(database, 5);
-    try (TcpProxy wire = new TcpProxy(database.port())) {
-      JdbcFence fence = JdbcFence.of(through(wire, PATIENT + settings), scene.scope(), "ledger");
+    try (TcpProxy proxy = new TcpProxy(database.port())) {
+      JdbcFence fence = JdbcFence.of(through(proxy, PATIENT + settings), scene.scope(), "ledger");
       Throwable told =
           catchThrowable(
               () ->
@@ -81,13 +82,13 @@ final class MariadbReconnectTest {
   }
 
   /** Two ways to one server, of which the first can be cut. */
-  private DataSource through(TcpProxy wire, String settings) {
+  private DataSource through(TcpProxy proxy, String settings) {
     String url =
         database
             .address()
             .url()
             .replaceFirst(
-                "//127.0.0.1:(\\d+)", "sequential://127.0.0.1:" + wire.port() + ",127.0.0.1:$1");
+                "//127.0.0.1:(\\d+)", "sequential://127.0.0.1:" + proxy.port() + ",127.0.0.1:$1");
     return new Database.Address(
             url + settings, database.address().user(), database.address().password())
         .dataSource();

@@ -15,13 +15,13 @@ final class SqliteDatabase implements Database {
   static final SqliteDatabase WRITE_AHEAD_LOG =
       new SqliteDatabase("journal_mode=WAL&synchronous=NORMAL");
 
-  private final Path folder = Path.of("target", "sqlite-" + UUID.randomUUID()).toAbsolutePath();
+  private final Path directory = Path.of("target", "sqlite-" + UUID.randomUUID()).toAbsolutePath();
   private final String pragmas;
 
   private SqliteDatabase(String pragmas) {
     this.pragmas = pragmas;
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
@@ -58,6 +58,6 @@ final class SqliteDatabase implements Database {
   }
 
   private Address file(String name) {
-    return new Address("jdbc:sqlite:" + folder.resolve(name) + "?" + pragmas, "", "");
+    return new Address("jdbc:sqlite:" + directory.resolve(name) + "?" + pragmas, "", "");
   }
 }

@@ -25,19 +25,19 @@ final class UndoneLines implements AutoCloseable {
 
   /**
    * @param type its path below the sources, without its ending
-   * @param folder for what is compiled; empty
+   * @param directory for what is compiled; empty
    * @param changes a line's text and what replaces it, one pair after the other, each found once
    */
-  UndoneLines(String type, Path folder, String... changes) throws Exception {
+  UndoneLines(String type, Path directory, String... changes) throws Exception {
     String source = Files.readString(SOURCES.resolve(type + ".java"));
     for (int i = 0; i < changes.length; i += 2) {
       source = replaced(source, changes[i], changes[i + 1]);
     }
-    Path file = folder.resolve(type + ".java");
+    Path file = directory.resolve(type + ".java");
     Files.createDirectories(file.getParent());
     Files.writeString(file, source);
-    compile(file, folder);
-    loader = new URLClassLoader(urls(folder), ClassLoader.getPlatformClassLoader());
+    compile(file, directory);
+    loader = new URLClassLoader(urls(directory), ClassLoader.getPlatformClassLoader());
     run = loader.loadClass(Simulation.class.getName()).getMethod("run", long.class);
   }
 
@@ -49,18 +49,18 @@ final class UndoneLines implements AutoCloseable {
     return source.replace(from, to);
   }
 
-  private static void compile(Path file, Path folder) {
+  private static void compile(Path file, Path directory) {
     String classPath = System.getProperty("java.class.path");
     int failed =
         ToolProvider.getSystemJavaCompiler()
-            .run(null, null, null, "-cp", classPath, "-d", folder.toString(), file.toString());
+            .run(null, null, null, "-cp", classPath, "-d", directory.toString(), file.toString());
     if (failed != 0) {
       throw new IllegalArgumentException(file + " does not compile");
     }
   }
 
-  private static URL[] urls(Path folder) throws IOException {
-    List<URL> urls = new ArrayList<>(List.of(folder.toUri().toURL()));
+  private static URL[] urls(Path directory) throws IOException {
+    List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
     for (String one : System.getProperty("java.class.path").split(File.pathSeparator, -1)) {
       urls.add(Path.of(one).toUri().toURL());
     }

@@ -7,7 +7,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class UndoneLinesTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   private void convicts(long likely, long seeds, String invariant, UndoneLines undone)
       throws Exception {
@@ -29,7 +29,7 @@ class UndoneLinesTest {
         "I7",
         new UndoneLines(
             "dev/incumbent/core/node/SessionLeases",
-            folder,
+            directory,
             "    if (lease.expiring) {",
             "    if (lease.ttlMillis < 0) {",
             "return lease != null && lease.expiring;",
@@ -44,7 +44,7 @@ class UndoneLinesTest {
         "I12",
         new UndoneLines(
             "dev/incumbent/core/records/StaleReadGuard",
-            folder,
+            directory,
             "return (refuted && !writes.isWaiting()) || isPatienceOver();",
             "return true;"));
   }
@@ -57,7 +57,7 @@ class UndoneLinesTest {
         "I6",
         new UndoneLines(
             "dev/incumbent/core/records/RecordSync",
-            folder,
+            directory,
             "if (!step.capabilities().staleReads()) {",
             "if (sentNanos != 0) {"));
   }
@@ -70,7 +70,7 @@ class UndoneLinesTest {
         "I2",
         new UndoneLines(
             "dev/incumbent/core/machine/RecordMachine",
-            folder,
+            directory,
             "state.index(), state.totals(), left)",
             "state.index(), StateTables.Totals.ZERO, left)"));
   }
@@ -83,7 +83,7 @@ class UndoneLinesTest {
         "I12",
         new UndoneLines(
             "dev/incumbent/core/records/ObservedDeadlines",
-            folder,
+            directory,
             "new Beat(it.session(), it.beat())",
             "new Beat(it.session(), 0)"));
   }
@@ -95,7 +95,7 @@ class UndoneLinesTest {
         300,
         "L-1",
         new UndoneLines(
-            "dev/incumbent/core/records/TakeoverOrder", folder, " / others.size();", ";"));
+            "dev/incumbent/core/records/TakeoverOrder", directory, " / others.size();", ";"));
   }
 
   @Test
@@ -105,7 +105,10 @@ class UndoneLinesTest {
         300,
         "L-1",
         new UndoneLines(
-            "dev/incumbent/core/records/DeadProcessWatch", folder, "stamp.isStalled();", "false;"));
+            "dev/incumbent/core/records/DeadProcessWatch",
+            directory,
+            "stamp.isStalled();",
+            "false;"));
   }
 
   @Test
@@ -116,7 +119,7 @@ class UndoneLinesTest {
         "L-1",
         new UndoneLines(
             "dev/incumbent/core/records/DeadProcessWatch",
-            folder,
+            directory,
             "revoked.isPresent() && ",
             "false && "));
   }
@@ -129,7 +132,7 @@ class UndoneLinesTest {
         "S-4",
         new UndoneLines(
             "dev/incumbent/core/session/PromotionProtocol",
-            folder,
+            directory,
             "if (failure.isEmpty() && !claims.isEmpty()) {",
             "if (failure.isEmpty() && claims.size() > 1) {"));
   }
@@ -142,7 +145,7 @@ class UndoneLinesTest {
         "S-4",
         new UndoneLines(
             "dev/incumbent/core/session/PromotionProtocol",
-            folder,
+            directory,
             "if (step.action().must()) {",
             "if (step.action().timeout().isNegative()) {"));
   }

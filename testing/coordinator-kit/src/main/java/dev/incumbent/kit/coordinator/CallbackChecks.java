@@ -89,36 +89,36 @@ abstract class CallbackChecks extends EndChecks {
   public final void c2_workMayCloseItsOwnCandidacy() throws Exception {
     Coordinator client = client("one");
     CompletableFuture<Candidacy> own = new CompletableFuture<>();
-    Contender who = contender("closing itself", l -> own.get(30, TimeUnit.SECONDS).close());
-    own.complete(campaign(client, who));
+    Contender contender = contender("closing itself", l -> own.get(30, TimeUnit.SECONDS).close());
+    own.complete(campaign(client, contender));
     assertThat(answer("the candidacy", own.join().finished())).isPresent();
-    assertThat(awaitEnd(who, 1).reason().clean()).isTrue();
+    assertThat(awaitEnd(contender, 1).reason().clean()).isTrue();
   }
 
   @Test
   public final void c2_stopSignalQueuesBehindNoCallback() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Coordinator client = client("one");
     Contender blocking = contender("blocking");
     Candidacy first = campaign(client, blocking);
-    awaitLead(blocking, 1).stopSignal().asStage().thenAccept(cause -> stuck.passStubbornly());
+    awaitLead(blocking, 1).stopSignal().asStage().thenAccept(cause -> gate.passStubbornly());
     Contender other = contender("other");
     Candidacy second = campaign(client, elsewhere("other"), other, config -> {});
     Leadership held = awaitLead(other, 1);
     CompletableFuture<Boolean> closing = begin(first::close);
-    until("the callback is blocked", stuck::isReached);
+    until("the callback is blocked", gate::isReached);
     CompletableFuture<Boolean> closingOther = begin(second::close);
     until("the other leader receives its stop signal", () -> held.stopSignal().cause().isPresent());
     answer("closing the other candidacy", closingOther);
-    stuck.open();
+    gate.open();
     answer("the call to close()", closing);
   }
 
   @Test
   public final void c3_stuckWorkHurtsNobodyElse() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Coordinator client = client("one");
-    lead(client, contender("stuck", l -> stuck.passStubbornly()));
+    lead(client, contender("stuck", l -> gate.passStubbornly()));
     Contender other = contender("other");
     Candidacy candidacy = campaign(client, elsewhere("other"), other, config -> {});
     awaitLead(other, 1);
@@ -147,7 +147,7 @@ abstract class CallbackChecks extends EndChecks {
 
   @Test
   public final void c3_stuckEndHurtsNobodyElse() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Coordinator client = client("one");
     LeaderTask task =
         new LeaderTask() {
@@ -156,34 +156,35 @@ abstract class CallbackChecks extends EndChecks {
 
           @Override
           public void ended(Leadership leadership, EndReason reason) {
-            stuck.passStubbornly();
+            gate.passStubbornly();
           }
         };
     campaign(client, configOf("a"), task);
-    until("the ended() callback is blocked", stuck::isReached);
+    until("the ended() callback is blocked", gate::isReached);
     lead(client, contender("next"));
   }
 
   @Test
   public final void c4_neverInterruptsTheWork() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     CompletableFuture<Boolean> interrupted = new CompletableFuture<>();
-    Contender who =
+    Contender contender =
         contender(
             "stuck",
             l -> {
               try {
-                stuck.pass();
+                gate.pass();
                 interrupted.complete(Thread.interrupted());
               } catch (InterruptedException e) {
                 interrupted.complete(true);
               }
             });
-    Candidacy candidacy = campaign(client("one"), who, config -> config.drainBound(SHORT_DRAIN));
-    awaitLead(who, 1);
+    Candidacy candidacy =
+        campaign(client("one"), contender, config -> config.drainBound(SHORT_DRAIN));
+    awaitLead(contender, 1);
     answer("closing a candidacy whose work overruns its drain bound", begin(candidacy::close));
     giveTheChance(interrupted::isDone);
-    stuck.open();
+    gate.open();
     assertThat(answer("the work", interrupted)).as("interrupted").isFalse();
   }
 

@@ -153,23 +153,23 @@ abstract class CoordinatorScene extends KitWaits {
         });
   }
 
-  final Candidacy campaign(Coordinator client, Contender who) {
-    return campaign(client, who, config -> {});
+  final Candidacy campaign(Coordinator client, Contender contender) {
+    return campaign(client, contender, config -> {});
   }
 
   final Candidacy campaign(
-      Coordinator client, Contender who, Consumer<CampaignConfig.Builder> change) {
-    return campaign(client, election, who, change);
+      Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> change) {
+    return campaign(client, election, contender, change);
   }
 
   final Candidacy campaign(
       Coordinator client,
       ElectionName where,
-      Contender who,
+      Contender contender,
       Consumer<CampaignConfig.Builder> change) {
-    CampaignConfig.Builder config = CampaignConfig.of(where, who.name());
+    CampaignConfig.Builder config = CampaignConfig.of(where, contender.name());
     change.accept(config);
-    return campaign(client, config.build(), who);
+    return campaign(client, config.build(), contender);
   }
 
   final Candidacy campaign(Coordinator client, CampaignConfig config, LeaderTask task) {
@@ -181,14 +181,14 @@ abstract class CoordinatorScene extends KitWaits {
   }
 
   /** Campaigns, and waits until the work runs. */
-  final Leadership lead(Coordinator client, Contender who) {
-    campaign(client, who);
-    return awaitLead(who, 1);
+  final Leadership lead(Coordinator client, Contender contender) {
+    campaign(client, contender);
+    return awaitLead(contender, 1);
   }
 
   /** Campaigns while another leads, and waits until it stands in the queue. */
-  final Candidacy queueUp(Coordinator client, Contender who) {
-    return queueUp(client, who, config -> {});
+  final Candidacy queueUp(Coordinator client, Contender contender) {
+    return queueUp(client, contender, config -> {});
   }
 
   /** In this order. */
@@ -200,32 +200,34 @@ abstract class CoordinatorScene extends KitWaits {
   }
 
   final Candidacy queueUp(
-      Coordinator client, Contender who, Consumer<CampaignConfig.Builder> change) {
-    Candidacy candidacy = campaign(client, who, change);
-    awaitQueued(client, who);
+      Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> change) {
+    Candidacy candidacy = campaign(client, contender, change);
+    awaitQueued(client, contender);
     return candidacy;
   }
 
-  final Leadership awaitLead(Contender who, int times) {
-    until(who.name() + " has been elected " + times + " time(s)", () -> who.led().size() >= times);
-    return who.led().get(times - 1);
+  final Leadership awaitLead(Contender contender, int times) {
+    until(
+        contender.name() + " has been elected " + times + " time(s)",
+        () -> contender.led().size() >= times);
+    return contender.led().get(times - 1);
   }
 
-  final Contender.End awaitEnd(Contender who, int times) {
+  final Contender.End awaitEnd(Contender contender, int times) {
     until(
-        who.name() + " has been notified of " + times + " end(s)",
-        () -> who.ends().size() >= times);
-    return who.ends().get(times - 1);
+        contender.name() + " has been notified of " + times + " end(s)",
+        () -> contender.ends().size() >= times);
+    return contender.ends().get(times - 1);
   }
 
   /** Waits until it stands in the queue. */
-  final void awaitQueued(Coordinator client, Contender who) {
-    until(who.name() + " is in the queue", () -> isQueued(client, who));
+  final void awaitQueued(Coordinator client, Contender contender) {
+    until(contender.name() + " is in the queue", () -> isQueued(client, contender));
   }
 
-  final boolean isQueued(Coordinator client, Contender who) {
+  final boolean isQueued(Coordinator client, Contender contender) {
     return view(client)
-        .filter(v -> v.queue().stream().anyMatch(w -> w.candidate().equals(who.name())))
+        .filter(v -> v.queue().stream().anyMatch(w -> w.candidate().equals(contender.name())))
         .isPresent();
   }
 

@@ -21,8 +21,8 @@ abstract class DrainChecks extends PromotionChecks {
 
   @Test
   public final void s5_releasesOnlyAfterTheWorkHasReturned() throws Exception {
-    WorkGate stuck = gate();
-    Contender first = contender("first", l -> stuck.passStubbornly());
+    WorkGate gate = gate();
+    Contender first = contender("first", l -> gate.passStubbornly());
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
@@ -33,7 +33,7 @@ abstract class DrainChecks extends PromotionChecks {
     giveTheChance(() -> !next.led().isEmpty() || closing.isDone());
     assertThat(next.led()).as("leaderships that started before the work had returned").isEmpty();
     assertThat(closing).as("close() before the work had returned").isNotDone();
-    stuck.open();
+    gate.open();
     answer("the call to close()", closing);
     awaitLead(next, 1);
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.CLOSING);
@@ -81,20 +81,20 @@ abstract class DrainChecks extends PromotionChecks {
 
   @Test
   public final void s5_releasesOnlyAfterTheCallsHaveReturned() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Contender first = contender("first");
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
     Coordinator other = client("two");
     queueUp(other, next);
-    CompletableFuture<Boolean> call = begin(() -> callAndPass(held, stuck));
-    until("the call is in flight", stuck::isReached);
+    CompletableFuture<Boolean> call = begin(() -> callAndPass(held, gate));
+    until("the call is in flight", gate::isReached);
     CompletableFuture<Boolean> closing = begin(candidacy::close);
     until("the work has returned", () -> !first.returned().isEmpty());
     giveTheChance(() -> !next.led().isEmpty());
     assertThat(next.led()).as("leaderships that started before the call had returned").isEmpty();
-    stuck.open();
+    gate.open();
     answer("the call", call);
     answer("the call to close()", closing);
     awaitLead(next, 1);
@@ -110,8 +110,8 @@ abstract class DrainChecks extends PromotionChecks {
 
   @Test
   public final void s5_drainOverrunReleasesNothing() throws Exception {
-    WorkGate stuck = gate();
-    Contender first = contender("first", l -> stuck.passStubbornly());
+    WorkGate gate = gate();
+    Contender first = contender("first", l -> gate.passStubbornly());
     Candidacy candidacy =
         campaign(hastyClient("one"), first, config -> config.drainBound(SHORT_DRAIN));
     Leadership held = awaitLead(first, 1);
@@ -126,37 +126,39 @@ abstract class DrainChecks extends PromotionChecks {
         .isGreaterThanOrEqualTo(under().lease().minus(under().lease().dividedBy(5)));
     assertThat(held.remaining()).isZero();
     assertThat(first.ends()).as("ends reported before the work returned").isEmpty();
-    stuck.open();
+    gate.open();
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.ABANDONED);
   }
 
   @Test
   public final void s5_doesNotCampaignBeforeItsWorkHasReturned() throws Exception {
-    WorkGate stuck = gate();
-    Contender who =
+    WorkGate gate = gate();
+    Contender contender =
         contender(
             "stuck",
             l -> {
-              stuck.passStubbornly();
+              gate.passStubbornly();
               l.stopSignal().await();
             });
     Coordinator client = hastyClient("cut off");
-    campaign(client, who);
-    Leadership held = awaitLead(who, 1);
+    campaign(client, contender);
+    Leadership held = awaitLead(contender, 1);
     Step mend = cut(client);
     until("the leadership is lost", () -> held.remaining().isZero());
     mend(mend);
-    giveTheChance(() -> who.led().size() > 1);
-    assertThat(who.led()).as("leaderships before the first one's work had returned").hasSize(1);
-    stuck.open();
-    assertThat(awaitLead(who, 2).token()).isGreaterThan(held.token());
-    assertThat(awaitEnd(who, 1).reason().clean()).isFalse();
+    giveTheChance(() -> contender.led().size() > 1);
+    assertThat(contender.led())
+        .as("leaderships before the first one's work had returned")
+        .hasSize(1);
+    gate.open();
+    assertThat(awaitLead(contender, 2).token()).isGreaterThan(held.token());
+    assertThat(awaitEnd(contender, 1).reason().clean()).isFalse();
   }
 
   @Test
   public final void s5_revokedLeadershipStopsBeforeTheNext() throws Exception {
-    WorkGate stuck = gate();
-    Contender first = contender("first", l -> stuck.passStubbornly());
+    WorkGate gate = gate();
+    Contender first = contender("first", l -> gate.passStubbornly());
     Coordinator one = client("one");
     campaign(one, first, config -> config.finishAfterLoss());
     Leadership held = awaitLead(first, 1);
@@ -166,7 +168,7 @@ abstract class DrainChecks extends PromotionChecks {
     ask("a revocation", () -> other.elections().revoke(election(), held.token()));
     assertNobodyLeadsBeforeItReturns(held, next);
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.WITHDRAWN);
-    stuck.open();
+    gate.open();
     awaitLead(next, 1);
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.REVOKED);
   }
@@ -189,8 +191,8 @@ abstract class DrainChecks extends PromotionChecks {
   /** The lease is far longer than the check's patience with it. */
   @Test
   public final void l4_handOverWaitsForTheWorkAndForNoTimer() throws Exception {
-    WorkGate stuck = gate();
-    Contender first = contender("first", l -> stuck.passStubbornly());
+    WorkGate gate = gate();
+    Contender first = contender("first", l -> gate.passStubbornly());
     Candidacy candidacy = campaign(client("one"), first, config -> config.finishAfterLoss());
     Leadership held = awaitLead(first, 1);
     Contender earlier = contender("earlier");
@@ -200,7 +202,7 @@ abstract class DrainChecks extends PromotionChecks {
     assertNobodyLeadsBeforeItReturns(held, named);
     Duration left = held.remaining();
     long from = now();
-    stuck.open();
+    gate.open();
     answer("the hand-over", handOver);
     awaitLead(named, 1);
     assertThat(since(from)).isLessThan(left.dividedBy(2));
@@ -213,8 +215,8 @@ abstract class DrainChecks extends PromotionChecks {
 
   @Test
   public final void l4_successorThatLeftIsPassedOver() throws Exception {
-    WorkGate stuck = gate();
-    Contender first = contender("first", l -> stuck.passStubbornly());
+    WorkGate gate = gate();
+    Contender first = contender("first", l -> gate.passStubbornly());
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Coordinator other = client("two");
@@ -225,7 +227,7 @@ abstract class DrainChecks extends PromotionChecks {
     CompletionStage<Void> handOver = call("a hand-over", () -> candidacy.handOver(named.name()));
     until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
     answer("leaving the queue", begin(leaving::close));
-    stuck.open();
+    gate.open();
     answer("the hand-over", handOver);
     awaitLead(waiting, 1);
     assertThat(awaitEnd(first, 1).reason().clean()).isTrue();

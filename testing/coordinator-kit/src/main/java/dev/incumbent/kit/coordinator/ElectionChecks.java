@@ -64,9 +64,9 @@ abstract class ElectionChecks extends CallbackChecks {
   public final void queue_refusesASecondCandidacyInTheSamePlace() throws Exception {
     lead(client("one"), contender("first"));
     Coordinator client = client("two");
-    Contender who = contender("twice");
-    queueUp(client, who);
-    assertThatThrownBy(() -> campaign(client, who))
+    Contender contender = contender("twice");
+    queueUp(client, contender);
+    assertThatThrownBy(() -> campaign(client, contender))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("twice");
   }
@@ -121,12 +121,12 @@ abstract class ElectionChecks extends CallbackChecks {
   @Test
   public final void reads_showTheHolderAndItsMetadata() throws Exception {
     Coordinator client = client("one");
-    Contender who = contender("holder");
+    Contender contender = contender("holder");
     Bytes metadata = Bytes.utf8("10.0.0.1:80");
-    campaign(client, who, config -> config.metadata(metadata));
-    Leadership held = awaitLead(who, 1);
+    campaign(client, contender, config -> config.metadata(metadata));
+    Leadership held = awaitLead(contender, 1);
     ElectionView.Holder holder = view(client("two")).orElseThrow().holder().orElseThrow();
-    assertThat(holder.candidate()).isEqualTo(who.name());
+    assertThat(holder.candidate()).isEqualTo(contender.name());
     assertThat(holder.token()).isEqualTo(held.token());
     assertThat(holder.grant()).isEqualTo(held.grant());
     assertThat(holder.metadata()).isEqualTo(metadata);

@@ -20,58 +20,58 @@ import org.junit.jupiter.api.Test;
 abstract class EndChecks extends DrainChecks {
   @Test
   public final void c1_oneEndWhenTheWorkReturns() throws Exception {
-    Contender who = contender("a", Contender.NONE);
-    assertThat(answer("the candidacy", campaign(client("one"), who).finished()))
+    Contender contender = contender("a", Contender.NONE);
+    assertThat(answer("the candidacy", campaign(client("one"), contender).finished()))
         .contains(EndReason.RESIGNED);
-    assertOneEnd(who);
+    assertOneEnd(contender);
   }
 
   @Test
   public final void c1_oneEndWhenTheWorkThrows() throws Exception {
-    Contender who =
+    Contender contender =
         contender(
             "a",
             l -> {
               throw new IllegalArgumentException("the work's own");
             });
-    Candidacy candidacy = campaign(client("one"), who);
+    Candidacy candidacy = campaign(client("one"), contender);
     assertThatThrownBy(() -> answer("the candidacy", candidacy.finished()))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessage("the work's own");
-    assertOneEnd(who);
+    assertOneEnd(contender);
   }
 
   @Test
   public final void c1_oneEndWhenTheCandidacyIsClosed() throws Exception {
-    Contender who = contender("a");
-    Candidacy candidacy = campaign(client("one"), who);
-    awaitLead(who, 1);
+    Contender contender = contender("a");
+    Candidacy candidacy = campaign(client("one"), contender);
+    awaitLead(contender, 1);
     answer("the call to close()", begin(candidacy::close));
     answer("the second call to close()", begin(candidacy::close));
     assertThat(answer("the candidacy", candidacy.finished())).isPresent();
-    assertOneEnd(who);
+    assertOneEnd(contender);
   }
 
   @Test
   public final void c1_oneEndWhenTheClientIsClosed() throws Exception {
-    Contender who = contender("a");
+    Contender contender = contender("a");
     Coordinator client = client("one");
-    Candidacy candidacy = campaign(client, who);
-    awaitLead(who, 1);
+    Candidacy candidacy = campaign(client, contender);
+    awaitLead(contender, 1);
     close(client);
     assertThat(answer("the candidacy", candidacy.finished())).isPresent();
-    assertOneEnd(who);
+    assertOneEnd(contender);
   }
 
   @Test
   public final void c1_oneEndWhenTheLeadershipIsLost() throws Exception {
     Coordinator client = hastyClient("cut off");
-    Contender who = contender("a");
-    campaign(client, who, config -> config.finishAfterLoss());
-    awaitLead(who, 1);
+    Contender contender = contender("a");
+    campaign(client, contender, config -> config.finishAfterLoss());
+    awaitLead(contender, 1);
     cut(client);
-    assertOneEnd(who);
-    assertThat(who.ends().get(0).reason().clean()).isFalse();
+    assertOneEnd(contender);
+    assertThat(contender.ends().get(0).reason().clean()).isFalse();
   }
 
   @Test
@@ -101,14 +101,14 @@ abstract class EndChecks extends DrainChecks {
   /** Refused, and nothing ends; or taken, and passed over. */
   @Test
   public final void c1_unknownSuccessorEndsTheLeadershipOnceOrNotAtAll() throws Exception {
-    Contender who = contender("a");
-    Candidacy candidacy = campaign(client("one"), who);
-    Leadership held = awaitLead(who, 1);
+    Contender contender = contender("a");
+    Candidacy candidacy = campaign(client("one"), contender);
+    Leadership held = awaitLead(contender, 1);
     CandidateName nobody = new CandidateName("nobody of that name");
     try {
       ask("a hand-over", () -> candidacy.handOver(nobody));
-      assertThat(awaitEnd(who, 1).leadership().token()).isEqualTo(held.token());
-      awaitLead(who, 2);
+      assertThat(awaitEnd(contender, 1).leadership().token()).isEqualTo(held.token());
+      awaitLead(contender, 2);
     } catch (IncumbentException e) {
       assertThat(e.code().surelyNotApplied()).isTrue();
       giveTheChance(() -> held.stopSignal().cause().isPresent());
@@ -134,10 +134,10 @@ abstract class EndChecks extends DrainChecks {
         .containsExactly(second.led().get(0).token(), first.led().get(0).token());
   }
 
-  private void assertOneEnd(Contender who) {
-    Contender.End end = awaitEnd(who, 1);
-    FencingToken token = who.led().get(0).token();
-    giveTheChance(() -> who.ends().size() > 1);
+  private void assertOneEnd(Contender contender) {
+    Contender.End end = awaitEnd(contender, 1);
+    FencingToken token = contender.led().get(0).token();
+    giveTheChance(() -> contender.ends().size() > 1);
     assertThat(end.leadership().token()).isEqualTo(token);
     assertJournal("a leads with " + token, "a returns with " + token, "a ended with " + token);
   }

@@ -34,35 +34,35 @@ abstract class FitnessChecks extends JeopardyChecks {
   @Test
   public final void health_anUnhealthyCandidateDoesNotStand() throws Exception {
     AtomicBoolean healthy = new AtomicBoolean();
-    Contender who = contender("unhealthy");
+    Contender contender = contender("unhealthy");
     Coordinator client = client("one");
-    campaign(client, who, config -> config.health(checked(() -> require(healthy), 3)));
-    giveTheChance(() -> !who.led().isEmpty());
-    assertThat(who.led()).as("leaderships of an unhealthy candidate").isEmpty();
+    campaign(client, contender, config -> config.health(checked(() -> require(healthy), 3)));
+    giveTheChance(() -> !contender.led().isEmpty());
+    assertThat(contender.led()).as("leaderships of an unhealthy candidate").isEmpty();
     Contender other = contender("healthy");
     lead(client("two"), other);
     healthy.set(true);
-    awaitQueued(client, who);
+    awaitQueued(client, contender);
     healthy.set(false);
-    until("the candidate has left the queue", () -> !isQueued(client, who));
-    assertThat(who.led()).isEmpty();
+    until("the candidate has left the queue", () -> !isQueued(client, contender));
+    assertThat(contender.led()).isEmpty();
   }
 
   @Test
   public final void c2_isRenewedWhileAHealthCheckHangs() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     AtomicBoolean hangs = new AtomicBoolean();
-    Contender who = contender("checked");
+    Contender contender = contender("checked");
     HealthCheck check =
         () -> {
           if (hangs.get()) {
-            stuck.passStubbornly();
+            gate.passStubbornly();
           }
         };
-    campaign(hastyClient("one"), who, config -> config.health(checked(check, 100)));
-    Leadership held = awaitLead(who, 1);
+    campaign(hastyClient("one"), contender, config -> config.health(checked(check, 100)));
+    Leadership held = awaitLead(contender, 1);
     hangs.set(true);
-    until("the health check hangs", stuck::isReached);
+    until("the health check hangs", gate::isReached);
     long from = now();
     Duration two = under().lease().multipliedBy(2);
     until("two leases have passed", () -> since(from).compareTo(two) > 0);

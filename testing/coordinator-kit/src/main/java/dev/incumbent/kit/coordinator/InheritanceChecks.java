@@ -54,16 +54,16 @@ abstract class InheritanceChecks extends OperatorChecks {
                 throw Failure.staleToken("the fence", offered, highWater).toException();
               }
             });
-    Contender who = contender("fenced");
-    campaign(client("one"), who, config -> config.fencedBy(fence));
-    assertThat(awaitLead(who, 1).token().value()).isGreaterThan(highWater);
+    Contender contender = contender("fenced");
+    campaign(client("one"), contender, config -> config.fencedBy(fence));
+    assertThat(awaitLead(contender, 1).token().value()).isGreaterThan(highWater);
   }
 
   /** Has one crash that cannot be known to have stopped, and waits until the next leads. */
   private Leadership crash(FencingStep step, Contender next) throws Exception {
     Coordinator crashing = hastyClient("crashing");
-    WorkGate stuck = gate();
-    Leadership crashed = lead(crashing, contender("crashed", l -> stuck.passStubbornly()));
+    WorkGate gate = gate();
+    Leadership crashed = lead(crashing, contender("crashed", l -> gate.passStubbornly()));
     Coordinator other = client("next");
     until("the promotion is recorded", () -> isPromoted(other, crashed));
     queueUp(other, next, config -> config.fencePredecessors(step));

@@ -14,21 +14,21 @@ abstract class JeopardyChecks extends ElectionChecks {
   @Test
   public final void s7_tellsJeopardyAndTakesItBack() throws Exception {
     Coordinator client = patientClient("cut off");
-    Contender who = contender("cut off");
-    Leadership held = lead(client, who);
+    Contender contender = contender("cut off");
+    Leadership held = lead(client, contender);
     until("the leadership starts out of jeopardy", () -> !held.inJeopardy());
     Step mend = cut(client);
     until("inJeopardy() returns true", held::inJeopardy);
-    until("onJeopardy() is called", () -> who.words().contains(Contender.Word.JEOPARDY));
+    until("onJeopardy() is called", () -> contender.words().contains(Contender.Word.JEOPARDY));
     assertThat(held.stopSignal().cause())
         .as("the stop signal of a leadership in jeopardy")
         .isEmpty();
     held.requireValid();
     mend(mend);
-    until("onSafe() is called", () -> who.words().contains(Contender.Word.SAFE));
+    until("onSafe() is called", () -> contender.words().contains(Contender.Word.SAFE));
     until("inJeopardy() returns false", () -> !held.inJeopardy());
     held.requireValid();
-    assertThat(who.words()).startsWith(Contender.Word.JEOPARDY, Contender.Word.SAFE);
+    assertThat(contender.words()).startsWith(Contender.Word.JEOPARDY, Contender.Word.SAFE);
   }
 
   @Test

@@ -23,9 +23,9 @@ abstract class LeaseChecks extends TokenChecks {
 
   @Test
   public final void s2_nextLeadershipBeginsWhenTheLastIsNoLongerValid() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Coordinator crashing = hastyClient("crashing");
-    Leadership old = lead(crashing, contender("crashing", l -> stuck.passStubbornly()));
+    Leadership old = lead(crashing, contender("crashing", l -> gate.passStubbornly()));
     List<Boolean> oldWasValid = new ArrayList<>();
     campaign(
         client("next"),
@@ -67,9 +67,9 @@ abstract class LeaseChecks extends TokenChecks {
 
   @Test
   public final void s7_expiresByItselfWhileTheWorkIsStuck() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Coordinator client = hastyClient("cut off");
-    Leadership held = lead(client, contender("stuck", l -> stuck.passStubbornly()));
+    Leadership held = lead(client, contender("stuck", l -> gate.passStubbornly()));
     held.requireValid();
     Step mend = cut(client);
     until("the lease has expired", () -> held.remaining().isZero());
@@ -93,9 +93,9 @@ abstract class LeaseChecks extends TokenChecks {
 
   @Test
   public final void s7_isRenewedWhileTheWorkIsStuck() throws Exception {
-    WorkGate stuck = gate();
+    WorkGate gate = gate();
     Leadership held =
-        lead(hastyClient("one"), contender("stuck", leadership -> stuck.passStubbornly()));
+        lead(hastyClient("one"), contender("stuck", leadership -> gate.passStubbornly()));
     long from = now();
     Duration two = under().lease().multipliedBy(2);
     until("two leases have passed", () -> since(from).compareTo(two) > 0);

@@ -17,9 +17,9 @@ abstract class PromotionChecks extends LeaseChecks {
   public final void s4_claimsEveryFenceBeforeTheWork() throws Exception {
     RecordingFence one = fence("one");
     RecordingFence two = fence("two");
-    Contender who = contender("fenced");
-    campaign(client("one"), who, config -> config.fencedBy(one, two));
-    Leadership held = awaitLead(who, 1);
+    Contender contender = contender("fenced");
+    campaign(client("one"), contender, config -> config.fencedBy(one, two));
+    Leadership held = awaitLead(contender, 1);
     assertThat(journal)
         .containsExactlyInAnyOrder(
             "one is claimed with " + held.token(),
@@ -44,12 +44,12 @@ abstract class PromotionChecks extends LeaseChecks {
                 throw Failure.rejected("claim", claim.token().toString(), "none yet").toException();
               }
             });
-    Contender who = contender("fenced");
-    campaign(client("one"), who, config -> config.fencedBy(refusing));
-    Leadership held = awaitLead(who, 1);
+    Contender contender = contender("fenced");
+    campaign(client("one"), contender, config -> config.fencedBy(refusing));
+    Leadership held = awaitLead(contender, 1);
     assertThat(refusing.claims()).extracting(Claim::token).doesNotHaveDuplicates().isSorted();
     assertJournal("refusing is claimed with " + held.token(), "fenced leads with " + held.token());
-    assertThat(who.ends()).as("ends of grants that never led").isEmpty();
+    assertThat(contender.ends()).as("ends of grants that never led").isEmpty();
   }
 
   @Test
@@ -64,9 +64,9 @@ abstract class PromotionChecks extends LeaseChecks {
                 throw new IllegalStateException("the storage is away");
               }
             });
-    Contender who = contender("fenced");
-    campaign(client("one"), who, config -> config.fencedBy(broken));
-    Leadership held = awaitLead(who, 1);
+    Contender contender = contender("fenced");
+    campaign(client("one"), contender, config -> config.fencedBy(broken));
+    Leadership held = awaitLead(contender, 1);
     assertJournal("broken is claimed with " + held.token(), "fenced leads with " + held.token());
   }
 
@@ -106,13 +106,14 @@ abstract class PromotionChecks extends LeaseChecks {
         .isPresent();
   }
 
-  final boolean hasEnded(Coordinator client, Contender who, EndReason reason) {
+  final boolean hasEnded(Coordinator client, Contender contender, EndReason reason) {
     return view(client)
         .filter(
             view ->
                 view.history().stream()
                     .anyMatch(
-                        past -> past.candidate().equals(who.name()) && past.reason() == reason))
+                        past ->
+                            past.candidate().equals(contender.name()) && past.reason() == reason))
         .isPresent();
   }
 }

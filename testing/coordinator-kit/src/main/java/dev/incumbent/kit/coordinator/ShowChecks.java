@@ -37,9 +37,9 @@ abstract class ShowChecks extends HandOverChecks {
     Coordinator client = client("one");
     client.elections().observe(List.of(election()), journalist);
     until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
-    Contender who = contender("holder");
-    Candidacy leading = campaign(client("two"), who, config -> config.metadata(OLD));
-    awaitLead(who, 1);
+    Contender contender = contender("holder");
+    Candidacy leading = campaign(client("two"), contender, config -> config.metadata(OLD));
+    awaitLead(contender, 1);
     until(
         "the observer has received the address",
         () -> journalist.metadataOf(Kind.GRANTED).contains(OLD));
@@ -54,9 +54,9 @@ abstract class ShowChecks extends HandOverChecks {
     Elections elections = client("one").elections();
     List<ElectionName> all = List.of(elsewhere("a"), elsewhere("b"), elsewhere("c"));
     for (ElectionName name : all) {
-      Contender who = contender("leader");
-      campaign(client(name.value()), name, who, config -> {});
-      awaitLead(who, 1);
+      Contender contender = contender("leader");
+      campaign(client(name.value()), name, contender, config -> {});
+      awaitLead(contender, 1);
     }
     Elections.Page first = page(elections, "");
     assertThat(names(first)).containsExactly(all.get(0), all.get(1));

@@ -31,17 +31,17 @@ public final class CuttableStores {
   }
 
   public Coordinator connect(ClientConfig config) {
-    InMemoryLeaseStore way = new InMemoryLeaseStore(records, pushes);
-    Coordinator coordinator = coordinators.apply(way, config);
-    ways.put(coordinator, way);
+    InMemoryLeaseStore store = new InMemoryLeaseStore(records, pushes);
+    Coordinator coordinator = coordinators.apply(store, config);
+    ways.put(coordinator, store);
     return coordinator;
   }
 
   /** Cuts off the client, and returns the action that reconnects it. */
   public Step cut(Coordinator client) {
-    InMemoryLeaseStore way = Objects.requireNonNull(ways.get(client));
-    way.cut();
-    return way::mend;
+    InMemoryLeaseStore store = Objects.requireNonNull(ways.get(client));
+    store.cut();
+    return store::mend;
   }
 
   /** Makes the records unavailable until a client has noticed. No data is lost. */

@@ -141,7 +141,7 @@ final class KitContest implements AutoCloseable {
 
   /** New connections lead to where the server is now. */
   void followTheServer() {
-    wires().forEach(wire -> wire.leadTo(under.server().port()));
+    wires().forEach(proxy -> proxy.leadTo(under.server().port()));
   }
 
   void judge() {

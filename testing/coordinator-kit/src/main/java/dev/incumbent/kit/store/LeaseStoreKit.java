@@ -122,9 +122,9 @@ public abstract class LeaseStoreKit {
   /** Each client's next write depends on the other's last. */
   @Test
   public final void readsWhatOthersHaveWritten() throws Exception {
-    StoreUnderTest place = store();
-    try (StoreClient one = place.open();
-        StoreClient two = place.open()) {
+    StoreUnderTest store = store();
+    try (StoreClient one = store.open();
+        StoreClient two = store.open()) {
       for (long version = 0; version < 2 * WRITES; version += 2) {
         assertThat(one.set(ORDERS, version, record(version + 1, "one"))).isTrue();
         assertFresh(two, version + 1);
@@ -142,26 +142,26 @@ public abstract class LeaseStoreKit {
 
   @Test
   public final void losesNoWriteOfSeveralClientsAtOnce() throws Exception {
-    StoreUnderTest place = store();
+    StoreUnderTest underTest = store();
     List<CompletableFuture<String>> counting = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      counting.add(Patience.begin(() -> count(place)));
+      counting.add(Patience.begin(() -> count(underTest)));
     }
     List<String> ids = new ArrayList<>();
     for (CompletableFuture<String> one : counting) {
-      ids.add(new Patience(place.patience()).answer("the writes of one client", one));
+      ids.add(new Patience(underTest.patience()).answer("the writes of one client", one));
     }
     assertThat(ids.stream().distinct())
         .as("the id that all clients created concurrently")
         .hasSize(1);
-    try (StoreClient store = place.open()) {
+    try (StoreClient store = underTest.open()) {
       assertThat(store.version(ORDERS)).isEqualTo(CLIENTS * WRITES);
     }
   }
 
   /** Raises the version so many times; returns the store's id. */
-  private static String count(StoreUnderTest place) throws Exception {
-    try (StoreClient store = place.open()) {
+  private static String count(StoreUnderTest underTest) throws Exception {
+    try (StoreClient store = underTest.open()) {
       int written = 0;
       while (written < WRITES) {
         try {
@@ -229,9 +229,9 @@ public abstract class LeaseStoreKit {
 
   @Test
   public final void hasOneIdForAllItsClients() throws Exception {
-    StoreUnderTest place = store();
-    try (StoreClient one = place.open();
-        StoreClient two = place.open();
+    StoreUnderTest store = store();
+    try (StoreClient one = store.open();
+        StoreClient two = store.open();
         StoreClient elsewhere = store().open()) {
       assertThat(one.id()).isNotEmpty().isEqualTo(two.id()).isEqualTo(one.id());
       assertThat(elsewhere.id()).isNotEqualTo(one.id());
@@ -256,10 +256,10 @@ public abstract class LeaseStoreKit {
   /** The storage's own revisions may begin anew with the record, or repeat. */
   @Test
   public final void takesNoRecordMadeAnewForTheOldOne() throws Exception {
-    StoreUnderTest place = store();
-    StoreUnderFaults.Deletion deletion = place.deletion();
-    try (StoreClient one = place.open();
-        StoreClient two = place.open()) {
+    StoreUnderTest store = store();
+    StoreUnderFaults.Deletion deletion = store.deletion();
+    try (StoreClient one = store.open();
+        StoreClient two = store.open()) {
       assertThat(one.set(ORDERS, 0, record(1, "old"))).isTrue();
       assertThat(one.read(ORDERS)).isEqualTo(kept(1, "old"));
       deletion.delete(ORDERS);
@@ -276,10 +276,10 @@ public abstract class LeaseStoreKit {
   /** Once it is told anything it is told of each change, also of one that comes right after. */
   @Test
   public final void tellsWhatOthersChanged() throws Exception {
-    StoreUnderTest place = store();
+    StoreUnderTest store = store();
     ElectionName election = new ElectionName("a/b %2F é");
-    try (StoreClient one = place.open();
-        StoreClient two = place.open()) {
+    try (StoreClient one = store.open();
+        StoreClient two = store.open()) {
       if (!one.store().capabilities().pushes()) {
         throw new TestAbortedException("skipped for a store that is polled");
       }
@@ -311,10 +311,10 @@ public abstract class LeaseStoreKit {
    */
   @Test
   public final void doesNotKnowAWriteWhoseReplyWasLost() throws Exception {
-    StoreUnderTest place = store();
-    try (TcpProxy wire = place.wire();
-        StoreClient direct = place.open();
-        StoreClient store = place.open(wire, SHORT_CALL)) {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.wire();
+        StoreClient direct = underTest.open();
+        StoreClient store = underTest.open(proxy, SHORT_CALL)) {
       // The first write also connects and prepares the place: too much for a short call.
       assertThat(direct.set(ORDERS, 0, record(1, "first"))).isTrue();
       long version = 1;
@@ -322,12 +322,12 @@ public abstract class LeaseStoreKit {
       int heard = 0;
       for (int i = 0; !isUnheard && i < MOST_REPLIES; i++) {
         store.until("a read succeeds", () -> store.version(ORDERS) == direct.version(ORDERS));
-        wire.swallowRepliesAfter(heard);
+        proxy.swallowRepliesAfter(heard);
         boolean told = isToldOf(store, direct, version);
         isUnheard = !told && direct.version(ORDERS) > version;
         version = direct.version(ORDERS);
         heard = told ? 0 : heard + 1;
-        wire.mend();
+        proxy.mend();
       }
       assertThat(isUnheard).as("a write took effect whose reply was lost").isTrue();
       long last = version;
@@ -359,17 +359,17 @@ public abstract class LeaseStoreKit {
 
   @Test
   public final void failsInTimeWhileTheWireIsSilent() throws Exception {
-    StoreUnderTest place = store();
-    try (TcpProxy wire = place.wire();
-        StoreClient store = place.open(wire, SHORT_CALL)) {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.wire();
+        StoreClient store = underTest.open(proxy, SHORT_CALL)) {
       store.until("a read succeeds", () -> store.read(ORDERS).isEmpty());
-      wire.fallSilent();
+      proxy.fallSilent();
       long begunNanos = System.nanoTime();
       assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
       assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
           .as("the duration of a call that gets no response")
           .isLessThan(SHORT_CALL.multipliedBy(5));
-      wire.mend();
+      proxy.mend();
       store.until("a read succeeds again", () -> store.read(ORDERS).isEmpty());
     }
   }
@@ -377,12 +377,12 @@ public abstract class LeaseStoreKit {
   /** An application starts before its database does. */
   @Test
   public final void opensWhileNobodyAnswers() throws Exception {
-    StoreUnderTest place = store();
-    try (TcpProxy wire = place.wire()) {
-      wire.cut();
-      try (StoreClient store = place.open(wire, SHORT_CALL)) {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.wire()) {
+      proxy.cut();
+      try (StoreClient store = underTest.open(proxy, SHORT_CALL)) {
         assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
-        wire.mend();
+        proxy.mend();
         store.until("a read succeeds", () -> store.read(ORDERS).isEmpty());
         store.until("the store has an id", () -> !store.id().isEmpty());
       }
@@ -391,11 +391,11 @@ public abstract class LeaseStoreKit {
 
   @Test
   public final void goesOnAfterItsConnectionsWereReset() throws Exception {
-    StoreUnderTest place = store();
-    try (TcpProxy wire = place.wire();
-        StoreClient store = place.open(wire, StoreUnderTest.LONG_CALL)) {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.wire();
+        StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
       assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
-      wire.reset();
+      proxy.reset();
       store.until("a read succeeds again", () -> store.read(ORDERS).isPresent());
       store.until(
           "a write succeeds again",
@@ -408,16 +408,16 @@ public abstract class LeaseStoreKit {
 
   @Test
   public final void leavesNoConnectionOpen() throws Exception {
-    StoreUnderTest place = store();
-    place.requireClosing();
-    try (TcpProxy wire = place.wire()) {
-      try (StoreClient store = place.open(wire, StoreUnderTest.LONG_CALL)) {
+    StoreUnderTest underTest = store();
+    underTest.requireClosing();
+    try (TcpProxy proxy = underTest.wire()) {
+      try (StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
         store.store().onChange(election -> {});
         assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
         assertThat(store.read(ORDERS)).isPresent();
       }
-      assertThat(new Patience(place.patience()).sees(() -> wire.connections() == 0))
-          .as("all connections are closed (" + wire.connections() + " still open)")
+      assertThat(new Patience(underTest.patience()).sees(() -> proxy.connections() == 0))
+          .as("all connections are closed (" + proxy.connections() + " still open)")
           .isTrue();
     }
   }

@@ -80,7 +80,7 @@ public abstract class StoreFaultsKit {
     KitContest held = contest.orElseThrow();
     held.awaitLeader();
     Duration each = under().lease().dividedBy(40);
-    held.wires().forEach(wire -> wire.delayBy(each));
+    held.wires().forEach(proxy -> proxy.delayBy(each));
     held.changeLeader();
     held.changeLeader();
     held.wires().forEach(TcpProxy::mend);
@@ -92,7 +92,7 @@ public abstract class StoreFaultsKit {
   @Test
   public final void electsOneAtATimeThoughAnswersComeTooLate() {
     Duration each = under().lease().dividedBy(3);
-    disturb(wire -> wire.delayBy(each));
+    disturb(proxy -> proxy.delayBy(each));
   }
 
   @Test
@@ -167,11 +167,11 @@ public abstract class StoreFaultsKit {
   private void cutOff(Consumer<TcpProxy> fault) {
     KitContest held = contest.orElseThrow();
     WitnessedLeadership leader = held.awaitLeader();
-    TcpProxy wire = held.wireOf(leader);
-    fault.accept(wire);
+    TcpProxy proxy = held.wireOf(leader);
+    fault.accept(proxy);
     held.awaitSuccessor(leader);
     held.pass(0.2);
-    wire.mend();
+    proxy.mend();
     held.changeLeader();
     held.judge();
   }
@@ -179,10 +179,10 @@ public abstract class StoreFaultsKit {
   /** First the leader alone, which goes on; then everybody, and the leader gives up meanwhile. */
   private void disturb(Consumer<TcpProxy> fault) {
     KitContest held = contest.orElseThrow();
-    TcpProxy wire = held.wireOf(held.awaitLeader());
-    fault.accept(wire);
+    TcpProxy proxy = held.wireOf(held.awaitLeader());
+    fault.accept(proxy);
     held.pass(1.5);
-    wire.mend();
+    proxy.mend();
     held.changeLeader();
     held.wires().forEach(fault);
     held.pass(0.3);

@@ -96,8 +96,8 @@ public final class StoreUnderTest {
     return open(port.orElse(0), LONG_CALL);
   }
 
-  StoreClient open(TcpProxy wire, Duration callTimeout) throws Exception {
-    return open(wire.port(), callTimeout);
+  StoreClient open(TcpProxy proxy, Duration callTimeout) throws Exception {
+    return open(proxy.port(), callTimeout);
   }
 
   private StoreClient open(int at, Duration callTimeout) throws Exception {

@@ -39,13 +39,13 @@ public final class WiredClients {
   }
 
   Coordinator connect(ClientConfig config) throws IOException {
-    TcpProxy wire = new TcpProxy(server.port());
+    TcpProxy proxy = new TcpProxy(server.port());
     try {
-      Coordinator client = Coordinators.connect(server.url(wire.port()), config);
-      wires.put(client, wire);
+      Coordinator client = Coordinators.connect(server.url(proxy.port()), config);
+      wires.put(client, proxy);
       return client;
     } catch (RuntimeException e) {
-      wire.close();
+      proxy.close();
       throw e;
     }
   }
@@ -55,9 +55,9 @@ public final class WiredClients {
   }
 
   private Step cut(Coordinator client) {
-    TcpProxy wire = wireOf(client);
-    wire.fallSilent();
-    return wire::mend;
+    TcpProxy proxy = wireOf(client);
+    proxy.fallSilent();
+    return proxy::mend;
   }
 
   void close() {

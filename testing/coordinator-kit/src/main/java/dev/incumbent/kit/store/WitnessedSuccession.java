@@ -15,8 +15,8 @@ import java.util.concurrent.CopyOnWriteArrayList;
 final class WitnessedSuccession {
   private final List<WitnessedLeadership> reigns = new CopyOnWriteArrayList<>();
 
-  void add(WitnessedLeadership reign) {
-    reigns.add(reign);
+  void add(WitnessedLeadership leadership) {
+    reigns.add(leadership);
   }
 
   /** Asks every leadership whether it is valid: also those that ended, for they might come back. */

@@ -29,11 +29,11 @@ final class LateSuccessorTest {
     }
 
     private Coordinator connectTo(ClientConfig config) {
-      InMemoryLeaseStore way = new InMemoryLeaseStore(records, false);
+      InMemoryLeaseStore store = new InMemoryLeaseStore(records, false);
       if (config.label().equals("two")) {
-        way.slow(Duration.ofMillis(120));
+        store.slow(Duration.ofMillis(120));
       }
-      return StoreCoordinators.connect(way, config, "memory", false);
+      return StoreCoordinators.connect(store, config, "memory", false);
     }
   }
 

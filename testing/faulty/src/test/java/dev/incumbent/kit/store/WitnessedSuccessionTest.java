@@ -12,13 +12,13 @@ final class WitnessedSuccessionTest {
   /** A leadership that is valid until it is said not to be. */
   private final class Claimed {
     private boolean valid;
-    private final WitnessedLeadership reign;
+    private final WitnessedLeadership leadership;
 
     Claimed(long token, boolean valid) {
       this.valid = valid;
-      this.reign =
+      this.leadership =
           new WitnessedLeadership("candidate " + token, token, () -> now++, () -> this.valid);
-      succession.add(reign);
+      succession.add(leadership);
     }
   }
 
