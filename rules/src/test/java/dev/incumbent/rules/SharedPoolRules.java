@@ -28,6 +28,7 @@ final class SharedPoolRules {
           Module.MICROMETER,
           Module.SPRING,
           Module.FENCES,
+          Module.JOBS,
           Module.GAMEDAY,
           Module.CLI);
 
