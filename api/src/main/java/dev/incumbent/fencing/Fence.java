@@ -37,4 +37,12 @@ public interface Fence {
    * @throws Exception whatever a claim would meet now, too; it is logged, and the candidate stands
    */
   default void rehearse() throws Exception {}
+
+  /**
+   * Whether the calling thread has an open transaction in this fence's storage. Never waits for the
+   * storage. False by default, for a fence that does not track transactions.
+   */
+  default boolean isInTransaction() {
+    return false;
+  }
 }

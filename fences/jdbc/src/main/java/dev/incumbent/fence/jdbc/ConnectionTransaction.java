@@ -55,6 +55,8 @@ final class ConnectionTransaction {
   /** The session has ended, and the connection was closed. */
   private boolean gone;
 
+  private volatile boolean closed;
+
   ConnectionTransaction(Connection target, ElectionRows rows) {
     this.target = target;
     this.rows = rows;
@@ -259,8 +261,23 @@ final class ConnectionTransaction {
 
   /** Returns whether the driver's connection still has to be closed. */
   boolean close() {
+    closed = true;
     release();
     return !gone;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Outside autocommit mode it is open before its first statement, as for a framework. */
+  boolean isOpen() {
+    try {
+      return !closed && (begunByCommand || !target.getAutoCommit());
+    } catch (SQLException e) {
+      // The connection is lost, and so is its transaction.
+      return false;
+    }
   }
 
   /** Repeats the refusal of a transaction that the caller has not rolled back yet. */

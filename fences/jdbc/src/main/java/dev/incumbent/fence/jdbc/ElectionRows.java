@@ -24,9 +24,14 @@ final class ElectionRows {
 
   private final JdbcFence table;
   private final Set<String> locked = ConcurrentHashMap.newKeySet();
+  private final ThreadTransactions transactions = new ThreadTransactions();
 
   ElectionRows(JdbcFence table) {
     this.table = table;
+  }
+
+  ThreadTransactions transactions() {
+    return transactions;
   }
 
   /** Claims the first row first: who else claims meets this one there. */

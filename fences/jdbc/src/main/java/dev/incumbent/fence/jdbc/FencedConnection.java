@@ -38,6 +38,7 @@ final class FencedConnection {
     this.target = target;
     this.rows = rows;
     this.transaction = new ConnectionTransaction(target, rows);
+    rows.transactions().add(transaction);
     this.owner = threadsWriter(null);
     InvocationHandler calls = (proxy, method, args) -> callConnection(method, args);
     // Code that runs outside a leadership may cast a connection to an interface of its driver.

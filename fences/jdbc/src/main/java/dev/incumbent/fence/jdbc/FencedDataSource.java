@@ -210,6 +210,11 @@ public final class FencedDataSource implements DataSource {
     public void rehearse() throws Exception {
       table.rehearse();
     }
+
+    @Override
+    public boolean isInTransaction() {
+      return rows.transactions().anyOpen();
+    }
   }
 
   /** Builds a {@link FencedDataSource}. Not for use by several threads. */

@@ -1,0 +1,37 @@
+package dev.incumbent.fence.jdbc;
+
+import java.lang.ref.WeakReference;
+import java.util.ArrayList;
+import java.util.List;
+
+/**
+ * The transactions of the connections that each thread has taken from one data source and not
+ * closed. They are referenced weakly, so a connection that is never closed is not retained.
+ *
+ * <p>Threads: safe for use by any thread; each sees only its own.
+ */
+final class ThreadTransactions {
+  /** Beyond this a thread is filling a pool for others, and the oldest is forgotten. */
+  private static final int MAX_TRACKED = 64;
+
+  @SuppressWarnings("ThreadLocalUsage") // One for each data source, which lives long.
+  private final ThreadLocal<List<WeakReference<ConnectionTransaction>>> taken =
+      ThreadLocal.withInitial(ArrayList::new);
+
+  void add(ConnectionTransaction transaction) {
+    List<WeakReference<ConnectionTransaction>> own = taken.get();
+    own.removeIf(
+        reference -> {
+          ConnectionTransaction earlier = reference.get();
+          return earlier == null || earlier.isClosed();
+        });
+    if (own.size() == MAX_TRACKED) {
+      own.remove(0);
+    }
+    own.add(new WeakReference<>(transaction));
+  }
+
+  boolean anyOpen() {
+    return taken.get().stream().map(WeakReference::get).anyMatch(it -> it != null && it.isOpen());
+  }
+}
