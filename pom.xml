@@ -36,6 +36,7 @@
     <module>fences/actions</module>
     <module>recipes/incumbent</module>
     <module>recipes/test</module>
+    <module>recipes/shards</module>
     <module>recipes/micrometer</module>
     <module>spring/common</module>
     <module>spring/boot3</module>
@@ -282,6 +283,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-examples</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-shards</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

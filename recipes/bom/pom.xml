@@ -53,6 +53,11 @@
       </dependency>
       <dependency>
         <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-shards</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-micrometer</artifactId>
         <version>${project.version}</version>
       </dependency>

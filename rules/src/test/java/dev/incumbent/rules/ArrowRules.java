@@ -44,7 +44,9 @@ final class ArrowRules {
         Module.RECIPES, EnumSet.of(Module.API, Module.CORE, Module.CLIENT, Module.COORDINATORS));
     arrows.put(Module.MICROMETER, EnumSet.of(Module.API, Module.RECIPES));
     arrows.put(
-        Module.SPRING, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER));
+        Module.SPRING,
+        EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER, Module.SHARDS));
+    arrows.put(Module.SHARDS, EnumSet.of(Module.API, Module.CLIENT, Module.RECIPES));
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API));
     arrows.put(Module.HISTORY, EnumSet.noneOf(Module.class));
@@ -70,6 +72,7 @@ final class ArrowRules {
             Module.CLIENT,
             Module.CLUSTER,
             Module.FENCES,
+            Module.SHARDS,
             Module.RECIPES,
             Module.SPRING));
     return arrows;

@@ -28,6 +28,7 @@ record Layout(String base) {
     RECIPES(""),
     /** What applications test themselves with. */
     TEST("test"),
+    SHARDS("shards"),
     MICROMETER("micrometer"),
     SPRING("spring"),
     FENCES("fence"),

@@ -22,6 +22,7 @@ final class SharedPoolRules {
           Module.API,
           Module.CORE,
           Module.CLIENT,
+          Module.SHARDS,
           Module.CLUSTER,
           Module.COORDINATORS,
           Module.RECIPES,

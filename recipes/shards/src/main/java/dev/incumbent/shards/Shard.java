@@ -1,0 +1,43 @@
+package dev.incumbent.shards;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * One shard, for as long as this member owns it.
+ *
+ * @param number 0 to the shard count minus 1
+ * @param leadership of the shard's election, with its fencing token
+ */
+public record Shard(int number, Leadership leadership) {
+  private static final Pattern ELECTION = Pattern.compile(".+/shard/([0-9]{1,5})");
+
+  /**
+   * The shard under which the calling thread works: in a shard's work, in {@link Shards#call}, or
+   * in a {@code @PerShard} method.
+   *
+   * @throws IllegalStateException if there is none
+   */
+  public static Shard current() {
+    Leadership leadership = CurrentLeadership.find().orElse(null);
+    Matcher name = ELECTION.matcher(leadership == null ? "" : leadership.election().value());
+    if (leadership == null || !name.matches()) {
+      throw new IllegalStateException(
+          "This thread does not work for a shard. Use Shard.current() in Shards.call(), or in a"
+              + " @PerShard method that is called from outside its own bean.");
+    }
+    return new Shard(Integer.parseInt(name.group(1)), leadership);
+  }
+
+  /** Set when the shard is being handed over or was lost. The work must then return. */
+  public StopSignal stopSignal() {
+    return leadership.stopSignal();
+  }
+
+  boolean isServing() {
+    return stopSignal().cause().isEmpty();
+  }
+}

@@ -1,0 +1,101 @@
+package dev.incumbent.shards;
+
+import dev.incumbent.client.Daemon;
+import dev.incumbent.election.Candidacy;
+import java.lang.System.Logger;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * The one thread on which a member decides. Each task is followed by a step; tasks that are due
+ * together share one. No user code runs on it, and it waits for nothing.
+ *
+ * <p>Threads: safe for use by any thread.
+ */
+final class ShardLoop {
+  static final Logger LOG = System.getLogger(Shards.class.getName());
+
+  /** The least time between two reads of the slots, and between two reports. */
+  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
+
+  /** The longest time between two reads of the slots. */
+  static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  /** Closing a candidacy blocks until its work has returned. */
+  private static final int MAX_CLOSING = 128;
+
+  private final ScheduledExecutorService timer;
+  private final ThreadPoolExecutor closers;
+  private final AtomicBoolean stepIsDue = new AtomicBoolean();
+  private final Runnable step;
+
+  /** The fault that was logged last, which every step would meet again. */
+  private String lastFault = "";
+
+  ShardLoop(String group, Runnable step) {
+    this.step = step;
+    timer = Daemon.readyTimer(work -> Daemon.thread("incumbent-shards-" + group, work));
+    closers =
+        new ThreadPoolExecutor(
+            MAX_CLOSING,
+            MAX_CLOSING,
+            1,
+            TimeUnit.SECONDS,
+            new LinkedBlockingQueue<>(),
+            work -> Daemon.thread("incumbent-shards-close", work));
+    closers.allowCoreThreadTimeOut(true);
+  }
+
+  void wake() {
+    if (stepIsDue.compareAndSet(false, true)) {
+      timer.execute(
+          () -> {
+            stepIsDue.set(false);
+            runLogged(step);
+          });
+    }
+  }
+
+  void run(Runnable task) {
+    later(0, task);
+  }
+
+  void later(long nanos, Runnable task) {
+    Runnable thenStep =
+        () -> {
+          runLogged(task);
+          wake();
+        };
+    var unused = timer.schedule(thenStep, nanos, TimeUnit.NANOSECONDS);
+  }
+
+  /** Runs the task when the stage has completed, normally or not. */
+  void after(CompletionStage<?> stage, Runnable task) {
+    var unused = stage.whenComplete((result, failure) -> run(task));
+  }
+
+  CompletionStage<Void> close(Candidacy candidacy) {
+    return CompletableFuture.runAsync(candidacy::close, closers);
+  }
+
+  /** Later tasks are dropped. Candidacies that are closing still do. */
+  void stop() {
+    timer.shutdownNow();
+  }
+
+  private void runLogged(Runnable task) {
+    try {
+      task.run();
+    } catch (RuntimeException | Error e) {
+      if (!e.toString().equals(lastFault)) {
+        lastFault = e.toString();
+        Daemon.report(LOG, "Shards could not be assigned. This member keeps trying.", e);
+      }
+    }
+  }
+}

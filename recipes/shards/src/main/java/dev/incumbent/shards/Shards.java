@@ -1,0 +1,428 @@
+package dev.incumbent.shards;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Names;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.error.RejectedException;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.spi.ThisHost;
+import java.lang.System.Logger.Level;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.UUID;
+import java.util.concurrent.Callable;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
+import java.util.zip.CRC32;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Divides work into numbered shards, and gives each to one of the live members.
+ *
+ * <pre>{@code
+ * Shards tenants = Shards.of(incumbent, "tenants").count(64).fencedBy(database.fence())
+ *     .start(shard -> { while (!shard.stopSignal().await(SECOND)) relay(shard.number()); });
+ * tenants.call(tenants.shardOf(tenantId), () -> book(order));
+ * }</pre>
+ *
+ * <p>Guarantees: H-1 (each shard is an election with its own token), H-2 (balanced, with the fewest
+ * moves), H-3 (one shard count at a time), H-4 (an unowned shard is reported and reassigned), H-5
+ * (a transaction belongs to one shard). NOT guaranteed: anything about writes that bypass the
+ * fence, or that a shard has an owner at every moment.
+ *
+ * <p>Threads: safe for use by any thread. Close it before its {@link Incumbent}.
+ */
+public final class Shards implements AutoCloseable {
+  /** The largest shard count. */
+  public static final int MAX_COUNT = 16_384;
+
+  private static final long COUNT_CHECK_SECONDS = 5;
+
+  private final ShardConfig config;
+  private final ShardMember member;
+
+  private Shards(ShardConfig config, AsyncShardWork work) {
+    this.config = config;
+    this.member = new ShardMember(config, work);
+  }
+
+  /**
+   * Starts configuring this process's member of a group. The group's elections are named {@code
+   * NAME/shard/N} and {@code NAME/member/N}.
+   *
+   * @param name 1 to 200 bytes, the same on all members
+   */
+  public static Builder of(Incumbent incumbent, String name) {
+    return new Builder(incumbent, name);
+  }
+
+  /** The name of the group. */
+  public String name() {
+    return config.group();
+  }
+
+  /** The number of shards. */
+  public int count() {
+    return config.count();
+  }
+
+  /** The shard of a numeric key: the key modulo the count, never negative. It will not change. */
+  public int shardOf(long key) {
+    return Math.floorMod(key, config.count());
+  }
+
+  /** The shard of a key: the CRC-32 of its UTF-8 bytes modulo the count. It will not change. */
+  public int shardOf(String key) {
+    CRC32 hash = new CRC32();
+    hash.update(Objects.requireNonNull(key, "key").getBytes(StandardCharsets.UTF_8));
+    return shardOf(hash.getValue());
+  }
+
+  /** The shard of the key's text. */
+  public int shardOf(UUID key) {
+    return shardOf(Objects.requireNonNull(key, "key").toString());
+  }
+
+  /**
+   * Runs {@code work} on the calling thread under the shard's leadership, so that its writes are
+   * fenced. A hand-over waits until it has returned. Begin and commit transactions inside it.
+   *
+   * @throws NotOwnerException if this member does not own the shard; the work did not start
+   * @throws RejectedException if the thread is in a transaction that was opened outside this
+   *     shard's leadership; the work did not start
+   * @throws IllegalArgumentException if there is no such shard
+   * @throws Exception whatever the work throws
+   */
+  public <T extends @Nullable Object> T call(int shard, Callable<T> work) throws Exception {
+    requireShard(shard);
+    Objects.requireNonNull(work, "work");
+    String election = config.shardElection(shard);
+    Optional<Leadership> current =
+        CurrentLeadership.find().filter(it -> it.election().value().equals(election));
+    if (current.isEmpty()) {
+      requireNoTransaction(shard);
+    }
+    Leadership leadership =
+        current
+            .or(() -> member.candidacies().find(shard).map(Shard::leadership))
+            .orElseThrow(() -> notOwner(shard));
+    AtomicBoolean begun = new AtomicBoolean();
+    try {
+      return leadership.call(
+          () -> {
+            begun.set(true);
+            return work.call();
+          });
+    } catch (LeadershipLostException e) {
+      if (begun.get()) {
+        throw e;
+      }
+    }
+    // Work that has begun for this shard may finish while a hand-over waits for it.
+    if (current.isEmpty() || leadership.remaining().isZero()) {
+      throw notOwner(shard);
+    }
+    return work.call();
+  }
+
+  private void requireNoTransaction(int shard) {
+    if (config.inTransaction().getAsBoolean() || member.candidacies().isInTransaction()) {
+      throw new RejectedException(
+          Failure.of(
+              FailureCode.REJECTED,
+              ("Shard %d of '%s' was called inside a transaction that was opened outside its"
+                      + " leadership. Begin and commit the transaction inside call().")
+                  .formatted(shard, name())));
+    }
+  }
+
+  private NotOwnerException notOwner(int shard) {
+    return new NotOwnerException(name(), shard, member.findOtherOwner(shard));
+  }
+
+  /**
+   * The shard's owner, for routing; empty while it has none. Never blocks. The answer can be out of
+   * date, in which case that member's {@link #call} throws {@link NotOwnerException}.
+   *
+   * @throws IllegalArgumentException if there is no such shard
+   */
+  public Optional<ShardOwner> ownerOf(int shard) {
+    requireShard(shard);
+    return member.candidacies().find(shard).isPresent()
+        ? Optional.of(new ShardOwner(config.member(), config.address()))
+        : member.findOtherOwner(shard);
+  }
+
+  /** The shards that this member serves at present, in order. Act on them through {@link #call}. */
+  public List<Integer> owned() {
+    return member.candidacies().serving().stream().boxed().toList();
+  }
+
+  /** What this member knows of the group, at most about a second old. Never blocks. */
+  public ShardStatus status() {
+    return member.status();
+  }
+
+  /**
+   * Becomes a member after {@link Builder#build} or {@link #drain}. Shards arrive in the
+   * background. It first compares the shard count with the live members', for at most 5 s. If the
+   * coordinator does not answer, that check is made later and a conflict is logged.
+   *
+   * @throws RejectedException if a live member has another count than this one or {@link
+   *     Builder#previousCount}
+   * @throws IllegalStateException if this is closed
+   */
+  public void join() {
+    if (member.isStopped()) {
+      throw new IllegalStateException("Shards '" + name() + "' are closed. Create new ones.");
+    }
+    try {
+      requireSameCount(ShardRoster.read(config).get(COUNT_CHECK_SECONDS, TimeUnit.SECONDS));
+    } catch (ExecutionException | TimeoutException e) {
+      ShardLoop.LOG.log(Level.DEBUG, "The shard count is checked when the coordinator answers", e);
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+    }
+    member.join();
+  }
+
+  private void requireSameCount(ShardRoster roster) {
+    for (ShardRoster.Slot slot : roster.conflicts(config)) {
+      MemberReport other = slot.report().orElseThrow();
+      if (!slot.isSuspect() && !config.expects(other)) {
+        throw new RejectedException(
+            Failure.of(
+                FailureCode.REJECTED,
+                config.countConflict(other)
+                    + " Use the same count. To change it, stop all members first, or set the"
+                    + " previous count to "
+                    + other.count()
+                    + "."));
+      }
+    }
+  }
+
+  /**
+   * Hands all shards over to the other members and leaves the group. {@link #ownerOf} keeps
+   * working. Shards that remain after the drain timeout, or without another member, are released.
+   *
+   * @return completes when this member has left, on a thread that must not be blocked
+   */
+  public CompletionStage<Void> drain() {
+    return member.drain().minimalCompletionStage();
+  }
+
+  /**
+   * Drains and stops. Waits for about twice the drain timeout at most, and not at all if it is
+   * called under one of the shards. Idempotent.
+   */
+  @Override
+  public void close() {
+    CompletableFuture<Void> closed = member.close();
+    String prefix = name() + "/shard/";
+    if (CurrentLeadership.find().filter(it -> it.election().value().startsWith(prefix)).isEmpty()) {
+      closed.join();
+    }
+  }
+
+  private void requireShard(int shard) {
+    requireRange("Shard", shard, 0, config.count() - 1);
+  }
+
+  private static int requireRange(String what, long value, long min, long max) {
+    if (value < min || value > max) {
+      throw new IllegalArgumentException(
+          "%s %d is out of range. Use %d to %d.".formatted(what, value, min, max));
+    }
+    return (int) value;
+  }
+
+  /** Configures a member. Not for use by several threads. */
+  public static final class Builder {
+    private static final int MAX_NAME_BYTES = 200;
+
+    private final Incumbent incumbent;
+    private final String name;
+    private int count;
+    private OptionalInt previousCount = OptionalInt.empty();
+    private String member = ThisHost.process();
+    private String address = "";
+    private LeadOptions options = LeadOptions.defaults();
+    private List<Fence> fences = List.of();
+    private int maxMoves = 4;
+    private Duration initialDelay = Duration.ofSeconds(1);
+    private Duration drainTimeout = Duration.ofSeconds(20);
+    private BooleanSupplier inTransaction = () -> false;
+
+    private Builder(Incumbent incumbent, String name) {
+      this.incumbent = Objects.requireNonNull(incumbent, "incumbent");
+      this.name = new ElectionName(requireName("shard group name", name)).composed().value();
+    }
+
+    private static String requireName(String what, String value) {
+      int bytes = Names.require(what, value).getBytes(StandardCharsets.UTF_8).length;
+      requireRange("The " + what + "'s length in bytes", bytes, 1, MAX_NAME_BYTES);
+      return value;
+    }
+
+    /** Sets the number of shards, 1 to {@value #MAX_COUNT}. Required, and the same everywhere. */
+    public Builder count(int value) {
+      count = requireRange("Shard count", value, 1, MAX_COUNT);
+      return this;
+    }
+
+    /**
+     * Allows a rolling change of the count. Instead of being rejected, this member waits, owning
+     * nothing, until all members with the previous count have left.
+     */
+    public Builder previousCount(int value) {
+      previousCount = OptionalInt.of(requireRange("Previous shard count", value, 1, MAX_COUNT));
+      return this;
+    }
+
+    /**
+     * Registers the fences through which every write of a shard goes. Each must keep a token per
+     * election, as {@code FencedDataSource.fence()} does.
+     */
+    public Builder fencedBy(Fence... value) {
+      fences = List.of(value);
+      return this;
+    }
+
+    /** Sets what other members' {@link #ownerOf} returns for routing, such as a base URL. */
+    public Builder address(String value) {
+      address = Names.require("address", value);
+      return this;
+    }
+
+    /** Names this member; {@code HOST/PROCESS} by default. A random suffix makes it unique. */
+    public Builder member(String value) {
+      member = requireName("member name", value);
+      return this;
+    }
+
+    /** Sets how many shards this member hands over at a time, 1 to 1,000. Default: 4. */
+    public Builder maxMoves(int value) {
+      maxMoves = requireRange("Maximum moves", value, 1, 1_000);
+      return this;
+    }
+
+    /**
+     * Sets how long the first members of a group wait for another to arrive before they divide the
+     * shards. A member that joins a running group does not wait. 0 to 1 min. Default: 1 s.
+     */
+    public Builder initialDelay(Duration value) {
+      requireRange("Initial delay in milliseconds", value.toMillis(), 0, 60_000);
+      initialDelay = value;
+      return this;
+    }
+
+    /**
+     * Sets how long a shard's work may take to return after its stop signal, and how long {@link
+     * #drain} hands over gradually. Work that takes longer is abandoned, and its shard moves when
+     * the lease has expired. 1 s to 1 day. Default: 20 s.
+     */
+    public Builder drainTimeout(Duration value) {
+      requireRange("Drain timeout in seconds", value.toSeconds(), 1, TimeUnit.DAYS.toSeconds(1));
+      drainTimeout = value;
+      return this;
+    }
+
+    /**
+     * Sets other options of the shards' campaigns, such as fencing actions or a health check. The
+     * candidate name and {@link CampaignConfig#drainBound} are replaced.
+     */
+    public Builder options(LeadOptions value) {
+      if (value.period().isPresent()) {
+        throw new IllegalArgumentException(
+            "Shards cannot use LeadOptions.every(). Start with LeadOptions.defaults().");
+      }
+      options = value;
+      return this;
+    }
+
+    /**
+     * Lets {@link #call} detect the transactions of a framework. Those on a connection of a {@code
+     * FencedDataSource} are detected without it.
+     *
+     * @param value whether the calling thread is in a transaction
+     */
+    public Builder transactionCheck(BooleanSupplier value) {
+      inTransaction = Objects.requireNonNull(value, "transaction check");
+      return this;
+    }
+
+    /**
+     * Joins the group, and runs {@code work} for each shard that this member gets.
+     *
+     * @throws RejectedException see {@link Shards#join}
+     */
+    public Shards start(ShardWork work) {
+      Objects.requireNonNull(work, "work");
+      return startAsync(
+          shard -> {
+            work.run(shard);
+            return CompletableFuture.completedStage(shard);
+          });
+    }
+
+    /** Like {@link #start(ShardWork)}, with no work of its own: for {@link Shards#call} only. */
+    public Shards start() {
+      return startAsync(CompletableFuture::completedStage);
+    }
+
+    /** Like {@link #start(ShardWork)}, without a thread per shard. */
+    public Shards startAsync(AsyncShardWork work) {
+      Shards shards = new Shards(config(), Objects.requireNonNull(work, "work"));
+      try {
+        shards.join();
+      } catch (RuntimeException e) {
+        shards.close();
+        throw e;
+      }
+      return shards;
+    }
+
+    /** Observes the group without owning shards until {@link Shards#join}: for a router. */
+    public Shards build() {
+      return new Shards(config(), CompletableFuture::completedStage);
+    }
+
+    private ShardConfig config() {
+      if (count == 0) {
+        throw new IllegalStateException("Shards '" + name + "' have no count. Call count().");
+      }
+      String unique = member + "#" + UUID.randomUUID().toString().substring(0, 8);
+      LeadOptions fenced =
+          fences.isEmpty() ? options : options.fencedBy(fences.toArray(Fence[]::new));
+      return new ShardConfig(
+          incumbent,
+          name,
+          count,
+          previousCount,
+          unique,
+          address,
+          fenced.candidate(unique),
+          maxMoves,
+          initialDelay,
+          drainTimeout,
+          inTransaction);
+    }
+  }
+}
