@@ -50,6 +50,10 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-micrometer</artifactId>
     </dependency>
     <!-- The application has Spring Boot, in its own version. -->

@@ -72,6 +72,10 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
     hasUnfenced = true;
   }
 
+  boolean hasUnfenced() {
+    return hasUnfenced;
+  }
+
   ElectionCandidate candidate(String election) {
     return candidates.computeIfAbsent(
         election,

@@ -1,0 +1,144 @@
+package dev.incumbent.spring;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.error.RejectedException;
+import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.shards.Shard;
+import dev.incumbent.shards.ShardOwner;
+import dev.incumbent.shards.Shards;
+import dev.incumbent.test.TestCoordinator;
+import dev.incumbent.testing.Await;
+import io.micrometer.core.instrument.MeterRegistry;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.springframework.jdbc.core.JdbcTemplate;
+import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.transaction.annotation.Transactional;
+import org.springframework.transaction.support.TransactionTemplate;
+
+@Tag("spring")
+class PerShardTest {
+  private static final String COUNT = "incumbent.shards.tenants.count=4";
+
+  private final TestCoordinator coordinator = TestCoordinator.start();
+  private final String url = Replica.memory("shards" + UUID.randomUUID());
+
+  @AfterEach
+  void closeCoordinator() {
+    coordinator.close();
+  }
+
+  @Test
+  void runsEachShardOnItsOwnerAndHandsOverAtShutdown() {
+    List<Class<?>> beans = List.of(Relay.class, Replica.Scheduling.class);
+    try (Replica a = start(beans, "a", COUNT);
+        Replica b = start(beans, "b", COUNT, "incumbent.shards.tenants.address=http://b")) {
+      Await.until(() -> shardsOf(a, "b").size() == 2 && a.bean(Shards.class).owned().size() == 2);
+      List<Integer> moved = b.bean("tenantsShards", Shards.class).owned();
+      assertThat(shardsOf(a, "b")).isEqualTo(moved);
+      Await.until(
+          () ->
+              a.bean(Shards.class)
+                  .ownerOf(moved.get(0))
+                  .map(ShardOwner::address)
+                  .equals(Optional.of("http://b")));
+
+      a.stop();
+
+      Await.until(() -> shardsOf(b, "b").size() == 4);
+      MeterRegistry meters = b.bean(MeterRegistry.class);
+      Await.until(() -> meters.get("incumbent.shards.owned").gauge().value() == 4);
+    }
+  }
+
+  @Test
+  void givesEachShardItsOwnFencedTransaction() {
+    try (Replica a = start(List.of(Relay.class), "a", COUNT)) {
+      Await.until(() -> a.bean(Shards.class).owned().size() == 4);
+      Relay relay = a.bean(Relay.class);
+
+      assertThatThrownBy(() -> relay.failFor(1)).hasMessage("shard 1");
+      assertThat(shardsOf(a, "a")).containsExactly(0, 2, 3);
+
+      assertThatThrownBy(() -> a.bean(TransactionTemplate.class).executeWithoutResult(it -> relay.run()))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("opened outside");
+
+      Runnable wake = coordinator.pause("tenants/shard/1");
+      assertThatThrownBy(relay::run).isInstanceOf(StaleTokenException.class);
+      wake.run();
+      assertThat(shardsOf(a, "a")).containsExactly(0, 2, 3);
+    }
+  }
+
+  @Test
+  void failsTheStartForBadSettings() {
+    List<Class<?>> beans = List.of(Relay.class);
+    assertThatThrownBy(() -> start(beans, "a", "incumbent.shards.tenant.count=4"))
+        .hasStackTraceContaining("Set incumbent.shards.tenants.count");
+    assertThatThrownBy(() -> start(beans, "a", "incumbent.shards.tenants.count=0"))
+        .hasStackTraceContaining("incumbent.shards.tenants: Shard count 0 is out of range");
+    assertThatThrownBy(() -> start(List.of(Returns.class), "a", COUNT))
+        .hasStackTraceContaining("Make it a void method");
+    try (Replica a = start(beans, "a", COUNT)) {
+      Await.until(() -> a.bean(Shards.class).owned().size() == 4);
+      assertThatThrownBy(() -> start(beans, "b", "incumbent.shards.tenants.count=8"))
+          .hasStackTraceContaining("into 4 shards, but this member into 8");
+    }
+  }
+
+  private Replica start(List<Class<?>> beans, String name, String... properties) {
+    List<String> all = new ArrayList<>(List.of(properties));
+    all.add("incumbent.coordinator=" + coordinator.uri());
+    all.add("incumbent.ttl=1m");
+    return Replica.start(beans, name, url, all.toArray(String[]::new));
+  }
+
+  private static List<Integer> shardsOf(Replica reader, String replica) {
+    return reader
+        .bean(JdbcTemplate.class)
+        .queryForList(
+            "SELECT DISTINCT shard FROM relayed WHERE replica = ? ORDER BY 1", Integer.class, replica);
+  }
+
+  static class Relay {
+    private final JdbcTemplate jdbc;
+    private final String replica;
+
+    Relay(JdbcTemplate jdbc, IncumbentProperties properties) {
+      this.jdbc = jdbc;
+      this.replica = String.valueOf(properties.candidate());
+      jdbc.execute("CREATE TABLE IF NOT EXISTS relayed (shard INT, replica VARCHAR(20))");
+    }
+
+    @Scheduled(fixedDelay = 100)
+    @PerShard("tenants")
+    @Transactional
+    public void run() {
+      jdbc.update("INSERT INTO relayed VALUES (?, ?)", Shard.current().number(), replica);
+    }
+
+    @PerShard("${group:tenants}")
+    @Transactional
+    public void failFor(int shard) {
+      run();
+      if (Shard.current().number() == shard) {
+        throw new IllegalStateException("shard " + shard);
+      }
+    }
+  }
+
+  static class Returns {
+    @PerShard("tenants")
+    public int run() {
+      return 1;
+    }
+  }
+}

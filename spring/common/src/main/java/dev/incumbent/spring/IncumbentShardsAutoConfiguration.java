@@ -1,0 +1,168 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.shards.ShardMetrics;
+import dev.incumbent.shards.Shards;
+import io.micrometer.core.instrument.binder.MeterBinder;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.springframework.beans.factory.BeanFactory;
+import org.springframework.beans.factory.ObjectProvider;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.beans.factory.support.BeanDefinitionRegistry;
+import org.springframework.beans.factory.support.RootBeanDefinition;
+import org.springframework.boot.autoconfigure.AutoConfiguration;
+import org.springframework.boot.autoconfigure.condition.ConditionalOnClass;
+import org.springframework.context.SmartLifecycle;
+import org.springframework.context.annotation.Bean;
+import org.springframework.context.annotation.Configuration;
+import org.springframework.context.annotation.Import;
+import org.springframework.context.annotation.ImportBeanDefinitionRegistrar;
+import org.springframework.core.env.Environment;
+import org.springframework.core.type.AnnotationMetadata;
+import org.springframework.transaction.support.TransactionSynchronizationManager;
+import org.springframework.util.ClassUtils;
+
+/**
+ * Creates a {@link Shards} bean named {@code NAMEShards} for each {@code incumbent.shards.NAME},
+ * and enables {@link PerShard}.
+ */
+@AutoConfiguration(after = IncumbentAutoConfiguration.class)
+@Import(IncumbentShardsAutoConfiguration.Groups.class)
+public class IncumbentShardsAutoConfiguration {
+  @Bean
+  static PerShardPostProcessor perShardPostProcessor(ConfigurableListableBeanFactory beans) {
+    return new PerShardPostProcessor(beans);
+  }
+
+  @Bean
+  GroupLifecycle incumbentShardsLifecycle(
+      BeanFactory beans,
+      Environment environment,
+      IncumbentProperties properties,
+      LeaderElections elections) {
+    List<Shards> groups =
+        ShardGroupProperties.bind(environment).keySet().stream()
+            .map(it -> beans.getBean(beanName(it), Shards.class))
+            .toList();
+    return new GroupLifecycle(properties.campaign() ? groups : List.of(), properties, elections);
+  }
+
+  private static String beanName(String group) {
+    return group + "Shards";
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(MeterBinder.class)
+  static class ShardMeters {
+    @Bean
+    MeterBinder incumbentShardMetrics(ObjectProvider<Shards> groups) {
+      return registry -> groups.forEach(it -> new ShardMetrics(it).bindTo(registry));
+    }
+  }
+
+  /** Defines the beans. They own nothing until the context starts. */
+  static final class Groups implements ImportBeanDefinitionRegistrar {
+    private static final boolean HAS_TRANSACTIONS =
+        ClassUtils.isPresent(
+            "org.springframework.transaction.support.TransactionSynchronizationManager",
+            Groups.class.getClassLoader());
+
+    private final Environment environment;
+    private final ConfigurableListableBeanFactory beans;
+
+    Groups(Environment environment, BeanFactory beans) {
+      this.environment = environment;
+      this.beans = (ConfigurableListableBeanFactory) beans;
+    }
+
+    @Override
+    public void registerBeanDefinitions(AnnotationMetadata from, BeanDefinitionRegistry registry) {
+      ShardGroupProperties.bind(environment)
+          .forEach(
+              (name, group) ->
+                  registry.registerBeanDefinition(
+                      beanName(name),
+                      new RootBeanDefinition(Shards.class, () -> create(name, group))));
+    }
+
+    private Shards create(String name, ShardGroupProperties group) {
+      String[] incumbents = beans.getBeanNamesForType(Incumbent.class);
+      if (incumbents.length == 0) {
+        throw new IllegalStateException(
+            "incumbent.shards."
+                + name
+                + " needs a coordinator. Set incumbent.coordinator to datasource or to a URI.");
+      }
+      // So that the shards are closed first.
+      List.of(incumbents).forEach(it -> beans.registerDependentBean(it, beanName(name)));
+      LeaderElections elections = beans.getBean(LeaderElections.class);
+      LeadOptions options =
+          beans
+              .getBean(LeadOptions.class)
+              .campaign(it -> elections.hasUnfenced() ? it.revocation(Revocation.AFTER_LEASE) : it);
+      try {
+        Shards.Builder builder = Shards.of(beans.getBean(Incumbent.class), name).options(options);
+        Optional.ofNullable(beans.getBean(IncumbentProperties.class).candidate())
+            .ifPresent(builder::member);
+        if (HAS_TRANSACTIONS) {
+          builder.transactionCheck(TransactionSynchronizationManager::isActualTransactionActive);
+        }
+        group.applyTo(builder);
+        return builder.build();
+      } catch (IllegalArgumentException e) {
+        // Without the cause: Spring Boot shows only the innermost message.
+        throw new IllegalArgumentException("incumbent.shards." + name + ": " + e.getMessage());
+      }
+    }
+  }
+
+  /** In the last phase: joins once the web server listens, and drains before it stops. */
+  static final class GroupLifecycle implements SmartLifecycle {
+    private final List<Shards> groups;
+    private final IncumbentProperties properties;
+    private final LeaderElections elections;
+    private volatile boolean running;
+
+    GroupLifecycle(List<Shards> groups, IncumbentProperties properties, LeaderElections elections) {
+      this.groups = groups;
+      this.properties = properties;
+      this.elections = elections;
+    }
+
+    @Override
+    public void start() {
+      if (!groups.isEmpty() && properties.fastFailover() && elections.hasUnfenced()) {
+        throw new IllegalStateException(
+            "incumbent.fast-failover could run an @Unfenced method for one shard on two replicas."
+                + " Remove the property or the annotation.");
+      }
+      groups.forEach(Shards::join);
+      running = true;
+    }
+
+    @Override
+    public void stop() {
+      stop(() -> {});
+    }
+
+    @Override
+    public void stop(Runnable callback) {
+      running = false;
+      var unused =
+          CompletableFuture.allOf(
+                  groups.stream()
+                      .map(it -> it.drain().toCompletableFuture())
+                      .toArray(CompletableFuture<?>[]::new))
+              .thenRun(callback);
+    }
+
+    @Override
+    public boolean isRunning() {
+      return running;
+    }
+  }
+}

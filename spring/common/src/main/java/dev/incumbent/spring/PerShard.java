@@ -1,0 +1,33 @@
+package dev.incumbent.spring;
+
+import java.lang.annotation.Documented;
+import java.lang.annotation.ElementType;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
+import java.lang.annotation.Target;
+
+/**
+ * Runs a bean's method once for each shard that this replica owns, one shard after another.
+ *
+ * <pre>{@code
+ * @Scheduled(fixedDelay = 1_000)
+ * @PerShard("tenants")     // incumbent.shards.tenants.count=64
+ * @Transactional           // one fenced transaction per shard
+ * void relay() { outbox.relay(Shard.current().number()); }
+ * }</pre>
+ *
+ * <p>If it throws for one shard, the others still run, and the first exception is thrown at the
+ * end. The shard stays with this replica. As with {@code @Transactional}, a call from within the
+ * same bean bypasses the annotation.
+ *
+ * <p>Guarantees: those of {@link dev.incumbent.shards.Shards#call}. NOT guaranteed: one run per
+ * shard and tick. A shard that is moving can miss a tick or get it twice, so process whatever is
+ * pending.
+ */
+@Documented
+@Target(ElementType.METHOD)
+@Retention(RetentionPolicy.RUNTIME)
+public @interface PerShard {
+  /** The name of the shard group, which may have placeholders. */
+  String value();
+}

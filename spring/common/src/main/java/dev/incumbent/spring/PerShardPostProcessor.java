@@ -1,0 +1,148 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.shards.NotOwnerException;
+import dev.incumbent.shards.Shards;
+import java.lang.reflect.Method;
+import java.util.Map;
+import java.util.Objects;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.aopalliance.intercept.MethodInterceptor;
+import org.aopalliance.intercept.MethodInvocation;
+import org.jspecify.annotations.Nullable;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvisingPostProcessor;
+import org.springframework.aop.support.AopUtils;
+import org.springframework.aop.support.DefaultPointcutAdvisor;
+import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.SmartInitializingSingleton;
+import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.core.MethodIntrospector;
+import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.scheduling.annotation.Async;
+import org.springframework.util.ReflectionUtils;
+
+/** Repeats each call of a {@link PerShard} method for the owned shards, outside all other advice. */
+final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
+    implements SmartInitializingSingleton {
+  private static final long serialVersionUID = 1L;
+
+  /** One outage fails thousands of shards in the same way. */
+  private static final int MAX_SUPPRESSED = 10;
+
+  private final transient ConfigurableListableBeanFactory beans;
+  private final transient Map<Method, String> names = new ConcurrentHashMap<>();
+  private final transient Map<String, Shards> groups = new ConcurrentHashMap<>();
+
+  PerShardPostProcessor(ConfigurableListableBeanFactory beans) {
+    this.beans = beans;
+    advisor =
+        new DefaultPointcutAdvisor(
+            new AnnotationMatchingPointcut(null, PerShard.class, true),
+            (MethodInterceptor) this::invoke);
+    setBeforeExistingAdvisors(true);
+    setOrder(LOWEST_PRECEDENCE - 1);
+    setProxyTargetClass(true);
+  }
+
+  @Override
+  public Object postProcessAfterInitialization(Object bean, String beanName) {
+    Class<?> type = AopUtils.getTargetClass(bean);
+    if (isEligible(type)) {
+      ReflectionUtils.MethodFilter annotated =
+          it -> AnnotatedElementUtils.hasAnnotation(it, PerShard.class);
+      MethodIntrospector.selectMethods(type, annotated).forEach(this::groupName);
+    }
+    return super.postProcessAfterInitialization(bean, beanName);
+  }
+
+  /** A misspelled group fails the start, instead of every run. */
+  @Override
+  public void afterSingletonsInstantiated() {
+    names.keySet().forEach(this::group);
+  }
+
+  private String groupName(Method method) {
+    return names.computeIfAbsent(method, this::validate);
+  }
+
+  private String validate(Method method) {
+    LeaderOnlyMethod.requireOverridable(method, "@PerShard");
+    if (method.getReturnType() != void.class
+        || AnnotatedElementUtils.hasAnnotation(method, LeaderOnly.class)
+        || AnnotatedElementUtils.hasAnnotation(method, Async.class)
+        || AnnotatedElementUtils.hasAnnotation(method.getDeclaringClass(), Async.class)) {
+      throw new IllegalStateException(
+          "@PerShard cannot repeat "
+              + LeaderOnlyMethod.name(method)
+              + " for each shard. Make it a void method without @Async and @LeaderOnly.");
+    }
+    String name =
+        Objects.requireNonNull(AnnotatedElementUtils.findMergedAnnotation(method, PerShard.class))
+            .value();
+    return Objects.requireNonNullElse(beans.resolveEmbeddedValue(name), name);
+  }
+
+  private Shards group(Method method) {
+    String name = groupName(method);
+    if (!groups.containsKey(name)) {
+      beans.getBeanProvider(Shards.class).forEach(it -> groups.put(it.name(), it));
+    }
+    Shards shards = groups.get(name);
+    if (shards == null) {
+      throw new IllegalStateException(
+          "@PerShard on %s names the unknown group '%s'. Set incumbent.shards.%s.count."
+              .formatted(LeaderOnlyMethod.name(method), name, name));
+    }
+    return shards;
+  }
+
+  private @Nullable Object invoke(MethodInvocation invocation) throws Exception {
+    Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
+    Shards shards = group(AopUtils.getMostSpecificMethod(invocation.getMethod(), type));
+    Exception first = null;
+    for (int shard : shards.owned()) {
+      try {
+        run(shards, shard, ((ProxyMethodInvocation) invocation).invocableClone());
+      } catch (InterruptedException e) {
+        throw e;
+      } catch (Exception e) {
+        if (first == null) {
+          first = e;
+        } else if (!first.equals(e) && first.getSuppressed().length < MAX_SUPPRESSED) {
+          first.addSuppressed(e);
+        }
+      }
+    }
+    if (first != null) {
+      throw first;
+    }
+    return null;
+  }
+
+  /** Skips a shard that has moved since the list was taken. */
+  private static void run(Shards shards, int shard, MethodInvocation rest) throws Exception {
+    AtomicBoolean begun = new AtomicBoolean();
+    try {
+      shards.call(
+          shard,
+          () -> {
+            begun.set(true);
+            proceed(rest);
+            return shard;
+          });
+    } catch (NotOwnerException e) {
+      if (begun.get()) {
+        throw e;
+      }
+    }
+  }
+
+  private static void proceed(MethodInvocation rest) throws Exception {
+    try {
+      Object unused = rest.proceed();
+    } catch (Throwable t) {
+      ReflectionUtils.rethrowException(t);
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.shards.Shards;
+import java.time.Duration;
+import java.util.Map;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import org.springframework.boot.context.properties.bind.Bindable;
+import org.springframework.boot.context.properties.bind.Binder;
+import org.springframework.core.env.Environment;
+
+/**
+ * What can be set under {@code incumbent.shards.NAME}: see the methods of {@link Shards.Builder}.
+ */
+public record ShardGroupProperties(
+    int count,
+    @Nullable Integer previousCount,
+    @Nullable String address,
+    @Nullable Integer maxMoves,
+    @Nullable Duration initialDelay,
+    @Nullable Duration drainTimeout) {
+
+  static Map<String, ShardGroupProperties> bind(Environment environment) {
+    return Binder.get(environment)
+        .bind("incumbent.shards", Bindable.mapOf(String.class, ShardGroupProperties.class))
+        .orElseGet(Map::of);
+  }
+
+  void applyTo(Shards.Builder builder) {
+    builder.count(count);
+    Optional.ofNullable(previousCount).ifPresent(builder::previousCount);
+    Optional.ofNullable(address).ifPresent(builder::address);
+    Optional.ofNullable(maxMoves).ifPresent(builder::maxMoves);
+    Optional.ofNullable(initialDelay).ifPresent(builder::initialDelay);
+    Optional.ofNullable(drainTimeout).ifPresent(builder::drainTimeout);
+  }
+}
