@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-core</artifactId>
     </dependency>
     <dependency>

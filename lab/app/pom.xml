@@ -30,6 +30,14 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-history</artifactId>
     </dependency>
     <dependency>
@@ -86,6 +94,8 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <includes>
+                  <include>dev.incumbent:incumbent</include>
+                  <include>dev.incumbent:incumbent-shards</include>
                   <include>dev.incumbent:incumbent-history</include>
                   <include>dev.incumbent:incumbent-simulation</include>
                   <include>dev.incumbent:incumbent-harness</include>

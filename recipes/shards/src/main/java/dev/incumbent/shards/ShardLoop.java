@@ -29,10 +29,13 @@ final class ShardLoop {
   /** Closing a candidacy blocks until its work has returned. */
   private static final int MAX_CLOSING = 128;
 
+  private static final int REST_FACTOR = 19;
+
   private final ScheduledExecutorService timer;
   private final ThreadPoolExecutor closers;
   private final AtomicBoolean stepIsDue = new AtomicBoolean();
   private final Runnable step;
+  private long nextStepNanos = System.nanoTime();
 
   /** The fault that was logged last, which every step would meet again. */
   private String lastFault = "";
@@ -53,12 +56,21 @@ final class ShardLoop {
 
   void wake() {
     if (stepIsDue.compareAndSet(false, true)) {
-      timer.execute(
-          () -> {
-            stepIsDue.set(false);
-            runLogged(step);
-          });
+      timer.execute(this::scheduleStep);
     }
+  }
+
+  private void scheduleStep() {
+    var unused = timer.schedule(this::step, nextStepNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+  }
+
+  /** A step visits every shard, and thousands of events arrive together: it rests in between. */
+  private void step() {
+    stepIsDue.set(false);
+    long startNanos = System.nanoTime();
+    runLogged(step);
+    long endNanos = System.nanoTime();
+    nextStepNanos = endNanos + Math.min(REST_FACTOR * (endNanos - startNanos), PAUSE_NANOS);
   }
 
   void run(Runnable task) {

@@ -265,7 +265,7 @@ public final class Shards implements AutoCloseable {
     private String address = "";
     private LeadOptions options = LeadOptions.defaults();
     private List<Fence> fences = List.of();
-    private int maxMoves = 4;
+    private OptionalInt maxMoves = OptionalInt.empty();
     private Duration initialDelay = Duration.ofSeconds(1);
     private Duration drainTimeout = Duration.ofSeconds(20);
     private BooleanSupplier inTransaction = () -> false;
@@ -317,9 +317,12 @@ public final class Shards implements AutoCloseable {
       return this;
     }
 
-    /** Sets how many shards this member hands over at a time, 1 to 1,000. Default: 4. */
+    /**
+     * Sets how many shards this member hands over at a time, 1 to 1,000. Default: 1 % of the
+     * count, and at least 4.
+     */
     public Builder maxMoves(int value) {
-      maxMoves = requireRange("Maximum moves", value, 1, 1_000);
+      maxMoves = OptionalInt.of(requireRange("Maximum moves", value, 1, 1_000));
       return this;
     }
 
@@ -419,7 +422,7 @@ public final class Shards implements AutoCloseable {
           unique,
           address,
           fenced.candidate(unique),
-          maxMoves,
+          maxMoves.orElse(Math.max(4, count / 100)),
           initialDelay,
           drainTimeout,
           inTransaction);

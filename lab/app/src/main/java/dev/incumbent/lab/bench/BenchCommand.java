@@ -58,6 +58,13 @@ public final class BenchCommand implements Callable<Integer> {
   /** Only the option selects a database: the environment may name one that is in production. */
   private Benchmark benchmark() {
     Benchmark named = Benchmark.of(name);
+    if (named.workload() instanceof ShardsBenchmark shards) {
+      return options
+          .givenCoordinatorUri()
+          .filter(uri -> !uri.startsWith("incumbent:"))
+          .map(uri -> shards.at(name, uri))
+          .orElse(named);
+    }
     return options
         .givenCoordinatorUri()
         .filter(uri -> named.equals(Benchmark.CRASH) && !uri.startsWith("incumbent:"))

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Collectors;
 
 /**
@@ -195,6 +196,9 @@ record Benchmark(
           STARTUP,
           RESTART,
           FENCE_COST,
+          ShardsBenchmark.of("shards", 64, Optional.empty()),
+          ShardsBenchmark.of("shards-512", 512, Optional.empty()),
+          ShardsBenchmark.of("shards-10000", 10_000, Optional.empty()),
           SOAK,
           RENEWALS,
           MASS_ACQUIRE,

@@ -78,7 +78,7 @@ public final class DatabaseCandidate {
         url, "", System.getenv().getOrDefault("INCUMBENT_JDBC_PASSWORD", ""));
   }
 
-  private static String inSchema(String url, String schema) {
+  static String inSchema(String url, String schema) {
     String without = url.replaceAll("(?i)(?<=[?&])incumbentSchema=[^&]*", "");
     return without + (without.contains("?") ? "&" : "?") + "incumbentSchema=" + schema;
   }

@@ -64,12 +64,12 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   @Override
   public List<String> take(BenchmarkRun turn) throws InterruptedException {
     String schema = "incumbent_bench_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
-    execute("CREATE SCHEMA " + schema);
+    execute(url, "CREATE SCHEMA " + schema);
     ChildProcesses children = new ChildProcesses(turn.folder());
     Runnable cleanUp =
         () -> {
           children.close();
-          execute("DROP SCHEMA IF EXISTS " + schema + " CASCADE");
+          execute(url, "DROP SCHEMA IF EXISTS " + schema + " CASCADE");
         };
     turn.opened().accept(cleanUp);
     try {
@@ -109,7 +109,7 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
     return candidate;
   }
 
-  private void execute(String sql) {
+  static void execute(String url, String sql) {
     try (Connection connection = DatabaseCandidate.database(url).getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute(sql);

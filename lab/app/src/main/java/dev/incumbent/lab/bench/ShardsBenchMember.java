@@ -1,0 +1,78 @@
+package dev.incumbent.lab.bench;
+
+import dev.incumbent.Incumbent;
+import dev.incumbent.client.Daemon;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.shards.ShardStatus;
+import dev.incumbent.shards.Shards;
+import java.io.BufferedReader;
+import java.io.InputStreamReader;
+import java.lang.management.ManagementFactory;
+import java.nio.charset.StandardCharsets;
+import java.sql.SQLException;
+import java.util.Objects;
+import java.util.concurrent.locks.LockSupport;
+import org.h2.jdbcx.JdbcConnectionPool;
+import org.postgresql.ds.PGConnectionPoolDataSource;
+
+/**
+ * A member process of {@link ShardsBenchmark}. Takes the shard count and, for PostgreSQL, a schema.
+ * Reads the coordinator's URI and then commands from stdin, and exits when that closes.
+ */
+public final class ShardsBenchMember {
+  static final int FENCE_POOL = 4;
+
+  private ShardsBenchMember() {}
+
+  public static void main(String[] args) throws Exception {
+    BufferedReader input =
+        new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
+    String uri = Objects.requireNonNull(input.readLine(), "URI");
+    Incumbent incumbent =
+        Incumbent.connect(args.length > 1 ? DatabaseCandidate.inSchema(uri, args[1]) : uri);
+    Shards.Builder builder = Shards.of(incumbent, "bench").count(Integer.parseInt(args[0]));
+    if (args.length > 1) {
+      builder.fencedBy(fenced(uri, args[1]).fence());
+    }
+    Shards shards = builder.build();
+    Daemon.thread("status", () -> printStatus(shards)).start();
+    for (String command = input.readLine(); command != null; command = input.readLine()) {
+      switch (command) {
+        case "join" -> shards.join();
+        case "drain" -> shards.drain().toCompletableFuture().join();
+        default -> printCost();
+      }
+    }
+  }
+
+  private static FencedDataSource fenced(String url, String schema) throws SQLException {
+    PGConnectionPoolDataSource source = new PGConnectionPoolDataSource();
+    source.setPassword(System.getenv("INCUMBENT_JDBC_PASSWORD"));
+    source.setURL(url);
+    JdbcConnectionPool pool = JdbcConnectionPool.create(source);
+    pool.setMaxConnections(FENCE_POOL);
+    FencedDataSource fenced = FencedDataSource.builder(pool).schema(schema).build();
+    fenced.create();
+    return fenced;
+  }
+
+  private static void printStatus(Shards shards) {
+    String printed = "";
+    while (true) {
+      ShardStatus status = shards.status();
+      String line = "status " + status.members() + " " + status.owned() + " " + status.unowned();
+      if (!line.equals(printed)) {
+        System.out.println(line);
+        printed = line;
+      }
+      LockSupport.parkNanos(20_000_000);
+    }
+  }
+
+  private static void printCost() {
+    ManagementFactory.getMemoryMXBean().gc();
+    long heapBytes = ManagementFactory.getMemoryMXBean().getHeapMemoryUsage().getUsed();
+    System.out.println(
+        "cost " + ManagementFactory.getThreadMXBean().getThreadCount() + " " + heapBytes);
+  }
+}
