@@ -13,7 +13,7 @@
   <artifactId>incumbent-rules</artifactId>
 
   <name>Incumbent rules</name>
-  <description>Architecture, style and the gates themselves, as tests</description>
+  <description>Tests that enforce the architecture, the code style and the build gates</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
@@ -157,6 +157,25 @@
       <artifactId>spring-boot</artifactId>
       <version>${spring-boot-3.version}</version>
       <scope>test</scope>
+    </dependency>
+    <!-- Only to compile the snippets of the manual. -->
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-test</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework.boot</groupId>
+      <artifactId>spring-boot-starter-jdbc</artifactId>
+      <version>${spring-boot-3.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <exclusion>
+          <groupId>org.springframework.boot</groupId>
+          <artifactId>spring-boot-starter</artifactId>
+        </exclusion>
+      </exclusions>
     </dependency>
     <dependency>
       <groupId>com.tngtech.archunit</groupId>

@@ -141,7 +141,7 @@ final class StoreCoordinatorTest {
   void s10_saysWhatHindersAStoreThatServedBefore() throws Exception {
     within(lead(coordinator, "a"));
     way.cut();
-    while (!coordinator.health().why().contains("the records cannot be reached")) {
+    while (!coordinator.health().why().contains("the records are unreachable")) {
       TimeUnit.MILLISECONDS.sleep(10);
     }
     assertThat(coordinator.health().state()).isEqualTo(CoordinatorHealth.State.DEGRADED);
@@ -153,7 +153,7 @@ final class StoreCoordinatorTest {
     FencedStore store = coordinator.store();
     assertThatThrownBy(() -> within(store.get("key", Freshness.LINEARIZABLE)))
         .hasCauseInstanceOf(RejectedException.class)
-        .hasMessageContaining("fence your own storage");
+        .hasMessageContaining("fence your own database or store");
     Leadership held = lead(coordinator, "a").join();
     assertThatThrownBy(
             () ->
@@ -193,7 +193,7 @@ final class StoreCoordinatorTest {
   void backupIsTheStoragesOwn() {
     assertThatThrownBy(() -> within(coordinator.elections().backup()))
         .hasCauseInstanceOf(RejectedException.class)
-        .hasMessageContaining("back up the storage");
+        .hasMessageContaining("back up the store");
   }
 
   @Test

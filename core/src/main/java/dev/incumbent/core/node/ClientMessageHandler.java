@@ -1,6 +1,5 @@
 package dev.incumbent.core.node;
 
-import dev.incumbent.core.node.SessionHost.HostRoles;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.error.Failure;
@@ -9,12 +8,13 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * One client's message on one stream. Each case returns why the stream is refused, if it is.
+ * Handles one message from a client's stream. Each case returns the reason to reject the stream, if
+ * there is one.
  *
- * <p>Where a message about a session goes: refused if the stream carries another session; dropped
- * if a newer attachment has superseded this one; at a leader on the session's main attachment to
- * the role that it concerns; anywhere else the client is told who leads (and, of a change that it
- * asked for, that this attempt was not submitted).
+ * <p>A message about a session is rejected if the stream belongs to another session, and dropped if
+ * a newer attachment has superseded this one. On the session's main attachment at the leader, it
+ * goes to the responsible role. Anywhere else, the client is told which node leads and, for a
+ * change, that this attempt was not submitted.
  */
 final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure>> {
   /** Where a message about a session arrived. */
@@ -39,7 +39,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
     Optional<Failure> refused =
         stream.greeted() || message instanceof ClientMessage.Hello
             ? message.match(new ClientMessageHandler(roles, stream))
-            : refusal("the first message of a stream is a Hello");
+            : refusal("the first message of a stream must be a Hello");
     if (refused.isPresent()) {
       roles.streams.refuse(stream, refused.get());
       roles.streamGone(stream.id(), false);
@@ -58,7 +58,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
   @Override
   public Optional<Failure> attach(ClientMessage.Attach message) {
     if (!stream.carry(message.session())) {
-      return refusal("this stream carries another session than " + message.session());
+      return refusal("this stream belongs to a session other than " + message.session());
     }
     if (roles.attachments.attach(message.session(), message.attachment(), stream.id())) {
       roles.attachments.find(message.session()).ifPresent(roles.peers::changed);
@@ -134,7 +134,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
       roles.streams.tellLeader(stream);
     }
     return place == Place.FOREIGN
-        ? refusal("session " + session + " is not attached on this stream")
+        ? refusal("session " + session + " is not attached to this stream")
         : Optional.empty();
   }
 

@@ -16,7 +16,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The sessions' requests between their arrival and their answer (S-9).
+ * Tracks the sessions' requests from their arrival until their reply (S-9).
  *
  * <pre>
  * request      event                                     next         sent
@@ -33,8 +33,8 @@ import java.util.TreeMap;
  * any          its session ended, or left this node      -            -
  * </pre>
  *
- * <p>A refusal is about one attempt. A number that the state has an answer for is never refused as
- * bad input: the answer is sent.
+ * <p>A rejection applies to one attempt only. A request number that has a stored reply is never
+ * rejected as invalid; the stored reply is sent instead.
  */
 final class RequestTable {
   /** Under way in the term with this number, or of unknown outcome. */
@@ -105,7 +105,7 @@ final class RequestTable {
     }
     return proposals.hasRoomFor(command)
         ? Optional.empty()
-        : Optional.of(Failure.of(FailureCode.UNAVAILABLE, "the node's queue of requests is full"));
+        : Optional.of(Failure.of(FailureCode.UNAVAILABLE, "the node's request queue is full"));
   }
 
   /**
@@ -124,7 +124,7 @@ final class RequestTable {
       if (situation.state().election(other).isPresent()) {
         return Optional.of(
             Failure.rejected(
-                "form of the election's name '" + name + "'",
+                "Unicode form of election name '" + name + "'",
                 escaped(name),
                 escaped(other) + ", under which the election is stored"));
       }
@@ -132,7 +132,9 @@ final class RequestTable {
         return Optional.of(
             Failure.of(
                 FailureCode.UNAVAILABLE,
-                "election '" + name + "' is being entered under another form of its name"));
+                "a campaign for election '"
+                    + name
+                    + "' is in progress under another Unicode form of its name"));
       }
     }
     return Optional.empty();

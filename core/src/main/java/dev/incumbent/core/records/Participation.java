@@ -19,11 +19,11 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 
 /**
- * The client's part in one election: what it asked for, and which write comes next.
+ * The client's participation in one election: its pending requests, and the next write to make.
  *
  * <p>Guarantees: S-1 (a new token is above the largest that this process has seen), S-9 ({@link
- * UnconfirmedWrites}), lease rule 1 (a renewal counts once a write that began after it had arrived
- * has taken effect), L-4 ({@link TakeoverOrder}), L-1 without candidates ({@link
+ * UnconfirmedWrites}), lease rule 1 (a renewal counts once a write that started after its arrival
+ * has taken effect), L-4 ({@link TakeoverOrder}), and L-1 without candidates ({@link
  * DeadProcessWatch}).
  */
 final class Participation {
@@ -332,12 +332,11 @@ final class Participation {
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(
-                "record of election '" + after.name() + "' with all who stand in it",
+                "record of election '" + after.name() + "' with all its candidates",
                 needed + " bytes",
                 "up to "
                     + largest
-                    + " bytes in this storage; let fewer candidates stand, or with less metadata"
-                    + " and fewer fences"));
+                    + " bytes in this store; use fewer candidates, less metadata or fewer fences"));
   }
 
   private PendingWrite attempt(KnownRecord known, RecordWrite whole, Optional<Asked> first) {

@@ -5,8 +5,6 @@ import dev.incumbent.core.protocol.Answer;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.ServerMessage;
-import dev.incumbent.core.session.ClientProtocol.RequestIds;
-import dev.incumbent.core.session.NodeLinks.NodeLink;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -19,12 +17,12 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * Reads: asked of the main node, of any, or of a given one, and asked again elsewhere when a stream
- * is lost, because they change nothing. An election that is not there under its name is looked for
- * under the name's other {@linkplain ElectionName#forms forms}.
+ * Sends reads to the main node, to any node, or to a specific one. Reads change nothing, so they
+ * are retried on another node when a stream is lost. An election that is not found under its name
+ * is looked up under the name's other {@linkplain ElectionName#forms forms}.
  *
- * <p>Errors: {@code NO_QUORUM} when a node says so, or no node led in time; {@code UNAVAILABLE}
- * when none answered in time. Bound: 16,384 at once. Not for use by several threads.
+ * <p>Errors: {@code NO_QUORUM} if a node reports it or no leader appeared in time, and {@code
+ * UNAVAILABLE} if no node replied in time. At most 16,384 reads can be pending. Not thread-safe.
  */
 final class ClientReads {
   static final int MAX_PENDING = 16_384;
@@ -261,8 +259,8 @@ final class ClientReads {
             .at(address)
             .filter(link -> !link.isUp())
             .map(NodeLink::lastError)
-            .orElse("no answer in time");
-    return Failure.of(FailureCode.UNAVAILABLE, "node " + address + " does not answer: " + why);
+            .orElse("the request timed out");
+    return Failure.of(FailureCode.UNAVAILABLE, "node " + address + " is not responding: " + why);
   }
 
   private static ServerMessage.ReadAnswer whole(
@@ -326,7 +324,7 @@ final class ClientReads {
   private static Failure tooMany() {
     return new Failure(
         FailureCode.UNAVAILABLE,
-        MAX_PENDING + " reads wait already: allowed up to " + MAX_PENDING,
+        MAX_PENDING + " reads are already waiting; the limit is " + MAX_PENDING,
         Integer.toString(MAX_PENDING),
         "up to " + MAX_PENDING);
   }

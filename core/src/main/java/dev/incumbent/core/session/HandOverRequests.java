@@ -3,7 +3,6 @@ package dev.incumbent.core.session;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -12,9 +11,9 @@ import java.util.List;
 import java.util.TreeSet;
 
 /**
- * The holder's own wishes to hand its leadership over. The coordinator resolves the successor's
- * name and asks the holder, as it does for an operator: one way, one order. Not for use by several
- * threads.
+ * The holder's own handover requests. The coordinator resolves the successor's name and then asks
+ * the holder to hand over, just as for an operator, so all handovers follow one path and one order.
+ * Not thread-safe.
  */
 final class HandOverRequests {
   private final CandidacyContext context;
@@ -26,16 +25,6 @@ final class HandOverRequests {
   HandOverRequests(CandidacyContext context, SessionEvent.Granted grant) {
     this.context = context;
     this.grant = grant;
-  }
-
-  /** A user wishes to hand over what that candidacy leads. */
-  static void ask(CandidacyProtocol candidacy, ClientStep step, ClientEvent.HandOver event) {
-    candidacy
-        .leadership()
-        .filter(LeadershipProtocol::isLeading)
-        .ifPresentOrElse(
-            it -> it.handOver(event.call(), event.to(), event.delayNanos()),
-            () -> step.act(new ClientAction.Fail(event.call(), notLed(candidacy.operation()))));
   }
 
   /** Asks after a delay, unless the leadership is over by then. */
@@ -86,10 +75,13 @@ final class HandOverRequests {
   }
 
   /** Why nothing can be handed over. */
-  private static Failure notLed(Operation.Campaign campaign) {
+  static Failure notLed(Operation.Campaign campaign) {
     return Failure.of(
         FailureCode.LEADERSHIP_LOST,
-        "candidate " + campaign.candidate() + " does not lead election " + campaign.election());
+        "candidate "
+            + campaign.candidate()
+            + " is not the leader of election "
+            + campaign.election());
   }
 
   private Failure endedBefore() {

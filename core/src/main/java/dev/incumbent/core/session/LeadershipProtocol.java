@@ -4,7 +4,6 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
-import dev.incumbent.core.session.CandidacySet.CandidacyContext;
 import dev.incumbent.core.session.ClientRequests.IgnoredAnswer;
 import dev.incumbent.core.session.ClientRequests.PendingRequest;
 import dev.incumbent.election.CandidateName;
@@ -19,15 +18,16 @@ import java.util.OptionalLong;
 /**
  * One leadership, from its grant to its end.
  *
- * <p>Guarantees: S-4 (leads only after every fence was claimed, and only if valid then), S-5 (stop,
- * wait for the work to return, then release, with the token), C-1, lease rules 4 and 5. Not for use
- * by several threads.
+ * <p>Guarantees: S-4 (the work starts only after every fence is claimed, and only if the leadership
+ * is still valid), S-5 (signal, wait for the work to return, then release by token), C-1, and lease
+ * rules 4 and 5. Not thread-safe.
  *
- * <p>The bound of a promotion is one TTL, and the timeouts of its fencing actions.
+ * <p>A promotion may take one TTL plus the timeouts of its fencing actions.
  *
- * <p>The report that the promotion is complete is sent before the work begins and need not be
- * answered by then: a grant that never reported stays among the predecessors of the next one, and
- * so do all grants before it, so that a lost report makes the successor claim more, never less.
+ * <p>The report that the promotion is complete is sent before the work starts, but the work does
+ * not wait for the reply. A grant that was never reported remains a predecessor of the next one, as
+ * do all grants before it. A lost report therefore makes the successor claim more fences, never
+ * fewer.
  *
  * <pre>
  * state      event                                next       done
@@ -53,30 +53,20 @@ import java.util.OptionalLong;
  * </pre>
  */
 final class LeadershipProtocol {
-  /** How far it is. */
-  enum State {
-    PROMOTING,
-    LEADING,
-    STOPPING,
-    ABANDONED,
-    RELEASING
-  }
-
-  private final CandidacyProtocol candidacy;
+  private final Owner candidacy;
   private final CandidacyContext context;
   private final SessionEvent.Granted grant;
   private final WorkDeadline drain;
   private final ReleaseRequests releasing;
   private final HandOverRequests handOvers;
-  private State state = State.PROMOTING;
+  private LeadershipState state = LeadershipState.PROMOTING;
   private final EndReasonRules reasons = new EndReasonRules();
   private boolean isLoss;
   private boolean leaving;
   private boolean finishes;
   private EndReason endReason = EndReason.RESIGNED;
 
-  LeadershipProtocol(
-      CandidacyProtocol candidacy, CandidacyContext context, SessionEvent.Granted grant) {
+  LeadershipProtocol(Owner candidacy, CandidacyContext context, SessionEvent.Granted grant) {
     this.candidacy = candidacy;
     this.context = context;
     this.grant = grant;
@@ -92,11 +82,11 @@ final class LeadershipProtocol {
   }
 
   boolean isLeading() {
-    return state == State.LEADING;
+    return state == LeadershipState.LEADING;
   }
 
   boolean isWorking() {
-    return state != State.RELEASING;
+    return state != LeadershipState.RELEASING;
   }
 
   /** Begins the promotion; the lease is valid. */
@@ -121,12 +111,12 @@ final class LeadershipProtocol {
   }
 
   void claimed() {
-    if (state != State.PROMOTING) {
+    if (state != LeadershipState.PROMOTING) {
       workReturned();
       return;
     }
     drain.end();
-    state = State.LEADING;
+    state = LeadershipState.LEADING;
     reasons.started();
     candidacy
         .settings()
@@ -149,17 +139,18 @@ final class LeadershipProtocol {
 
   /** The work has returned, or it is known that it never begins. */
   void workReturned() {
-    if (state == State.RELEASING) {
+    if (state == LeadershipState.RELEASING) {
       return;
     }
     isLoss = reasons.isLoss();
-    finishes = leaving || (state == State.LEADING && !isLoss);
+    finishes = leaving || (state == LeadershipState.LEADING && !isLoss);
     endReason = reasons.forTask(state);
     drain.end();
     step().act(new ClientAction.Ended(candidacy.id(), token(), endReason));
     Optional<EndReason> release = reasons.forCoordinator(state);
-    OptionalLong refused = state == State.PROMOTING ? reasons.refused() : OptionalLong.empty();
-    state = State.RELEASING;
+    OptionalLong refused =
+        state == LeadershipState.PROMOTING ? reasons.refused() : OptionalLong.empty();
+    state = LeadershipState.RELEASING;
     release.ifPresentOrElse(reason -> giveBack(reason, refused), this::finish);
   }
 
@@ -188,7 +179,7 @@ final class LeadershipProtocol {
 
   /** Its lease is no longer valid (lease rule 4). */
   void leaseLost() {
-    if (state != State.RELEASING) {
+    if (state != LeadershipState.RELEASING) {
       reasons.lost();
       stop(Cause.LOST);
     }
@@ -196,14 +187,14 @@ final class LeadershipProtocol {
 
   /** The coordinator ended it, or no longer knows it. */
   void ended(EndReason reason) {
-    if (reasons.ended(reason) && state != State.RELEASING) {
+    if (reasons.ended(reason) && state != LeadershipState.RELEASING) {
       stop(Cause.LOST);
     }
   }
 
   /** The session is gone: no answer to a release will come. */
   void sessionGone() {
-    boolean waits = state == State.RELEASING;
+    boolean waits = state == LeadershipState.RELEASING;
     ended(EndReason.LOST);
     if (waits) {
       finish();
@@ -211,14 +202,14 @@ final class LeadershipProtocol {
   }
 
   void withdrawn(EndReason reason) {
-    if (state != State.RELEASING && reasons.withdrawn(reason)) {
+    if (state != LeadershipState.RELEASING && reasons.withdrawn(reason)) {
       step().act(new ClientAction.Freeze(candidacy.id(), token()));
       stop(Cause.WITHDRAWN);
     }
   }
 
   void handOverRequested(Operation.Successor to) {
-    if (state != State.RELEASING) {
+    if (state != LeadershipState.RELEASING) {
       reasons.handOverTo(to);
       stop(Cause.HANDOVER);
     }
@@ -230,7 +221,7 @@ final class LeadershipProtocol {
 
   /** Its health check failed. */
   void unhealthy(String why) {
-    if (state == State.PROMOTING || state == State.LEADING) {
+    if (state == LeadershipState.PROMOTING || state == LeadershipState.LEADING) {
       reasons.unhealthy(why);
       stop(Cause.UNHEALTHY);
     }
@@ -241,17 +232,17 @@ final class LeadershipProtocol {
   }
 
   private void tenureOver() {
-    if (state == State.LEADING) {
-      reasons.detail("its maximum tenure is over");
+    if (state == LeadershipState.LEADING) {
+      reasons.detail("it reached its maximum tenure");
       stop(Cause.HANDOVER);
     }
   }
 
   void leave() {
     leaving = true;
-    if (state == State.ABANDONED) {
-      context.leaveReturns(candidacy);
-    } else if (state == State.RELEASING) {
+    if (state == LeadershipState.ABANDONED) {
+      context.leaveReturns(candidacy.id());
+    } else if (state == LeadershipState.RELEASING) {
       finishes = true;
       completeLeaveByLeaseEnd();
     } else {
@@ -271,32 +262,32 @@ final class LeadershipProtocol {
 
   private void stop(Cause cause) {
     step().act(new ClientAction.Stop(candidacy.id(), token(), cause));
-    if (state == State.ABANDONED) {
+    if (state == LeadershipState.ABANDONED) {
       return;
     }
-    state = State.STOPPING;
+    state = LeadershipState.STOPPING;
     drain.begin(cause, context.lease());
   }
 
   /** The promotion or the drain overran its bound: nothing is released (S-5). */
   private void overrun() {
-    state = State.ABANDONED;
+    state = LeadershipState.ABANDONED;
     step().act(new ClientAction.Freeze(candidacy.id(), token()));
     step().act(new ClientAction.Stop(candidacy.id(), token(), Cause.WITHDRAWN));
     String what = "leadership " + token() + " of " + grant.candidate() + " in " + grant.election();
-    step().warn(what + " is abandoned: its work did not return in time");
+    step().warn(what + " was abandoned: its work did not return in time");
     if (!reasons.isEnded()) {
       context.submit(new Operation.Abandon(grant.election(), token()), new IgnoredAnswer());
     }
     if (leaving) {
-      context.leaveReturns(candidacy);
+      context.leaveReturns(candidacy.id());
     }
   }
 
   /** Closing waits for the release to be answered, but not longer than the lease runs anyway. */
   private void completeLeaveByLeaseEnd() {
     long bound = context.lease().map(RenewedLease::deadlineNanos).orElseGet(() -> step().nanos());
-    step().timers().set(candidacy.timer(), bound, () -> context.leaveReturns(candidacy));
+    step().timers().set(candidacy.timer(), bound, () -> context.leaveReturns(candidacy.id()));
   }
 
   private void finish() {
@@ -305,6 +296,21 @@ final class LeadershipProtocol {
     handOvers.leadershipEnded(endReason == EndReason.HANDED_OVER);
     candidacy.leadershipEnded(
         new LeadershipOutcome(endReason, finishes, isLoss, reasons.failure()));
+  }
+
+  /** The candidacy that a leadership belongs to. */
+  interface Owner {
+    long id();
+
+    CandidacySettings settings();
+
+    ClientTimers.Key timer();
+
+    void returned(EndReason reason);
+
+    void raised(boolean repeated);
+
+    void leadershipEnded(LeadershipOutcome outcome);
   }
 
   private final class ReleasingListener implements ReleaseRequests.Listener {
@@ -516,7 +522,7 @@ final class LeadershipProtocol {
         raising = false;
         context
             .step()
-            .warn("the floor of " + grant.election() + " is not raised: " + why.message());
+            .warn("cannot raise the token floor of " + grant.election() + ": " + why.message());
         release(EndReason.PROMOTION_FAILED);
       }
     }

@@ -16,12 +16,12 @@ import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 
 /**
- * From a grant to the word that the work may start: which fence is claimed and which predecessor is
- * fenced next, and what each outcome leads to.
+ * Drives a promotion from the grant until the work may start. It decides which fence to claim or
+ * which predecessor to fence next, and handles each outcome.
  *
- * <p>Guarantees: S-4. The host takes one {@link #next} step after the other, and tells the outcome
- * of each before it asks for another. Before each step the protocol looks at the time left: to the
- * leadership, to the promotion's bound, and none once the leadership was told to stop.
+ * <p>Guarantees: S-4. The host takes one {@link #next} step at a time, and reports its outcome
+ * before asking for another. Before each step, the protocol checks the time left to both the
+ * leadership and the promotion. No time is left once the leadership has been asked to stop.
  *
  * <pre>
  * step                                   outcome                        next
@@ -37,7 +37,7 @@ import java.util.function.Predicate;
  * any                                    no time is left to begin it    failed
  * </pre>
  *
- * <p>Threads: one at a time; the times left that its steps carry may be asked by any thread.
+ * <p>Not thread-safe, but any thread may query the remaining time that a step carries.
  */
 public final class PromotionProtocol {
   /** One method for each kind of step, so that none is forgotten. */
@@ -153,7 +153,9 @@ public final class PromotionProtocol {
     if (!claimable.contains(fence)) {
       return failed(
           FailureCode.REJECTED,
-          "fence '" + fence + "' of a predecessor is not one that this candidate can claim");
+          "a predecessor used fence '"
+              + fence
+              + "', which this candidate is not configured to claim");
     }
     if (remaining(promote.boundNanos()).isZero()) {
       return tooLate("fence '" + fence + "' was claimed");
@@ -174,7 +176,7 @@ public final class PromotionProtocol {
             next.action(),
             new FencingTarget(
                 grant.space(), next.predecessor(), grant.token(), () -> remaining(bound)));
-    return remaining(promote.boundNanos()).isZero() ? tooLate(step + " was begun") : step;
+    return remaining(promote.boundNanos()).isZero() ? tooLate(step + " was started") : step;
   }
 
   /** The fence is claimed. */
@@ -199,7 +201,7 @@ public final class PromotionProtocol {
   /** Nobody knows whether the fence is claimed. */
   public void unanswered(Object why) {
     String fence = claims.remove();
-    failed(FailureCode.OUTCOME_UNKNOWN, "fence '" + fence + "' was perhaps not claimed: " + why);
+    failed(FailureCode.OUTCOME_UNKNOWN, "fence '" + fence + "' may not have been claimed: " + why);
   }
 
   /** The predecessor is fenced by that action. */

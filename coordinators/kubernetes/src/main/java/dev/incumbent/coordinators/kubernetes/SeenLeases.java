@@ -7,10 +7,10 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * The Leases as this client saw them last; of the {@value #MAX} that it looked at last. One that is
- * forgotten is watched anew.
+ * The last observed state of the {@value #MAX} most recently used Leases. Observation of an evicted
+ * Lease starts over.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class SeenLeases {
   private static final int MAX = 20_000;
@@ -84,8 +84,8 @@ final class SeenLeases {
     }
 
     /**
-     * Whether an elector that is none of ours leads: it renews, or did so less than its lease's
-     * duration ago, as it is seen from here. What its clock says is not looked at.
+     * Whether another elector leads: this process saw it renew less than its lease duration ago.
+     * The elector's own timestamps are ignored.
      */
     boolean isLedByAnother(long nanos) {
       return !foreignLease.isZero() && nanos - sinceNanos < foreignLease.toNanos();
