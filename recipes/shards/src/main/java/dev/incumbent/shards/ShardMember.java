@@ -119,6 +119,7 @@ final class ShardMember {
       slots.close();
     } finally {
       peers = List.of();
+      status = new ShardStatus(0, 0, config.count(), Duration.ZERO, candidacies.failures());
       loop.stop();
       stopped.complete(null);
     }

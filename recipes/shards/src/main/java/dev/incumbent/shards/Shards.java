@@ -114,7 +114,7 @@ public final class Shards implements AutoCloseable {
     Objects.requireNonNull(work, "work");
     String election = config.shardElection(shard);
     Optional<Leadership> current =
-        CurrentLeadership.find().filter(it -> it.election().value().equals(election));
+        CurrentLeadership.find().filter(it -> it.election().value().equals(election)).filter(it -> it.candidate().value().equals(config.member()));
     if (current.isEmpty()) {
       requireNoTransaction(shard);
     }

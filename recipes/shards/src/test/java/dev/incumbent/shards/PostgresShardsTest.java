@@ -5,10 +5,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.CurrentLeadership;
-import dev.incumbent.error.IncumbentException;
+import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -92,7 +93,7 @@ class PostgresShardsTest {
     Balance.await(shards(0, 2, 3, 4));
     before = assertMoves(before, orphans);
     assertThatThrownBy(() -> CurrentLeadership.call(lost.leadership(), () -> members.get(0).write(lost)))
-        .isInstanceOf(IncumbentException.class);
+        .isInstanceOf(StaleTokenException.class);
 
     members.add(new Member("m5"));
     Balance.await(shards(0, 2, 3, 4, 5));
@@ -109,9 +110,24 @@ class PostgresShardsTest {
     assertThat(query(TOKENS_OF_TWO_MEMBERS)).isZero();
   }
 
+  @Test
+  void recoversFromADatabaseOutageThatOutlastsTheLease() throws Exception {
+    members.add(new Member("m0"));
+    members.add(new Member("m1"));
+    Balance.await(shards(0, 1));
+
+    server.stop();
+    for (Shards member : shards(0, 1)) {
+      Await.until(() -> member.status().unowned() == COUNT);
+    }
+    server.start();
+
+    Balance.await(shards(0, 1));
+    assertThat(query(WRITES_OUTSIDE_THEIR_CLAIM)).isZero();
+  }
+
   private long assertMoves(long claimsBefore, int minimum) throws SQLException {
     long claims = claims();
-    System.out.println("moves: " + (claims - claimsBefore) + ", minimum: " + minimum);
     assertThat(claims - claimsBefore).isBetween((long) minimum, minimum * 12L / 10);
     return claims;
   }

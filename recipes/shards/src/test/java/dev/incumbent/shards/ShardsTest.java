@@ -208,6 +208,16 @@ class ShardsTest {
   }
 
   @Test
+  void aNewMemberTakesOverAfterAllHaveDied() {
+    Balance.await(shortLivedMember(4).start(), shortLivedMember(4).start());
+    List<Runnable> wakes =
+        List.of(coordinator.cutOff(group + "/member/0"), coordinator.cutOff(group + "/member/1"));
+
+    Balance.await(shortLivedMember(4).start());
+    wakes.forEach(Runnable::run);
+  }
+
+  @Test
   void rejectsAnotherCountUnlessItIsThePreviousOne() {
     Shards old = member(4).start();
     Balance.await(old);
