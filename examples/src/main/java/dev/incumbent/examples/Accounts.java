@@ -54,6 +54,7 @@ public final class Accounts implements AutoCloseable {
     shards.close(); // hands the shards over
     incumbent.close();
   }
+
   // docs end
 
   private int update(String sql, long value) throws SQLException {

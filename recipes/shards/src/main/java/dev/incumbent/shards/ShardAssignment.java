@@ -20,6 +20,8 @@ final class ShardAssignment {
   private ShardAssignment() {}
 
   /**
+   * Assigns every shard.
+   *
    * @param members in the order of their slots; a shard that several report counts for the first
    * @return for each shard, an index into {@code members}, or {@link #NOBODY}
    */

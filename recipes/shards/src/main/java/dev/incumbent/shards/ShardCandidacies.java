@@ -129,7 +129,9 @@ final class ShardCandidacies {
     entries.values().forEach(Entry::close);
   }
 
-  /** One candidacy for one shard. {@code Incumbent} restarts it with a backoff if its work fails. */
+  /**
+   * One candidacy for one shard. {@code Incumbent} restarts it with a backoff if its work fails.
+   */
   private final class Entry implements AsyncLeaderTask {
     private final int number;
     private final long sinceNanos = System.nanoTime();

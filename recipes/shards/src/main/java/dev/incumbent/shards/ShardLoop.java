@@ -61,7 +61,8 @@ final class ShardLoop {
   }
 
   private void scheduleStep() {
-    var unused = timer.schedule(this::step, nextStepNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    var unused =
+        timer.schedule(this::step, nextStepNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
   }
 
   /** A step visits every shard, and thousands of events arrive together: it rests in between. */

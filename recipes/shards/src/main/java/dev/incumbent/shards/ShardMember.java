@@ -284,7 +284,10 @@ final class ShardMember {
 
   private void measure(Optional<ShardRoster> current, BitSet serving, long nowNanos) {
     List<MemberReport> others =
-        current.stream().flatMap(it -> it.peers(config)).flatMap(it -> it.report().stream()).toList();
+        current.stream()
+            .flatMap(it -> it.peers(config))
+            .flatMap(it -> it.report().stream())
+            .toList();
     BitSet owned = (BitSet) serving.clone();
     others.forEach(it -> owned.or(it.shards()));
     boolean hasConflict = current.filter(it -> !it.conflicts(config).isEmpty()).isPresent();

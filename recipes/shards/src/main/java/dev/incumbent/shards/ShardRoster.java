@@ -30,7 +30,11 @@ record ShardRoster(List<Slot> slots, long askedNanos) {
    *     itself
    */
   record Slot(
-      int number, Optional<MemberReport> report, boolean isFree, long ttlMillis, long silentMillis) {
+      int number,
+      Optional<MemberReport> report,
+      boolean isFree,
+      long ttlMillis,
+      long silentMillis) {
     static Slot of(int number, Listed listed) {
       ElectionView view = listed.view();
       Optional<ElectionView.Holder> holder = view.holder();

@@ -114,7 +114,9 @@ public final class Shards implements AutoCloseable {
     Objects.requireNonNull(work, "work");
     String election = config.shardElection(shard);
     Optional<Leadership> current =
-        CurrentLeadership.find().filter(it -> it.election().value().equals(election)).filter(it -> it.candidate().value().equals(config.member()));
+        CurrentLeadership.find()
+            .filter(it -> it.election().value().equals(election))
+            .filter(it -> it.candidate().value().equals(config.member()));
     if (current.isEmpty()) {
       requireNoTransaction(shard);
     }
@@ -318,8 +320,8 @@ public final class Shards implements AutoCloseable {
     }
 
     /**
-     * Sets how many shards this member hands over at a time, 1 to 1,000. Default: 1 % of the
-     * count, and at least 4.
+     * Sets how many shards this member hands over at a time, 1 to 1,000. Default: 1 % of the count,
+     * and at least 4.
      */
     public Builder maxMoves(int value) {
       maxMoves = OptionalInt.of(requireRange("Maximum moves", value, 1, 1_000));

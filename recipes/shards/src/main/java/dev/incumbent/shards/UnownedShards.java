@@ -67,7 +67,12 @@ final class UnownedShards {
           Level.WARNING,
           "%d of %d shards of '%s' have had no owner for up to %d s: %s. %s"
               .formatted(
-                  late.length, sinceNanos.length, group, longest(nowNanos).toSeconds(), named, hint));
+                  late.length,
+                  sinceNanos.length,
+                  group,
+                  longest(nowNanos).toSeconds(),
+                  named,
+                  hint));
     } else if (warned && unowned.isEmpty()) {
       warned = false;
       ShardLoop.LOG.log(Level.INFO, "All shards of '" + group + "' have an owner again.");

@@ -1,4 +1,6 @@
-/** Numbered shards, balanced over the live members. Start with {@link dev.incumbent.shards.Shards}. */
+/**
+ * Numbered shards, balanced over the live members. Start with {@link dev.incumbent.shards.Shards}.
+ */
 @NullMarked
 package dev.incumbent.shards;
 

@@ -12,7 +12,9 @@ final class Balance {
   static void await(Shards... members) {
     List<Shards> all = List.of(members);
     Await.until(
-        () -> "shards are balanced: " + all.stream().map(it -> it.owned() + " " + it.status()).toList(),
+        () ->
+            "shards are balanced: "
+                + all.stream().map(it -> it.owned() + " " + it.status()).toList(),
         () -> {
           IntSummaryStatistics loads =
               all.stream().mapToInt(it -> it.owned().size()).summaryStatistics();

@@ -92,7 +92,8 @@ class PostgresShardsTest {
     crashed.proxy.cut();
     Balance.await(shards(0, 2, 3, 4));
     before = assertMoves(before, orphans);
-    assertThatThrownBy(() -> CurrentLeadership.call(lost.leadership(), () -> members.get(0).write(lost)))
+    assertThatThrownBy(
+            () -> CurrentLeadership.call(lost.leadership(), () -> members.get(0).write(lost)))
         .isInstanceOf(StaleTokenException.class);
 
     members.add(new Member("m5"));

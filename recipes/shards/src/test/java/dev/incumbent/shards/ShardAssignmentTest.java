@@ -15,7 +15,9 @@ import org.junit.jupiter.api.Test;
 
 /** Properties of the assignment, each over the same 3,000 seeded groups. */
 class ShardAssignmentTest {
-  private static final State[] HEALTHY = {State.ACTIVE, State.ACTIVE, State.JOINING, State.DRAINING};
+  private static final State[] HEALTHY = {
+    State.ACTIVE, State.ACTIVE, State.JOINING, State.DRAINING
+  };
 
   @Test
   void balancesWithinOneAndGivesDrainingMembersNothing() {
@@ -29,14 +31,15 @@ class ShardAssignmentTest {
         });
   }
 
-  /** No balanced assignment keeps more than the one that gives the extras to the largest holders. */
+  /**
+   * No balanced assignment keeps more than the one that gives the extras to the largest holders.
+   */
   @Test
   void makesTheFewestMoves() {
     forAll(
         HEALTHY,
         group -> {
-          int[] held =
-              group.staying().map(it -> group.shards(it).cardinality()).sorted().toArray();
+          int[] held = group.staying().map(it -> group.shards(it).cardinality()).sorted().toArray();
           int kept = 0;
           for (int i = 0; i < held.length; i++) {
             boolean hasExtra = i >= held.length - group.count % held.length;
@@ -78,14 +81,17 @@ class ShardAssignmentTest {
           if (group.staying().anyMatch(it -> group.state(it) != State.FAILING)) {
             assertThat(IntStream.range(0, group.count))
                 .allMatch(
-                    it -> group.state(owners[it]) != State.FAILING || group.shards(owners[it]).get(it));
+                    it ->
+                        group.state(owners[it]) != State.FAILING
+                            || group.shards(owners[it]).get(it));
           }
         });
   }
 
   @Test
   void assignsNothingWhenAllDrain() {
-    MemberReport last = new MemberReport("a", 2, State.DRAINING, BitSet.valueOf(new long[] {3}), "");
+    MemberReport last =
+        new MemberReport("a", 2, State.DRAINING, BitSet.valueOf(new long[] {3}), "");
     assertThat(ShardAssignment.assign(2, List.of(last))).containsOnly(ShardAssignment.NOBODY);
   }
 

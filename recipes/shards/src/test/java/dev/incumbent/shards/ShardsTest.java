@@ -74,7 +74,10 @@ class ShardsTest {
 
   @Test
   void fiveMembersThatStartTogetherMoveNothing() {
-    List<Shards.Builder> builders = IntStream.range(0, 5).mapToObj(it -> member(32).initialDelay(Duration.ofSeconds(15))).toList();
+    List<Shards.Builder> builders =
+        IntStream.range(0, 5)
+            .mapToObj(it -> member(32).initialDelay(Duration.ofSeconds(15)))
+            .toList();
     Balance.await(builders.stream().map(it -> it.start(counted)).toArray(Shards[]::new));
     assertThat(stops).isEmpty();
   }
@@ -283,7 +286,10 @@ class ShardsTest {
   void movesShardsAwayFromAMemberThatCannotClaim() {
     Shards healthy = shortLivedMember(2).fencedBy(new TestFence(true)).start();
     try (Log log = new Log()) {
-      shortLivedMember(2).drainTimeout(Duration.ofSeconds(1)).fencedBy(new TestFence(false)).start();
+      shortLivedMember(2)
+          .drainTimeout(Duration.ofSeconds(1))
+          .fencedBy(new TestFence(false))
+          .start();
       log.await("cannot start its work");
       Await.until(() -> healthy.owned().size() == 2);
     }
@@ -370,7 +376,8 @@ class ShardsTest {
     }
 
     void await(String text) {
-      Await.until(text, () -> lines.stream().anyMatch(it -> it.contains(group) && it.contains(text)));
+      Await.until(
+          text, () -> lines.stream().anyMatch(it -> it.contains(group) && it.contains(text)));
     }
 
     @Override

@@ -67,7 +67,8 @@ class PerShardTest {
       assertThatThrownBy(() -> relay.failFor(1)).hasMessage("shard 1");
       assertThat(shardsOf(a, "a")).containsExactly(0, 2, 3);
 
-      assertThatThrownBy(() -> a.bean(TransactionTemplate.class).executeWithoutResult(it -> relay.run()))
+      assertThatThrownBy(
+              () -> a.bean(TransactionTemplate.class).executeWithoutResult(it -> relay.run()))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("opened outside");
 
@@ -105,7 +106,9 @@ class PerShardTest {
     return reader
         .bean(JdbcTemplate.class)
         .queryForList(
-            "SELECT DISTINCT shard FROM relayed WHERE replica = ? ORDER BY 1", Integer.class, replica);
+            "SELECT DISTINCT shard FROM relayed WHERE replica = ? ORDER BY 1",
+            Integer.class,
+            replica);
   }
 
   static class Relay {

@@ -22,7 +22,9 @@ import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.util.ReflectionUtils;
 
-/** Repeats each call of a {@link PerShard} method for the owned shards, outside all other advice. */
+/**
+ * Repeats each call of a {@link PerShard} method for the owned shards, outside all other advice.
+ */
 final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
     implements SmartInitializingSingleton {
   private static final long serialVersionUID = 1L;

@@ -191,7 +191,8 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
           return owned.getSum() == count
               && owned.getMax() - owned.getMin() <= 1
               && members.stream()
-                  .allMatch(it -> it.get("status", 0) == members.size() && it.get("status", 2) == 0);
+                  .allMatch(
+                      it -> it.get("status", 0) == members.size() && it.get("status", 2) == 0);
         });
     return System.nanoTime() - startNanos;
   }
