@@ -101,7 +101,7 @@ final class ShardMember {
           }
           var unused = drained.thenRun(() -> done.complete(null));
         });
-    return done.applyToEither(stopped, it -> it);
+    return done.applyToEither(stopped, it -> null);
   }
 
   CompletableFuture<Void> close() {
