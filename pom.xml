@@ -37,6 +37,7 @@
     <module>recipes/incumbent</module>
     <module>recipes/test</module>
     <module>recipes/jobs</module>
+    <module>recipes/shards</module>
     <module>recipes/micrometer</module>
     <module>spring/common</module>
     <module>spring/boot3</module>
@@ -295,6 +296,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-examples</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-shards</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

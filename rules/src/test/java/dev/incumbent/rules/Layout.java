@@ -29,6 +29,7 @@ record Layout(String base) {
     JOBS("jobs"),
     /** What applications test themselves with. */
     TEST("test"),
+    SHARDS("shards"),
     MICROMETER("micrometer"),
     SPRING("spring"),
     FENCES("fence"),

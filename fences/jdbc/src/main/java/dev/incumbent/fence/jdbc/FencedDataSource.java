@@ -225,6 +225,11 @@ public final class FencedDataSource implements DataSource {
     public void rehearse() throws Exception {
       table.rehearse();
     }
+
+    @Override
+    public boolean isInTransaction() {
+      return rows.transactions().anyOpen();
+    }
   }
 
   /** Builds a {@link FencedDataSource}. Not thread-safe. */
