@@ -9,7 +9,10 @@ import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 
-/** Threads that do not keep the process alive: whoever leads does that, by waiting for it. */
+/**
+ * Creates daemon threads. They do not keep the process alive; the application does that by waiting
+ * for its work.
+ */
 public final class Daemon {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
 
@@ -43,7 +46,12 @@ public final class Daemon {
       work.run();
       return true;
     } catch (RuntimeException | Error e) {
-      report(LOG, "thread " + Thread.currentThread().getName() + " failed and goes on", e);
+      report(
+          LOG,
+          "thread "
+              + Thread.currentThread().getName()
+              + " caught an unexpected error and continues",
+          e);
       return false;
     }
   }

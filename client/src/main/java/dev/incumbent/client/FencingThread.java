@@ -10,13 +10,13 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 
 /**
- * Runs a candidacy's fencing actions, one at a time, each on a thread of its own, so that one that
- * does not end in time fails its step and nothing else.
+ * Runs a candidacy's fencing actions one at a time, each on its own thread, so that an action that
+ * times out fails only its own step.
  *
- * <p>When its time is over the action's thread is interrupted. One that goes on all the same is
- * waited for by the candidacy's next action, within that one's time: so there is at most one.
+ * <p>On timeout, the action's thread is interrupted. If the action keeps running, the candidacy's
+ * next action waits for it within its own timeout, so at most one runs at a time.
  *
- * <p>Threads: for the candidacy's thread.
+ * <p>Threading: used only by the candidacy's thread.
  */
 final class FencingThread {
   private static final long LOOK_NANOS = 20_000_000;
@@ -33,14 +33,14 @@ final class FencingThread {
   /** Runs one action; returns why the predecessor may not be fenced, or empty. */
   Optional<String> run(FencingStep step, FencingTarget target) throws InterruptedException {
     if (!lastEnded(target)) {
-      return Optional.of("an earlier action of this candidate has not ended");
+      return Optional.of("an earlier fencing action of this candidate is still running");
     }
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Thread thread = Daemon.thread("incumbent-fencing-" + name, () -> act(step, target, done));
     try {
       thread.start();
     } catch (OutOfMemoryError e) {
-      return Optional.of("no thread can be started for it: " + e.getMessage());
+      return Optional.of("cannot start a thread for it: " + e.getMessage());
     }
     last = Optional.of(thread);
     return awaited(done, step, target, thread);
@@ -72,7 +72,7 @@ final class FencingThread {
       } catch (TimeoutException e) {
         if (left == 0) {
           thread.interrupt();
-          return Optional.of("it did not end within " + step.timeout().toMillis() + " ms");
+          return Optional.of("it did not finish within " + step.timeout().toMillis() + " ms");
         }
       } catch (InterruptedException e) {
         thread.interrupt();

@@ -21,12 +21,12 @@ import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 
 /**
- * A leadership as its user holds it.
+ * The leadership object that the user holds.
  *
- * <p>Guarantees: S-6 (token and grant id are the grant's), S-7 (validity is computed when asked,
- * and never comes back), S-5 (counts the calls in flight).
+ * <p>Guarantees: S-6 (the token and grant id are those of the grant), S-7 (validity is computed on
+ * each call, and is never regained), S-5 (calls in progress are counted).
  *
- * <p>Threads: safe for use by any thread; nothing blocks on the coordinator.
+ * <p>Thread-safe. No method blocks on the coordinator.
  */
 final class HeldLeadership implements Leadership {
   private final ClientAction.Grant granted;
@@ -151,7 +151,7 @@ final class HeldLeadership implements Leadership {
   public void endsAs(EndReason reason, String why) {
     if (reason != EndReason.LOST && reason != EndReason.CLOSED) {
       throw new IllegalArgumentException(
-          "end reason '" + reason + "' is not the work's to state: allowed LOST, CLOSED");
+          "the work cannot declare the end reason '" + reason + "': expected LOST or CLOSED");
     }
     statedEnd = Optional.of(new ClientEvent.StatedEnd(reason, why));
   }
@@ -168,7 +168,7 @@ final class HeldLeadership implements Leadership {
     }
     try {
       if (signal.cause().isPresent()) {
-        throw lost("was told to stop");
+        throw lost("was asked to stop");
       }
       return CurrentLeadership.call(this, work);
     } finally {

@@ -29,6 +29,7 @@ final class SharedPoolRules {
           Module.SPRING,
           Module.FENCES,
           Module.GAMEDAY,
+          Module.JOBS,
           Module.CLI);
 
   /** On the common pool, or on the thread of the time-outs, whatever they are given. */

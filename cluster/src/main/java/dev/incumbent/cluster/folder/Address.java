@@ -5,12 +5,13 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /**
- * Where a node listens, as people and peers write it: {@code host:port}, {@code [v6]:port}.
+ * A node's address, written as {@code host:port} or {@code [v6]:port}.
  *
- * <p>Two addresses are the same when their texts are: a name and the number behind it are two.
+ * <p>Addresses are compared as text, so a host name is not equal to the IP address that it resolves
+ * to.
  */
 public record Address(String host, int port) implements Comparable<Address> {
-  /** The highest port. */
+  /** The highest port number. */
   public static final int MAX_PORT = 65_535;
 
   private static final int MAX_HOST_LENGTH = 253;
@@ -20,24 +21,25 @@ public record Address(String host, int port) implements Comparable<Address> {
       "host:port or [IPv6]:port with a port from 1 to " + MAX_PORT;
 
   /**
-   * Reads an address; a host name's case does not matter.
+   * Parses an address. Host names are case-insensitive.
    *
-   * @throws IllegalArgumentException naming the text and what is allowed
+   * @throws IllegalArgumentException if the text is not a valid address
    */
   public static Address parse(String text) {
     Matcher parts = TEXT.matcher(text.toLowerCase(Locale.ROOT));
     if (!parts.matches()) {
-      throw new IllegalArgumentException("address '" + text + "' is malformed: allowed " + ALLOWED);
+      throw new IllegalArgumentException(
+          "address '" + text + "' is malformed: expected " + ALLOWED);
     }
     String host = parts.group(1) != null ? parts.group(1) : parts.group(2);
     int port = Integer.parseInt(parts.group(3));
     if (port < 1 || port > MAX_PORT || host.length() > MAX_HOST_LENGTH) {
-      throw new IllegalArgumentException("address '" + text + "' is refused: allowed " + ALLOWED);
+      throw new IllegalArgumentException("address '" + text + "' is invalid: expected " + ALLOWED);
     }
     return new Address(host, port);
   }
 
-  /** The same host with another port. */
+  /** Returns an address with the same host and the given port. */
   public Address withPort(int otherPort) {
     return parse(new Address(host, otherPort).toString());
   }

@@ -12,14 +12,16 @@ import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
 /**
- * The floor of the tokens: raising the coordinator's counter above what a storage has seen (S-1).
+ * Raises the token floor, which moves the coordinator's counter above a token that a fence has
+ * already seen (S-1).
  *
- * <p>A holder raises it by at most {@link #MAX_RAISE} and {@link #MAX_RAISES} times an hour an
- * election: a raise counts until its {@link Delay} of one hour has passed, which no change of Raft
- * leaders shortens. What is over the bounds is {@code REJECTED}, before the log: an operator looks
- * whether two clusters share one id, and raises the floor by a command, which has no such bounds.
+ * <p>A holder can raise it by at most {@link #MAX_RAISE}, and {@link #MAX_RAISES} times per hour
+ * and election. A raise counts until its one-hour {@link Delay} has passed, which a change of Raft
+ * leader never shortens. A raise beyond these limits is {@code REJECTED} before it is logged. An
+ * operator should then check whether two clusters share one id, and raise the floor with a command,
+ * which has no such limits.
  *
- * <p>Neither uses up more than half of the tokens that are left, unless an operator forces it.
+ * <p>No raise uses up more than half of the remaining tokens, unless an operator forces it.
  */
 final class TokenFloor {
   /** How far one raise goes at most. */
@@ -48,16 +50,18 @@ final class TokenFloor {
           Failure.rejected(
               "floor of election '" + raise.election() + "'",
               Long.toString(raise.refused()),
-              raise.token() + " to " + highest + "; more is an operator's command"));
+              raise.token() + " to " + highest + "; only an operator can raise it further"));
     }
     int raises = tables.election(raise.election()).map(e -> e.upkeep().raises().size()).orElse(0);
     return raises < MAX_RAISES
         ? Optional.empty()
         : Optional.of(
             Failure.rejected(
-                "number of raises of the floor of election '" + raise.election() + "' in one hour",
+                "number of times the floor of election '"
+                    + raise.election()
+                    + "' was raised in one hour",
                 Integer.toString(raises + 1),
-                "0 to " + MAX_RAISES + "; more is an operator's command"));
+                "0 to " + MAX_RAISES + "; only an operator can raise it more often"));
   }
 
   /**
@@ -84,8 +88,8 @@ final class TokenFloor {
             Long.toString(floor),
             "1 to "
                 + highest
-                + "; more than half of all tokens that are left would be used up for good, which an"
-                + " operator has to force (RaiseFloor.forced)"));
+                + "; a higher floor would permanently use up more than half of the remaining"
+                + " tokens, so an operator must force it (RaiseFloor.forced)"));
   }
 
   /** The holder's raise: its leadership ends, and a new one begins above the refused token. */
@@ -101,7 +105,7 @@ final class TokenFloor {
     }
     if (grant.promoted()) {
       return RefusedResults.rejected(
-          "token", raise.token().toString(), "before it was promoted only");
+          "token", raise.token().toString(), "only before the leadership is promoted");
     }
     raiseTo(raise.refused());
     long token = raise.token().value();

@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** All subscriptions at this node, and which events concern which. */
+/** Holds all subscriptions at this node, and routes events to them. */
 final class SubscriptionTable {
   private static final long NOTHING_SEEN = 0;
 
@@ -45,7 +45,9 @@ final class SubscriptionTable {
     }
     if (subscriptions.containsKey(key)) {
       refuse(
-          key, Failure.rejected("subscription number", Long.toString(key.id()), "one not in use"));
+          key,
+          Failure.rejected(
+              "subscription number", Long.toString(key.id()), "a number that is not in use"));
       return;
     }
     long after = observe.after().map(ElectionEvent.Position::index).orElse(NOTHING_SEEN);
