@@ -104,6 +104,7 @@
     <clients.grpc.version>1.82.0</clients.grpc.version>
     <clients.netty.version>4.2.15.Final</clients.netty.version>
     <checker-qual.version>3.55.1</checker-qual.version>
+    <hikari.version>7.1.0</hikari.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <curator.version>5.9.0</curator.version>
     <fabric8.version>7.8.0</fabric8.version>

@@ -49,6 +49,11 @@
       <artifactId>incumbent-faults</artifactId>
     </dependency>
     <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+    </dependency>
+    <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-cli</artifactId>
       <version>${project.version}</version>
@@ -91,6 +96,7 @@
                   <include>dev.incumbent:incumbent-harness</include>
                   <include>dev.incumbent:incumbent-faults</include>
                   <include>dev.incumbent:incumbent-hosts</include>
+                  <include>com.zaxxer:HikariCP</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -99,6 +105,7 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/maven/**</exclude>
+                    <exclude>module-info.class</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -13,13 +13,16 @@
   <artifactId>incumbent-peers</artifactId>
 
   <name>Incumbent peers</name>
-  <description>Candidates and clients of the systems that `bench --against` compares, and JMH benchmarks; not published</description>
+  <description>Candidates and clients of the systems that `bench` compares, and JMH benchmarks; not published</description>
 
   <properties>
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.lab.peers</module.name>
     <newest.jvm.skip>true</newest.jvm.skip>
+    <shedlock.version>6.9.2</shedlock.version>
+    <spring.version>6.2.19</spring.version>
+    <db-scheduler.version>16.1.0</db-scheduler.version>
   </properties>
 
   <dependencyManagement>
@@ -71,6 +74,37 @@
           <artifactId>netty-transport-native-epoll</artifactId>
         </exclusion>
       </exclusions>
+    </dependency>
+    <!-- The schedulers of `bench jobs`. -->
+    <dependency>
+      <groupId>net.javacrumbs.shedlock</groupId>
+      <artifactId>shedlock-provider-jdbc-template</artifactId>
+      <version>${shedlock.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-context</artifactId>
+      <version>${spring.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.springframework</groupId>
+      <artifactId>spring-jdbc</artifactId>
+      <version>${spring.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.github.kagkarlsson</groupId>
+      <artifactId>db-scheduler</artifactId>
+      <version>${db-scheduler.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+      <scope>runtime</scope>
     </dependency>
     <!-- What ZooKeeper's server needs and leaves to whoever runs it. -->
     <dependency>

@@ -24,6 +24,7 @@ import dev.incumbent.cli.command.ShowCommand;
 import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
 import dev.incumbent.cli.doctor.DoctorCommand;
+import dev.incumbent.cli.jobs.JobsCommand;
 import dev.incumbent.cli.monitor.ExporterCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
@@ -39,6 +40,7 @@ final class Commands {
   private static final List<Class<?>> OWN =
       List.of(
           RunCommand.class,
+          JobsCommand.class,
           ServerCommand.class,
           DevCommand.class,
           StatusCommand.class,

@@ -31,14 +31,29 @@ import java.util.regex.Pattern;
  * <p>Times and durations are milliseconds. A run is its start, duration, exit code, result (in
  * {@code bad} only) and host. An empty host means the leadership that wrote the record, and {@code
  * ?} an unknown one. Unknown fields are ignored, and so is a malformed record.
+ *
+ * <p>A cron schedule is {@code cron=START,ZONE,EXPRESSION} instead of {@code every}, with the start
+ * in seconds and underscores for spaces. A reader without a {@link CronParser} sees no schedule.
  */
 public final class JobRecord {
   /** Of the 255 bytes of a detail, the rest is left to the reason for the end. */
   private static final int MAX_BYTES = 220;
 
+  /** The longest cron expression and zone id, together, that leave room for the runs. */
+  public static final int MAX_CRON_LENGTH = 72;
+
   private static final int MAX_HOST_BYTES = 64;
   private static final String UNKNOWN_HOST = "?";
   private static final Pattern RECORD = Pattern.compile("(?:^| )\\[job ([^\\[\\]]*)\\]$");
+
+  /** Reads the cron expression of a record. */
+  public interface CronParser {
+    /** Ignores cron schedules. */
+    CronParser NONE = (expression, zone, start) -> Optional.empty();
+
+    /** Returns empty if the expression is not understood. */
+    Optional<JobSchedule.Cron> parse(String expression, ZoneId zone, Instant start);
+  }
 
   private JobRecord() {}
 
@@ -74,7 +89,7 @@ public final class JobRecord {
   /** The last run of that leadership, if it recorded one. */
   public static Optional<JobRun> runOf(ElectionView.Past past) {
     String own = "\0";
-    return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty())
+    return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty(), CronParser.NONE)
         .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
         .filter(run -> run.host().equals(own))
         .map(
@@ -89,21 +104,25 @@ public final class JobRecord {
 
   /** The status that a leadership recorded at its end. */
   public static Optional<JobStatus> read(ElectionView.Past past) {
-    return parse(past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty());
+    return read(past, CronParser.NONE);
   }
 
-  static Optional<JobStatus> read(ElectionView.Holder holder) {
+  static Optional<JobStatus> read(ElectionView.Past past, CronParser parser) {
+    return parse(past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty(), parser);
+  }
+
+  static Optional<JobStatus> read(ElectionView.Holder holder, CronParser parser) {
     return parse(
         holder.metadata().toUtf8(),
         holder.candidate().value(),
         holder.grantedAtMillis(),
-        Optional.of(holder.token()));
+        Optional.of(holder.token()), parser);
   }
 
   private static String write(JobStatus status, JobStatus before, int hostBytes, String more) {
     StringBuilder text = new StringBuilder("[job");
     status.schedule().ifPresent(it -> text.append(fields(it)));
-    if (status.lastSuccess().isEmpty()) {
+    if (status.lastSuccess().isEmpty() && status.schedule().flatMap(JobSchedule::cron).isEmpty()) {
       status.since().ifPresent(it -> text.append(" since=").append(it.toEpochMilli()));
     }
     status
@@ -119,10 +138,14 @@ public final class JobRecord {
   }
 
   private static String fields(JobSchedule schedule) {
-    return " every="
-        + schedule.period().toMillis()
+    return schedule.cron().map(JobRecord::cronField).orElse(" every=" + schedule.period().toMillis())
         + schedule.anchor().map(it -> " at=" + it.time() + "," + it.zone()).orElse("")
         + schedule.overdueAfter().map(it -> " late=" + it.toMillis()).orElse("");
+  }
+
+  private static String cronField(JobSchedule.Cron cron) {
+    String expression = cron.expression().replace(' ', '_');
+    return " cron=" + cron.start().getEpochSecond() + "," + cron.zone() + "," + expression;
   }
 
   private static String run(JobRun run, Optional<JobRun> earlier, int hostBytes) {
@@ -152,7 +175,7 @@ public final class JobRecord {
    * @param token for metadata, the holder's: runs in it may be left from an earlier leadership
    */
   private static Optional<JobStatus> parse(
-      String text, String writer, long grantedAtMillis, Optional<FencingToken> token) {
+      String text, String writer, long grantedAtMillis, Optional<FencingToken> token, CronParser parser) {
     Matcher found = RECORD.matcher(text);
     if (!found.find()) {
       return Optional.empty();
@@ -161,10 +184,11 @@ public final class JobRecord {
     for (String field : found.group(1).split(" ", -1)) {
       int equals = field.indexOf('=');
       String name = field.substring(0, Math.max(equals, 0));
-      fields.put(name, field.substring(equals + 1).split(",", name.equals("bad") ? 5 : 4));
+      int parts = name.equals("bad") ? 5 : name.equals("cron") ? 3 : 4;
+      fields.put(name, field.substring(equals + 1).split(",", parts));
     }
     try {
-      Optional<JobSchedule> schedule = field(fields, "every").map(it -> schedule(it[0], fields));
+      Optional<JobSchedule> schedule = field(fields, "every").map(it -> schedule(it[0], fields)).or(() -> cron(fields, parser));
       Instant granted = Instant.ofEpochMilli(grantedAtMillis);
       JobStatus status =
           new JobStatus(
@@ -184,6 +208,12 @@ public final class JobRecord {
 
   private static Optional<String[]> field(Map<String, String[]> fields, String name) {
     return Optional.ofNullable(fields.get(name));
+  }
+
+  private static Optional<JobSchedule> cron(Map<String, String[]> fields, CronParser parser) {
+    return field(fields, "cron")
+        .flatMap(it -> parser.parse(it[2].replace('_', ' '), ZoneId.of(it[1]), Instant.ofEpochSecond(Long.parseLong(it[0]))))
+        .map(cron -> JobSchedule.of(cron, field(fields, "late").map(it -> duration(it[0]))));
   }
 
   private static JobSchedule schedule(String period, Map<String, String[]> fields) {

@@ -12,16 +12,31 @@ import java.util.Optional;
 
 /**
  * When a job is due. Without an anchor, a period starts with each completed run. With one, periods
- * start at fixed wall-clock times, whenever the job ran.
+ * start at fixed wall-clock times, whenever the job ran. With a cron expression, they start at its
+ * instants, and {@code period} is only an estimate of the shortest.
  *
  * @param overdueAfter how long after it became due a run must have completed; empty for the default
  */
 public record JobSchedule(
-    Duration period, Optional<Anchor> anchor, Optional<Duration> overdueAfter) {
+    Duration period, Optional<Anchor> anchor, Optional<Duration> overdueAfter, Optional<Cron> cron) {
   private static final Duration MIN_PERIOD = Duration.ofSeconds(1);
   private static final Duration MAX_TIME = Duration.ofDays(365);
   private static final Duration MAX_EARLY = Duration.ofMinutes(5);
   private static final Duration MIN_LATE = Duration.ofSeconds(10);
+  private static final int SAMPLED_INTERVALS = 8;
+
+  /** The instants of a cron expression. This module has no parser, so its users provide one. */
+  public interface Cron {
+    String expression();
+
+    ZoneId zone();
+
+    /** When the schedule was introduced. No instant up to this time is owed. */
+    Instant start();
+
+    /** The first instant after both {@code time} and {@link #start}. */
+    Instant next(Instant time);
+  }
 
   /** A wall-clock time at which a period starts. */
   public record Anchor(LocalTime time, ZoneId zone) {}
@@ -44,6 +59,23 @@ public record JobSchedule(
     }
   }
 
+  /** A schedule without a cron expression. */
+  public JobSchedule(Duration period, Optional<Anchor> anchor, Optional<Duration> overdueAfter) {
+    this(period, anchor, overdueAfter, Optional.empty());
+  }
+
+  /** A schedule whose periods start at the instants of a cron expression. */
+  public static JobSchedule of(Cron cron, Optional<Duration> overdueAfter) {
+    Duration shortest = MAX_TIME;
+    Instant instant = cron.next(cron.start());
+    for (int i = 0; i < SAMPLED_INTERVALS; i++) {
+      Instant next = cron.next(instant);
+      shortest = min(shortest, Duration.between(instant, next));
+      instant = next;
+    }
+    return new JobSchedule(shortest, Optional.empty(), overdueAfter, Optional.of(cron));
+  }
+
   /** A schedule without an anchor. */
   public static JobSchedule every(Duration period) {
     return new JobSchedule(period, Optional.empty(), Optional.empty());
@@ -56,13 +88,14 @@ public record JobSchedule(
 
   /** This schedule, overdue after the given time. */
   public JobSchedule overdueAfter(Duration late) {
-    return new JobSchedule(period, anchor, Optional.of(late));
+    return new JobSchedule(period, anchor, Optional.of(late), cron);
   }
 
   /** The start of the period that follows a run which was requested at {@code began}. */
   public Instant nextStart(Instant began) {
     return anchor
         .map(it -> startAfter(it, began.plus(tolerance())))
+        .or(() -> cron.map(it -> it.next(began)))
         .orElseGet(() -> began.plus(period));
   }
 
@@ -73,7 +106,9 @@ public record JobSchedule(
 
   /** Whether a caller at {@code now} is still in the period of a run requested at {@code began}. */
   public boolean isSamePeriod(Instant began, Instant now) {
-    return now.isBefore(dueAt(began));
+    // What a host recorded while its clock was far ahead must not block a cron job until then.
+    boolean isAhead = cron.isPresent() && began.isAfter(nextStart(now).plus(MAX_EARLY));
+    return !isAhead && now.isBefore(dueAt(began));
   }
 
   /** How long after it became due a run must have completed, given the last run's duration. */
@@ -83,7 +118,11 @@ public record JobSchedule(
     return overdueAfter.orElseGet(() -> min(period, late.plus(lastDuration.multipliedBy(2))));
   }
 
+  /** Cron instants have none, because no external scheduler calls for them. */
   private Duration tolerance() {
+    if (cron.isPresent()) {
+      return Duration.ZERO;
+    }
     Duration tenth = period.dividedBy(10);
     return anchor.isPresent() ? min(tenth, MAX_EARLY) : tenth;
   }
@@ -124,16 +163,16 @@ public record JobSchedule(
   /** For example {@code every 1d at 02:00 Europe/Berlin}. */
   @Override
   public String toString() {
+    if (cron.isPresent()) {
+      return "cron '" + cron.get().expression() + "' " + name(cron.get().zone());
+    }
     return "every "
         + text(period)
-        + anchor
-            .map(
-                it ->
-                    " at "
-                        + it.time()
-                        + " "
-                        + (it.zone().equals(ZoneOffset.UTC) ? "UTC" : it.zone()))
-            .orElse("");
+        + anchor.map(it -> " at " + it.time() + " " + name(it.zone())).orElse("");
+  }
+
+  private static String name(ZoneId zone) {
+    return zone.equals(ZoneOffset.UTC) ? "UTC" : zone.getId();
   }
 
   /** A duration as the command line accepts it: {@code 1d}, {@code 1h30m}, {@code 2s500ms}. */

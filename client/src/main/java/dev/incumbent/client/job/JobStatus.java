@@ -1,5 +1,6 @@
 package dev.incumbent.client.job;
 
+import dev.incumbent.client.job.JobRecord.CronParser;
 import dev.incumbent.client.job.JobRun.Result;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
@@ -36,7 +37,12 @@ public record JobStatus(
    * derived from the end reason and from the last completed run.
    */
   public static JobStatus of(ElectionView view) {
-    JobStatus status = fold(view);
+    return of(view, CronParser.NONE);
+  }
+
+  /** Reads the status from an election, including a cron schedule. */
+  public static JobStatus of(ElectionView view, CronParser parser) {
+    JobStatus status = fold(view, parser);
     // A service never succeeds: its failure is over when it runs again.
     return status.schedule.isEmpty() && view.holder().isPresent()
         ? new JobStatus(
@@ -44,10 +50,10 @@ public record JobStatus(
         : status;
   }
 
-  private static JobStatus fold(ElectionView view) {
+  private static JobStatus fold(ElectionView view, CronParser parser) {
     JobStatus status = NONE;
     Optional<ElectionView.Holder> holder = view.holder();
-    Optional<JobStatus> published = holder.flatMap(JobRecord::read);
+    Optional<JobStatus> published = holder.flatMap(it -> JobRecord.read(it, parser));
     Optional<ElectionView.Run> completed = view.lastRun();
     List<ElectionView.Past> history = view.history();
     for (int i = history.size() - 1; i >= 0; i--) {
@@ -67,7 +73,7 @@ public record JobStatus(
                 .map(it -> known.scheduled(it, granted))
                 .orElse(known);
       }
-      status = status.afterEnd(past);
+      status = status.afterEnd(past, parser);
     }
     Optional<JobRun> publishedSuccess = published.flatMap(JobStatus::lastSuccess);
     if (completed.isPresent()) {
@@ -89,8 +95,8 @@ public record JobStatus(
     return after(JobRun.unrecorded(host, began, Result.SUCCEEDED), began);
   }
 
-  private JobStatus afterEnd(ElectionView.Past past) {
-    Optional<JobStatus> recorded = JobRecord.read(past);
+  private JobStatus afterEnd(ElectionView.Past past, CronParser parser) {
+    Optional<JobStatus> recorded = JobRecord.read(past, parser);
     if (recorded.isPresent()) {
       return updatedBy(recorded.get());
     }
@@ -171,7 +177,7 @@ public record JobStatus(
   /** When the next run is or was due; empty without a schedule. */
   public Optional<Instant> dueAt() {
     return schedule.flatMap(
-        it -> lastSuccess.map(run -> it.nextStart(run.start())).or(() -> since));
+        it -> lastSuccess.map(run -> it.nextStart(run.start())).or(() -> it.cron().map(cron -> cron.next(cron.start()))).or(() -> since));
   }
 
   /** When the job becomes or became overdue; empty without a schedule. */

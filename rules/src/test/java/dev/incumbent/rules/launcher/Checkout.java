@@ -28,6 +28,8 @@ final class Checkout {
           "coordinators/kubernetes",
           "coordinators/consul",
           "fences/jdbc",
+          "recipes/incumbent",
+          "recipes/jobs",
           "testing/history",
           "lab/simulation",
           "apps/hosts",

@@ -6,6 +6,7 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessLabel;
 import dev.incumbent.cli.http.HttpOptions;
+import dev.incumbent.cli.run.CronRunner;
 import dev.incumbent.cli.run.LeaderCommandRunner;
 import dev.incumbent.cli.run.RunConfig;
 import dev.incumbent.cli.supervisor.Supervisor;
@@ -20,6 +21,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Callable;
@@ -129,7 +131,11 @@ public final class RunCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
-    RunConfig config = config();
+    schedule.rejectWithCron(wait != null, "--wait", "an instant waits until it has run");
+    schedule.rejectWithCron(onLoss == OnLoss.EXIT, "--on-loss exit", "it keeps running");
+    long startNanos = options.surroundings().startNanos();
+    Optional<JobSchedule> given = schedule.schedule(Instant.now().minusNanos(System.nanoTime() - startNanos));
+    RunConfig config = config(given);
     requireSupervisor();
     Coordinator coordinator =
         options.connect(
@@ -137,28 +143,30 @@ public final class RunCommand implements Callable<Integer> {
             config.timings());
     coordinator =
         http.watch(coordinator, config.campaign().election(), config.campaign().candidate());
-    LeaderCommandRunner runner =
-        new LeaderCommandRunner(
-            config,
-            coordinator,
-            options.coordinatorUri(),
-            options.output(),
-            options.surroundings().startNanos());
-    int code = runner.run();
-    if (runner.mustNotRelease()) {
+    String uri = options.coordinatorUri();
+    if (given.flatMap(JobSchedule::cron).isPresent()) {
+      CronRunner runner = new CronRunner(config, it -> config(Optional.of(it)), coordinator, uri, options.output());
+      return exit(runner.run(), runner.mustNotRelease(), coordinator);
+    }
+    LeaderCommandRunner runner = new LeaderCommandRunner(config, coordinator, uri, options.output(), startNanos);
+    return exit(runner.run(), runner.mustNotRelease(), coordinator);
+  }
+
+  private static int exit(int code, boolean mustNotRelease, Coordinator coordinator) {
+    if (mustNotRelease) {
       Runtime.getRuntime().halt(code);
     }
     coordinator.close();
     return code;
   }
 
-  private RunConfig config() {
+  private RunConfig config(Optional<JobSchedule> given) {
     CampaignConfig.Builder campaign =
         CampaignConfig.of(
             new ElectionName(election),
             new CandidateName(as == null ? ProcessLabel.ofThisProcess() : as));
     candidate.applyTo(campaign);
-    RunConfig.Repetition repetition = schedule.repetition();
+    RunConfig.Repetition repetition = schedule.repetition(given);
     if (campaign.build().metadata().length() == 0) {
       repetition.schedule().map(JobRecord::metadata).ifPresent(campaign::metadata);
     }
@@ -171,7 +179,7 @@ public final class RunCommand implements Callable<Integer> {
         LeaseTimings.ofTtl(ttl),
         grace,
         new RunConfig.Patience(
-            Optional.ofNullable(wait).or(() -> repetition.schedule().map(JobSchedule::period)),
+            Optional.ofNullable(wait).or(() -> given.filter(it -> it.cron().isEmpty()).map(JobSchedule::period)),
             options.givenTimeout()),
         onLoss == OnLoss.EXIT,
         repetition,

@@ -1,10 +1,14 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.run.RunConfig;
+import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.jobs.CronSchedule;
 import java.time.DateTimeException;
 import java.time.Duration;
+import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -47,7 +51,7 @@ public final class ScheduleOptions {
       names = "--on-unknown",
       paramLabel = "run|skip",
       description = {
-        "With --every, what to do if the last run was cut short and its outcome is "
+        "With a schedule, what to do if the last run was cut short and its outcome is "
             + "unknown, for example because its host died:",
         "run again (default), or skip the period."
       })
@@ -62,10 +66,20 @@ public final class ScheduleOptions {
   private @Nullable String at;
 
   @Option(
+      names = "--cron",
+      paramLabel = "EXPRESSION",
+      description = {
+        "Stay up, and run the command on one host at each instant of this cron expression: "
+            + "[second] minute hour day month weekday.",
+        "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run."
+      })
+  private @Nullable String cron;
+
+  @Option(
       names = "--zone",
       paramLabel = "ZONE",
       description =
-          "The time zone of --at, such as Europe/Berlin or UTC. Default: this host's time zone.")
+          "The time zone of --at or --cron, such as Europe/Berlin or UTC. " + "Default: this host's time zone.")
   private @Nullable String zone;
 
   @Option(
@@ -91,31 +105,37 @@ public final class ScheduleOptions {
           "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period plus twice the last run's duration.")
   private @Nullable Duration overdueAfter;
 
-  RunConfig.Repetition repetition() {
+  RunConfig.Repetition repetition(Optional<JobSchedule> schedule) {
     return new RunConfig.Repetition(
         once,
-        schedule(),
+        schedule,
         onUnknown == OnUnknown.SKIP,
         maxAttempts == null ? OptionalInt.empty() : OptionalInt.of(maxAttempts),
         force);
   }
 
-  private Optional<JobSchedule> schedule() {
+  /**
+   * @param started when this process started
+   */
+  Optional<JobSchedule> schedule(Instant started) {
+    if (cron != null) {
+      return Optional.of(cronSchedule(cron, started));
+    }
     if (zone != null && at == null) {
       throw new IllegalArgumentException(
-          "--zone requires --at: expected a time of day, such as --at 02:30");
+          "--zone requires --at or --cron: expected a time of day, such as --at 02:30");
     }
     if (every == null && at == null) {
       if (overdueAfter != null) {
         throw new IllegalArgumentException(
-            "--overdue-after requires --every: expected a period, such as --every 1d");
+            "--overdue-after requires --every or --cron: expected a period, such as --every 1d");
       }
       return Optional.empty();
     }
     if (at != null && every != null && every.compareTo(DAY) > 0) {
       throw new IllegalArgumentException(
-          "--at cannot be used with a period of more than a day. Let cron choose the "
-              + "day, and use --every 1d --overdue-after "
+          "--at cannot be used with a period of more than a day. Use --cron, or let cron "
+              + "choose the day and use --every 1d --overdue-after "
               + JobSchedule.text(every));
     }
     return Optional.of(
@@ -123,6 +143,28 @@ public final class ScheduleOptions {
             every == null ? DAY : every,
             Optional.ofNullable(at).map(it -> new JobSchedule.Anchor(time(it), zone())),
             Optional.ofNullable(overdueAfter)));
+  }
+
+  /** Rejects an option that was given together with {@code --cron}. */
+  void rejectWithCron(boolean given, String option, String reason) {
+    if (given && cron != null) {
+      throw new IllegalArgumentException("--cron cannot be used with %s, because %s. Remove one of them".formatted(option, reason));
+    }
+  }
+
+  private JobSchedule cronSchedule(String expression, Instant started) {
+    rejectWithCron(every != null, "--every", "both set the schedule");
+    rejectWithCron(at != null, "--at", "both set the schedule");
+    rejectWithCron(once, "--once", "it keeps running");
+    rejectWithCron(force, "--force", "every host would run every instant");
+    CronTimes times = new CronTimes(CronSchedule.parse(expression, zone()), started);
+    int room = JobRecord.MAX_CRON_LENGTH - times.zone().getId().length();
+    if (times.expression().length() > room) {
+      throw new IllegalArgumentException(
+          ("--cron '%s' is too long to be stored: allowed %d characters in this zone; use ranges"
+                  + " and steps, such as 1-5 or */10").formatted(times.expression(), room));
+    }
+    return JobSchedule.of(times, Optional.ofNullable(overdueAfter));
   }
 
   private static LocalTime time(String text) {

@@ -2,6 +2,7 @@ package dev.incumbent.cli.fence;
 
 import dev.incumbent.cli.MariadbDriver;
 import dev.incumbent.spi.CoordinatorUri;
+import dev.incumbent.spi.Secrets;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -10,6 +11,8 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.Map;
+import java.util.Optional;
 import java.util.Properties;
 import java.util.logging.Logger;
 import java.util.regex.Matcher;
@@ -22,6 +25,9 @@ import org.jspecify.annotations.Nullable;
  * connections, but a subclass can.
  */
 public class DriverDataSource implements DataSource {
+  /** The environment variable with the password. With {@code _FILE}, it names a file. */
+  public static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
+
   private static final Pattern MYSQL_SERVERS =
       Pattern.compile("(jdbc:m(?:ysql|ariadb):)(?:sequential:)?(//(?:[^/@]*@)?)([^/]+,[^/]+)(/.*)");
 
@@ -53,6 +59,23 @@ public class DriverDataSource implements DataSource {
     }
     this.user = user;
     this.password = password;
+  }
+
+  /** A data source for a command's {@code --url} and {@code --user}. */
+  public static DriverDataSource of(String url, Optional<String> user, Map<String, String> environment) {
+    CoordinatorUri uri = CoordinatorUri.of(url);
+    Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
+    if (login.isPresent()) {
+      // Rejects a password whose unescaped characters would make it read as a host.
+      var unused = uri.toUri();
+    }
+    return new DriverDataSource(
+        uri.withoutUserInfo(),
+        user.or(() -> login.map(CoordinatorUri.UserInfo::user)).orElse(""),
+        login
+            .flatMap(CoordinatorUri.UserInfo::password)
+            .or(() -> Secrets.fromEnvironment(PASSWORD, environment))
+            .orElse(""));
   }
 
   private static boolean hasDriver(String url) {

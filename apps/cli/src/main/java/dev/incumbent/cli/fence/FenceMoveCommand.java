@@ -29,10 +29,8 @@ import picocli.CommandLine.Option;
       "The fence then accepts only that election's tokens, above a floor that is higher "
           + "than every earlier token."
     },
-    footer = "The database password is read from $" + FenceMoveCommand.PASSWORD + "[_FILE].")
+    footer = "The database password is read from $" + DriverDataSource.PASSWORD + "[_FILE].")
 public final class FenceMoveCommand implements Runnable {
-  static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
-
   @Option(
       names = "--url",
       required = true,
@@ -85,7 +83,7 @@ public final class FenceMoveCommand implements Runnable {
   public void run() {
     ElectionName name = new ElectionName(election);
     OptionalLong wanted = floor == null ? OptionalLong.empty() : OptionalLong.of(floor);
-    DriverDataSource database = database();
+    DriverDataSource database = DriverDataSource.of(url, Optional.ofNullable(user), options.surroundings().environment());
     JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database, scope, "fence");
     Optional.ofNullable(schema).ifPresent(config::schema);
     JdbcFence fence = JdbcFence.of(config.build());
@@ -97,22 +95,6 @@ public final class FenceMoveCommand implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-  }
-
-  private DriverDataSource database() {
-    CoordinatorUri uri = CoordinatorUri.of(url);
-    Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
-    if (login.isPresent()) {
-      // Rejects a password whose unescaped characters would make it read as a host.
-      var unused = uri.toUri();
-    }
-    return new DriverDataSource(
-        uri.withoutUserInfo(),
-        user == null ? login.map(CoordinatorUri.UserInfo::user).orElse("") : user,
-        login
-            .flatMap(CoordinatorUri.UserInfo::password)
-            .or(() -> Secrets.fromEnvironment(PASSWORD, options.surroundings().environment()))
-            .orElse(""));
   }
 
   /**

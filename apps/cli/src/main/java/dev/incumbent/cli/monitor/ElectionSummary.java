@@ -1,5 +1,6 @@
 package dev.incumbent.cli.monitor;
 
+import dev.incumbent.cli.CronTimes;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
@@ -30,7 +31,7 @@ public record ElectionSummary(
         view.queue().size(),
         view.holder().flatMap(it -> renewalAge(listed, it)),
         view.conditions().paused(),
-        JobStatus.of(view));
+        CronTimes.statusOf(view));
   }
 
   /** The built-in cluster reports what is left of the lease instead. */

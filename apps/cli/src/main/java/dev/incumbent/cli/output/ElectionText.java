@@ -1,5 +1,6 @@
 package dev.incumbent.cli.output;
 
+import dev.incumbent.cli.CronTimes;
 import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
@@ -39,14 +40,14 @@ public final class ElectionText {
         + view.queue().size()
         + " waiting"
         + (kept.isEmpty() ? "" : ", " + kept)
-        + JobOutput.brief(JobStatus.of(view), Instant.now());
+        + JobOutput.brief(CronTimes.statusOf(view), Instant.now());
   }
 
   /** An election in full. */
   public static String full(Elections.Listed listed) {
     ElectionView view = listed.view();
     StringBuilder text = new StringBuilder("election   ").append(view.election()).append('\n');
-    text.append(JobOutput.full(JobStatus.of(view), Instant.now()));
+    text.append(JobOutput.full(CronTimes.statusOf(view), Instant.now()));
     view.holder()
         .ifPresentOrElse(
             h -> appendHolder(text, h, listed), () -> text.append("holder     none\n"));

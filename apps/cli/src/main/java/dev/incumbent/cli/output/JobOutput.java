@@ -6,6 +6,8 @@ import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneId;
+import java.util.Optional;
 
 /** How {@code list} and {@code show} print the status of an election's job. */
 final class JobOutput {
@@ -82,7 +84,9 @@ final class JobOutput {
     JsonObject object = new JsonObject();
     object.addProperty("periodMillis", schedule.period().toMillis());
     object.addProperty("at", schedule.anchor().map(it -> it.time().toString()).orElse(null));
-    object.addProperty("zone", schedule.anchor().map(it -> it.zone().getId()).orElse(null));
+    Optional<ZoneId> zone = schedule.anchor().map(JobSchedule.Anchor::zone).or(() -> schedule.cron().map(JobSchedule.Cron::zone));
+    object.addProperty("zone", zone.map(ZoneId::getId).orElse(null));
+    object.addProperty("cron", schedule.cron().map(JobSchedule.Cron::expression).orElse(null));
     return object;
   }
 

@@ -5,6 +5,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import dev.incumbent.cli.CronTimes;
 import dev.incumbent.client.job.JobRecord;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
@@ -55,7 +56,7 @@ public final class Json {
     object.add("history", history);
     ConditionsJson.addTo(object, view.conditions());
     object.add("lastRun", view.lastRun().<JsonElement>map(Json::run).orElse(JsonNull.INSTANCE));
-    JobOutput.addTo(object, JobStatus.of(view), Instant.now());
+    JobOutput.addTo(object, CronTimes.statusOf(view), Instant.now());
     addFreshness(object, read);
     return object;
   }

@@ -3,6 +3,7 @@ package dev.incumbent.cli.run;
 import static dev.incumbent.client.job.JobStatus.text;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
@@ -39,16 +40,19 @@ import java.util.concurrent.TimeUnit;
  */
 final class CompletedRuns {
   private static final long RETRY_MILLIS = 200;
+  private static final long MAX_SKEW_MILLIS = 60_000;
 
   private final Elections elections;
   private final ElectionName election;
   private final Repetition repetition;
   private final Set<FencingToken> own = ConcurrentHashMap.newKeySet();
   private final long startNanos;
+  private final Optional<CronCursor> cron;
   private volatile long tokenAtStart;
 
   CompletedRuns(
-      Elections elections, ElectionName election, Repetition repetition, long startNanos) {
+      Elections elections, ElectionName election, Repetition repetition, long startNanos, Optional<CronCursor> cron) {
+    this.cron = cron;
     this.startNanos = startNanos;
     this.elections = elections;
     this.election = election;
@@ -69,6 +73,10 @@ final class CompletedRuns {
    *     host's clock
    */
   void begin(Optional<ElectionView> view) {
+    if (cron.isPresent()) {
+      cron.get().join(view);
+      return;
+    }
     Optional<ElectionView.Run> last = view.flatMap(ElectionView::lastRun);
     tokenAtStart = last.map(run -> run.token().value()).orElse(0L);
     Optional<Instant> ahead =
@@ -98,6 +106,17 @@ final class CompletedRuns {
   /** Marks a leadership as this process's own, so the outcome of its run is known. */
   void leads(Leadership leadership) {
     own.add(leadership.token());
+    cron.ifPresent(CronCursor::lead);
+  }
+
+  /** The cron instant that a run is for; empty without {@code --cron}. */
+  Optional<Instant> scheduledFor() {
+    return cron.flatMap(CronCursor::instant);
+  }
+
+  /** Describes earlier cron instants that had no successful run. */
+  Optional<String> findMissed(Optional<ElectionView> view) {
+    return cron.flatMap(it -> it.findMissed(view));
   }
 
   /**
@@ -122,6 +141,7 @@ final class CompletedRuns {
   /**
    * Why there is nothing to run.
    *
+   * @param why empty if it is not worth a message
    * @param completed whether a run was completed, as who waits for one expects
    * @param exitCode 0, unless the period's attempts are used up
    */
@@ -141,7 +161,12 @@ final class CompletedRuns {
       String why = "another candidate completed '" + election + "' in the meantime: nothing to run";
       return Optional.of(new Settled(why, true));
     }
-    if (last.filter(run -> isRecent(run.beganAtMillis())).isPresent()) {
+    if (cron.isPresent()) {
+      Optional<Settled> settled = cron.get().findSettled(view);
+      if (settled.isPresent() || scheduledFor().isEmpty()) {
+        return settled;
+      }
+    } else if (last.filter(run -> isRecent(run.beganAtMillis())).isPresent()) {
       return last.map(run -> "'" + election + "' ran " + at(run.beganAtMillis(), run.token()))
           .map(why -> new Settled(why, true));
     }
@@ -152,20 +177,20 @@ final class CompletedRuns {
   }
 
   private Optional<Settled> findExhausted(ElectionView view) {
-    JobStatus status = scheduled(JobStatus.of(view));
+    JobStatus status = scheduled(CronTimes.statusOf(view));
     return status
         .failuresAt(askedAt())
         .filter(failed -> failed.count() >= repetition.maxAttempts().orElse(Integer.MAX_VALUE))
         .map(
             failed ->
                 ("'%s' was not run: %d of %d attempts have failed in this period (the "
-                        + "last one %s). The next period starts at %s; use --force to run it now")
+                        + "last one %s). The next period starts at %s%s")
                     .formatted(
                         election,
                         failed.count(),
                         repetition.maxAttempts().orElseThrow(),
                         status.lastFailure().map(JobRun::outcome).orElse("is unknown"),
-                        text(repetition.schedule().orElseThrow().nextStart(failed.first()))))
+                        text(repetition.schedule().orElseThrow().nextStart(failed.first())), cron.isPresent() ? "" : "; use --force to run it now"))
         .map(why -> new Settled(why, false, ExitCode.NO));
   }
 
@@ -181,11 +206,12 @@ final class CompletedRuns {
    * @param run the leadership's run, if it had one
    */
   void annotate(Leadership leadership, Optional<ElectionView> view, Optional<JobRun> run) {
-    JobStatus before = view.map(JobStatus::of).orElse(JobStatus.NONE);
+    JobStatus before = view.map(CronTimes::statusOf).orElse(JobStatus.NONE);
     JobStatus status =
         run.map(it -> scheduled(before).after(it, askedAt())).orElse(scheduled(before));
     if (!status.equals(JobStatus.NONE)) {
       leadership.annotateEnd(JobRecord.detail(status, before));
+      cron.ifPresent(CronCursor::markStored);
     }
   }
 
@@ -194,7 +220,7 @@ final class CompletedRuns {
     long completed = view.lastRun().map(run -> run.token().value()).orElse(0L);
     return view.history().stream()
         .filter(past -> past.token().value() > completed && !own.contains(past.token()))
-        .filter(past -> isRecent(past.grantedAtMillis()) && isCutShort(past))
+        .filter(past -> isRecent(past.grantedAtMillis() + skewMillis()) && isCutShort(past))
         .findFirst()
         .map(
             past ->
@@ -206,11 +232,17 @@ final class CompletedRuns {
                     + at(past.grantedAtMillis(), past.token()));
   }
 
+  /** A cron run is granted just after its instant, which a slower clock shows as just before. */
+  private long skewMillis() {
+    return cron.map(it -> Math.min(it.schedule().period().toMillis() / 10, MAX_SKEW_MILLIS)).orElse(0L);
+  }
+
   /**
    * When a run of this process is recorded to begin: when its scheduler started it, so that a late
    * takeover takes nothing from the next period; after the one before, whatever the clocks.
    */
   Instant beginning(Optional<ElectionView> view) {
+    cron.ifPresent(CronCursor::markHandled);
     Instant asked = askedAt();
     return view.flatMap(ElectionView::lastRun)
         .map(run -> Instant.ofEpochMilli(run.beganAtMillis() + 1))
@@ -220,10 +252,11 @@ final class CompletedRuns {
 
   /**
    * When this process started, by the wall clock as it is now: it may have been set since. Loading
-   * and connecting take seconds on a busy host, which must not shorten the next period.
+   * and connecting take seconds on a busy host, which must not shorten the next period. With {@code
+   * --cron}, it is the scheduled instant.
    */
   private Instant askedAt() {
-    return Instant.now().minusNanos(System.nanoTime() - startNanos);
+    return scheduledFor().orElseGet(() -> Instant.now().minusNanos(System.nanoTime() - startNanos));
   }
 
   /**
@@ -262,7 +295,7 @@ final class CompletedRuns {
         + " with token "
         + token
         + "; the next run is due at "
-        + text(schedule.anchor().isPresent() ? schedule.nextStart(began) : schedule.dueAt(began));
+        + text(schedule.anchor().isPresent() || cron.isPresent() ? schedule.nextStart(began) : schedule.dueAt(began));
   }
 
   /** A hand-over or a failed health check passes the run on, so it is never skipped. */

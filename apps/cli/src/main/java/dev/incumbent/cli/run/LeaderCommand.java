@@ -69,6 +69,7 @@ final class LeaderCommand implements LeaderTask {
   private volatile Optional<Completion> unrecorded = Optional.empty();
   private volatile Optional<CommandEnd> handedOver = Optional.empty();
   private volatile boolean announced;
+  private volatile boolean failed;
   private volatile int lostRuns;
 
   /** Whether the wait can still be cancelled. It cannot once the command may have started. */
@@ -121,6 +122,11 @@ final class LeaderCommand implements LeaderTask {
   /** How the last leadership went, if there was one. */
   Optional<Outcome> outcome() {
     return outcome;
+  }
+
+  /** Whether its last run did not succeed. */
+  boolean hasFailed() {
+    return failed;
   }
 
   /** Whether it leads. */
@@ -188,8 +194,11 @@ final class LeaderCommand implements LeaderTask {
               + "' with token "
               + leadership.token());
       announced = true;
+      runs.findMissed(view).ifPresent(output::warn);
       Instant began = runs.beginning(view);
-      conclude(supervise(leadership), leadership, began, read);
+      Watched watched = supervise(leadership);
+      failed = watched.run(config.candidate(), false).result() != Result.SUCCEEDED;
+      conclude(watched, leadership, began, read);
     } catch (LeadershipLostException e) {
       leadership.endsAs(EndReason.LOST, "the leadership ended before the command could start");
       outcome = Optional.of(Outcome.LOST_BEFORE);
@@ -470,6 +479,7 @@ final class LeaderCommand implements LeaderTask {
     variables.put("INCUMBENT_ELECTION", leadership.election().value());
     variables.put("INCUMBENT_CANDIDATE", config.candidate().value());
     variables.put("INCUMBENT_COORDINATOR", coordinatorUri);
+    runs.scheduledFor().ifPresent(it -> variables.put("INCUMBENT_SCHEDULED_FOR", it.toString()));
     return variables;
   }
 

@@ -57,11 +57,24 @@ public final class LeaderCommandRunner {
       String coordinatorUri,
       Output output,
       long startNanos) {
+    this(config, coordinator, coordinatorUri, output, startNanos, Optional.empty());
+  }
+
+  /**
+   * @param cron present for one turn of {@code run --cron}
+   */
+  LeaderCommandRunner(
+      RunConfig config,
+      Coordinator coordinator,
+      String coordinatorUri,
+      Output output,
+      long startNanos,
+      Optional<CronCursor> cron) {
     this.config = config;
     this.coordinator = coordinator;
     Repetition repetition = config.repetition();
     this.runs =
-        new CompletedRuns(coordinator.elections(), config.election(), repetition, startNanos);
+        new CompletedRuns(coordinator.elections(), config.election(), repetition, startNanos, cron);
     this.job = new LeaderCommand(config, coordinatorUri, runs, output, this::settled);
     this.notices = new WaitNotices(config, coordinator, job, output, new Noticed());
     this.limit = new TurnLimit(config, coordinator, output);
@@ -77,6 +90,11 @@ public final class LeaderCommandRunner {
    */
   public int run() throws InterruptedException {
     Signals.handOver(this::onSignal);
+    return takeTurn();
+  }
+
+  /** As {@link #run}, for a caller that passes the signals to {@link #onSignal}. */
+  int takeTurn() throws InterruptedException {
     notices.begin();
     try {
       Optional<Integer> settled = config.repetition().isLimited() ? look() : Optional.empty();
@@ -117,6 +135,7 @@ public final class LeaderCommandRunner {
         config
             .repetition()
             .schedule()
+            .filter(it -> it.cron().isEmpty())
             .map(it -> new OverdueWatch(coordinator, config.election(), it, timer, output::warn));
     overdue.ifPresent(OverdueWatch::check);
     Observation watching = coordinator.elections().observe(List.of(config.election()), notices);
@@ -155,6 +174,11 @@ public final class LeaderCommandRunner {
    */
   public boolean mustNotRelease() {
     return job.outcome().map(o -> !o.groupEmpty()).orElse(false);
+  }
+
+  /** Whether this process ran the command, and the run did not succeed. */
+  boolean hasFailed() {
+    return job.hasFailed();
   }
 
   /** Waits, but for its first turn no longer than the user wants to. */
@@ -199,7 +223,7 @@ public final class LeaderCommandRunner {
     return outcome.lost() && config.exitOnLoss() ? ExitCode.LEADERSHIP_LOST : outcome.exitCode();
   }
 
-  private void onSignal(ForwardedSignal signal) {
+  void onSignal(ForwardedSignal signal) {
     if (!job.forward(signal)) {
       end.complete(signal.exitCode());
     }

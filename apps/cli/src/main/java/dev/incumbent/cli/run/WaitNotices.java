@@ -105,7 +105,7 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
         output.warn(settled.why());
       }
       saidLeftOut = true;
-    } else if (!saidLeader) {
+    } else if (!saidLeader && !settled.why().isEmpty()) {
       saidLeader = true;
       output.note(settled.why());
     }

@@ -1,8 +1,14 @@
 package dev.incumbent.lab.bench;
 
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.output.Output;
+import dev.incumbent.lab.bench.jobs.JobsBenchmark;
+import dev.incumbent.lab.bench.jobs.JobsReport;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Iterator;
 import java.util.List;
@@ -21,6 +27,8 @@ import picocli.CommandLine.Parameters;
           + "their own servers, alternating with Incumbent.",
       "'bench crash --coordinator jdbc:postgresql:...' measures fast failover in that "
           + "database, using temporary schemas.",
+      "'bench jobs' runs scheduled jobs under faults beside ShedLock and db-scheduler, on a "
+          + "PostgreSQL that it starts.",
       "Exits with 1 if a guarantee is violated. Run it on an otherwise idle machine."
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -42,8 +50,16 @@ public final class BenchCommand implements Callable<Integer> {
       paramLabel = "PEER",
       description =
           "Also measure these systems for comparison: etcd, zookeeper. Requires a source "
-              + "checkout.")
+              + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
+              + "default: all.")
   private List<String> against = List.of();
+
+  @Option(
+      names = "--duration",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description = "How long 'bench jobs' injects faults. Range: 1m to 1h. Default: 5m.")
+  private @Nullable Duration duration;
 
   private final GlobalOptions options;
 
@@ -51,7 +67,7 @@ public final class BenchCommand implements Callable<Integer> {
   static final class BenchmarkNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Benchmark.ALL.stream().map(Benchmark::word).iterator();
+      return Benchmark.names().iterator();
     }
   }
 
@@ -71,6 +87,12 @@ public final class BenchCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException {
+    if (name.equals(JobsBenchmark.NAME)) {
+      return measureJobs();
+    }
+    if (duration != null) {
+      throw CommandFailedException.badInput("--duration is only for 'bench jobs'. Use --runs");
+    }
     Benchmark benchmark = benchmark();
     int times = benchmark.requireRuns(runs == null ? benchmark.runs().usual() : runs);
     List<ComparedSystem> sides = new ArrayList<>(benchmark.workload().sides());
@@ -85,6 +107,25 @@ public final class BenchCommand implements Callable<Integer> {
       Runtime.getRuntime().removeShutdownHook(closer);
       output.answer(() -> BenchmarkText.table(result), () -> BenchmarkJson.of(result));
       return result.clean() ? ExitCode.DONE : ExitCode.NO;
+    }
+  }
+
+  private int measureJobs() throws InterruptedException {
+    if (runs != null) {
+      throw CommandFailedException.badInput("--runs is not for 'bench jobs'. Use --duration");
+    }
+    Output output = options.output();
+    Duration time = duration == null ? JobsBenchmark.DEFAULT_DURATION : duration;
+    try (JobsBenchmark benchmark = new JobsBenchmark(time, against, PeerSystems.jar(), output::note)) {
+      Thread closer = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(closer);
+      MachineDescription machine = MachineDescription.now(benchmark.directory());
+      JobsReport report = benchmark.run();
+      Runtime.getRuntime().removeShutdownHook(closer);
+      JsonObject json = report.json();
+      json.add("machine", machine.toJson());
+      output.answer(() -> report.text(machine.toString()), () -> json);
+      return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
     }
   }
 }

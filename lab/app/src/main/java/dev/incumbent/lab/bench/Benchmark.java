@@ -1,8 +1,9 @@
 package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /**
  * What can be measured.
@@ -237,8 +238,13 @@ record Benchmark(
         PeerSettings.DEFAULT);
   }
 
+  /** Includes {@code jobs}, which has a driver of its own. */
+  static List<String> names() {
+    return Stream.concat(ALL.stream().map(Benchmark::word), Stream.of(JobsBenchmark.NAME)).toList();
+  }
+
   static String words() {
-    return ALL.stream().map(Benchmark::word).collect(Collectors.joining(", "));
+    return String.join(", ", names());
   }
 
   /**

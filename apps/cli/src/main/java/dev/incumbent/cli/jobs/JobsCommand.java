@@ -1,0 +1,134 @@
+package dev.incumbent.cli.jobs;
+
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.output.Output;
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.JobStore;
+import dev.incumbent.jobs.RunRecord;
+import java.util.List;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+import picocli.CommandLine.Option;
+import picocli.CommandLine.Parameters;
+
+/** {@code jobs}: groups the commands for the jobs in an application's database. */
+@Command(
+    name = "jobs",
+    description = {
+      "Inspects and controls the scheduled jobs in an application's database.",
+      "For the commands of 'incumbent run', use 'incumbent list' and 'incumbent show'."
+    },
+    synopsisSubcommandLabel = "COMMAND",
+    subcommands = {
+      JobsCommand.ListJobs.class,
+      JobsCommand.ShowHistory.class,
+      RunJobCommand.class,
+      JobsCommand.PauseJob.class,
+      JobsCommand.ResumeJob.class
+    })
+public final class JobsCommand {
+  /** What the subcommands share. */
+  abstract static class JobsSubcommand {
+    @Mixin final JobDatabase database;
+    final GlobalOptions options;
+
+    JobsSubcommand(GlobalOptions options) {
+      this.options = options;
+      this.database = new JobDatabase(options);
+    }
+
+    final void setPaused(String job, boolean paused) {
+      JobInfo unused = database.read(store -> store.get(job));
+      boolean changed = database.write(store -> paused ? store.pause(job) : store.resume(job));
+      String change = paused ? "is paused; a running attempt continues" : "is resumed";
+      String noChange = paused ? "was already paused" : "was not paused";
+      JsonObject object = new JsonObject();
+      object.addProperty("job", job);
+      object.addProperty("paused", paused);
+      object.addProperty("changed", changed);
+      options.output().answer(() -> "job '" + job + "' " + (changed ? change : noChange), () -> object);
+    }
+  }
+
+  /** {@code jobs list}. */
+  @Command(name = "list", description = "Lists the jobs with their schedules and states.")
+  public static final class ListJobs extends JobsSubcommand implements Runnable {
+    public ListJobs(GlobalOptions options) {
+      super(options);
+    }
+
+    @Override
+    public void run() {
+      Output output = options.output();
+      List<JobInfo> jobs = database.read(JobStore::list);
+      jobs.forEach(job -> output.answer(() -> JobTableOutput.line(job), () -> JobTableOutput.json(job)));
+      if (jobs.isEmpty()) {
+        output.aside("there are no jobs");
+      }
+    }
+  }
+
+  /** {@code jobs history}. */
+  @Command(name = "history", description = "Lists a job's runs, newest first.")
+  public static final class ShowHistory extends JobsSubcommand implements Runnable {
+    private static final int MAX_LIMIT = 100_000;
+
+    @Parameters(paramLabel = "NAME", description = "The job.")
+    private String job = "";
+
+    @Option(names = "--limit", paramLabel = "N", description = "The most runs. Default: 20.")
+    private int limit = 20;
+
+    public ShowHistory(GlobalOptions options) {
+      super(options);
+    }
+
+    @Override
+    public void run() {
+      if (limit < 1 || limit > MAX_LIMIT) {
+        throw new IllegalArgumentException("--limit '" + limit + "' is out of range: allowed 1 to " + MAX_LIMIT);
+      }
+      Output output = options.output();
+      List<RunRecord> runs = database.read(store -> store.history(job, limit));
+      runs.forEach(run -> output.answer(() -> JobTableOutput.line(run), () -> JobTableOutput.json(run)));
+      if (runs.isEmpty()) {
+        output.aside("job '" + job + "' has not run yet");
+      }
+    }
+  }
+
+  /** {@code jobs pause}. */
+  @Command(name = "pause", description = "Suspends a job's scheduled runs and retries.")
+  public static final class PauseJob extends JobsSubcommand implements Runnable {
+    @Parameters(paramLabel = "NAME", description = "The job.")
+    private String job = "";
+
+    public PauseJob(GlobalOptions options) {
+      super(options);
+    }
+
+    @Override
+    public void run() {
+      setPaused(job, true);
+    }
+  }
+
+  /** {@code jobs resume}. */
+  @Command(
+      name = "resume",
+      description = "Ends a pause. By default, the instants that it missed cause one run.")
+  public static final class ResumeJob extends JobsSubcommand implements Runnable {
+    @Parameters(paramLabel = "NAME", description = "The job.")
+    private String job = "";
+
+    public ResumeJob(GlobalOptions options) {
+      super(options);
+    }
+
+    @Override
+    public void run() {
+      setPaused(job, false);
+    }
+  }
+}

@@ -1,0 +1,141 @@
+package dev.incumbent.cli.run;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.CronTimes;
+import dev.incumbent.cli.output.Output;
+import dev.incumbent.cli.supervisor.ForwardedSignal;
+import dev.incumbent.client.Daemon;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.client.job.OverdueWatch;
+import dev.incumbent.election.Coordinator;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.InstantSource;
+import java.util.Optional;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Function;
+
+/**
+ * {@code run --cron}: stays up, and at each instant takes a turn like a {@code run --at} that the
+ * system's cron has started. It is a candidate only during a turn.
+ *
+ * <p>{@link #run} blocks the calling thread. Signals arrive on the JVM's signal thread.
+ */
+public final class CronRunner {
+  private static final Duration FIRST_RETRY = Duration.ofSeconds(1);
+  private static final Duration MAX_RETRY = Duration.ofMinutes(1);
+
+  /** How often a wait reads the wall clock, which can be set. */
+  private static final long CLOCK_CHECK_MILLIS = 1_000;
+
+  private final Function<JobSchedule, RunConfig> configs;
+  private final RunConfig config;
+  private final Coordinator coordinator;
+  private final String coordinatorUri;
+  private final Output output;
+  private final CronTimes times;
+  private final CronCursor cursor;
+  private final CountDownLatch stopping = new CountDownLatch(1);
+  private volatile Optional<ForwardedSignal> signal = Optional.empty();
+  private volatile Optional<LeaderCommandRunner> turn = Optional.empty();
+  private Optional<OverdueWatch> overdue = Optional.empty();
+
+  /**
+   * @param config has a cron schedule that starts when this process started
+   * @param configs gives the same settings with the schedule that the hosts share
+   */
+  public CronRunner(RunConfig config, Function<JobSchedule, RunConfig> configs, Coordinator coordinator, String coordinatorUri, Output output) {
+    this.config = config;
+    this.configs = configs;
+    this.coordinator = coordinator;
+    this.coordinatorUri = coordinatorUri;
+    this.output = output;
+    JobSchedule schedule = config.repetition().schedule().orElseThrow();
+    this.times = (CronTimes) schedule.cron().orElseThrow();
+    this.cursor = new CronCursor(config.election(), times, schedule.overdueAfter(), InstantSource.system(), System::nanoTime);
+  }
+
+  /** Runs until a signal arrives, and returns the exit code. See {@link #mustNotRelease}. */
+  public int run() throws InterruptedException {
+    Signals.handOver(this::onSignal);
+    times.schedule().findDaylightSavingProblem(Instant.now()).ifPresent(output::warn);
+    ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-overdue", task));
+    try {
+      Optional<Duration> retry = Optional.empty();
+      do {
+        Optional<Integer> code = takeTurn();
+        if (mustNotRelease()) {
+          return code.orElseThrow();
+        }
+        if (cursor.isJoining() && code.isPresent() && signal.isEmpty()) {
+          joined(timer);
+        }
+        boolean retries = code.isEmpty() || (config.repetition().maxAttempts().isPresent() && turn.orElseThrow().hasFailed());
+        retry = retries ? Optional.of(longer(retry)) : Optional.empty();
+      } while (awaitTurn(retry));
+      return signal.orElseThrow().exitCode();
+    } finally {
+      overdue.ifPresent(OverdueWatch::close);
+      timer.shutdownNow();
+    }
+  }
+
+  /** See {@link LeaderCommandRunner#mustNotRelease}. */
+  public boolean mustNotRelease() {
+    return turn.filter(LeaderCommandRunner::mustNotRelease).isPresent();
+  }
+
+  /** Returns the turn's exit code; empty if the store denied access, which is tried again. */
+  private Optional<Integer> takeTurn() throws InterruptedException {
+    boolean isFirst = turn.isEmpty();
+    cursor.startTurn();
+    LeaderCommandRunner runner =
+        new LeaderCommandRunner(configs.apply(cursor.schedule()), coordinator, coordinatorUri, output, System.nanoTime(), Optional.of(cursor));
+    turn = Optional.of(runner);
+    signal.ifPresent(runner::onSignal);
+    try {
+      return Optional.of(runner.takeTurn());
+    } catch (CommandFailedException e) {
+      if (isFirst || config.patience().coordinator().isPresent()) {
+        throw e;
+      }
+      output.warn(e.failure().message());
+      return Optional.empty();
+    }
+  }
+
+  private void joined(ScheduledExecutorService timer) {
+    JobSchedule schedule = cursor.schedule();
+    output.note("'%s' runs on %s; the next instant is %s".formatted(config.election(), schedule, schedule.nextStart(Instant.now())));
+    overdue.ifPresent(OverdueWatch::close);
+    overdue = Optional.of(new OverdueWatch(coordinator, config.election(), schedule, timer, output::warn));
+    overdue.ifPresent(OverdueWatch::check);
+  }
+
+  private static Duration longer(Optional<Duration> retry) {
+    Duration doubled = retry.map(it -> it.multipliedBy(2)).orElse(FIRST_RETRY);
+    return doubled.compareTo(MAX_RETRY) < 0 ? doubled : MAX_RETRY;
+  }
+
+  /** Waits for the next instant or the retry, whichever is first. Returns false after a signal. */
+  private boolean awaitTurn(Optional<Duration> retry) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (signal.isEmpty()) {
+      Instant now = Instant.now();
+      if (cursor.needsTurn() || retry.filter(it -> System.nanoTime() - startNanos >= it.toNanos()).isPresent()) {
+        return true;
+      }
+      long leftMillis = Duration.between(now, cursor.schedule().nextStart(now)).toMillis() + 1;
+      boolean unused = stopping.await(Math.min(leftMillis, CLOCK_CHECK_MILLIS), TimeUnit.MILLISECONDS);
+    }
+    return false;
+  }
+
+  private void onSignal(ForwardedSignal received) {
+    signal = signal.or(() -> Optional.of(received));
+    stopping.countDown();
+    turn.ifPresent(it -> it.onSignal(received));
+  }
+}

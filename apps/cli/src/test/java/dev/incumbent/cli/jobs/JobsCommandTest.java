@@ -1,0 +1,159 @@
+package dev.incumbent.cli.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.Incumbent;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.Jobs;
+import dev.incumbent.testing.Await;
+import java.net.InetAddress;
+import java.net.ServerSocket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.ZoneId;
+import java.util.Map;
+import java.util.UUID;
+import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.atomic.AtomicInteger;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The {@code jobs} commands beside a running application, on a database with a password. */
+@Tag("cli")
+class JobsCommandTest {
+  private static final String PASSWORD = "not-to-be-shown";
+
+  @TempDir Path directory;
+  private final String url = "jdbc:h2:mem:" + UUID.randomUUID();
+  private final AtomicInteger runs = new AtomicInteger();
+  private Incumbent incumbent;
+  private Jobs jobs;
+
+  @BeforeEach
+  void startApplication() throws Exception {
+    Files.writeString(directory.resolve("password"), PASSWORD + "\n");
+    DriverDataSource database = new DriverDataSource(url, "app", PASSWORD);
+    incumbent = Incumbent.connect(database);
+    jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).candidate("replica").pollInterval(Duration.ofMillis(50)).build();
+  }
+
+  @AfterEach
+  void stopApplication() {
+    jobs.close();
+    incumbent.close();
+  }
+
+  private void deploy() {
+    jobs.schedule(JobDefinition.of("invoices", "0 4 29 2 *", ZoneId.of("Europe/Berlin")), run -> runs.incrementAndGet());
+  }
+
+  @Test
+  void listsRunsPausesAndResumes() {
+    deploy();
+    assertThat(jobs("list").out()).contains("invoices  cron '0 4 29 2 *' Europe/Berlin; no success yet; next run");
+    assertThat(jobs("history invoices").err()).contains("has not run yet");
+
+    assertThat(json("pause invoices").get("changed").getAsBoolean()).isTrue();
+    assertThat(jobs("pause invoices").out()).contains("already paused");
+    assertThat(jobs("list").out()).contains("PAUSED").doesNotContain("next run");
+    assertThat(json("run invoices --wait 60s").getAsJsonObject("run").get("runner").getAsString()).isEqualTo("replica");
+    Await.until(() -> jobs("history invoices").out().contains("succeeded on replica; requested"));
+    assertThat(jobs("resume invoices").out()).contains("is resumed");
+
+    assertThat(runs).hasValue(1);
+    assertThat(json("list").get("paused").getAsBoolean()).isFalse();
+    assertThat(json("history invoices --limit 1").get("state").getAsString()).isEqualTo("succeeded");
+  }
+
+  @Test
+  void saysThatNoReplicaPickedARequestUpAndKeepsItQueued() {
+    deploy();
+    jobs.close();
+
+    assertFails(jobs("run invoices --wait 300ms"), ExitCode.NO, "no replica has picked up");
+    assertThat(json("run invoices --wait 0").get("alreadyRequested").getAsBoolean()).isTrue();
+    assertThat(jobs("list").out()).contains("a requested run is waiting");
+
+    deploy();
+    Await.until(() -> runs.get() == 1);
+  }
+
+  @Test
+  void namesTheRunThatARequestWaitsForAndPrintsItsErrorOnOneLine() {
+    CountDownLatch fails = new CountDownLatch(1);
+    jobs.schedule(
+        JobDefinition.onRequest("export"),
+        run -> {
+          fails.await();
+          throw new IllegalStateException("no\n\u001b[2Jluck");
+        });
+    assertThat(jobs("run export --wait 60s").out()).contains("has started", "running on replica");
+
+    assertFails(jobs("run export --wait 300ms"), ExitCode.NO, "starts after run 1");
+    fails.countDown();
+
+    Await.until(() -> jobs("list").out().contains("run 2 failed on replica"));
+    assertThat(jobs("history export").out()).hasLineCount(2).contains("luck").doesNotContain("\u001b");
+  }
+
+  @Test
+  void reportsWhatIsMissingOrInvalid() {
+    assertFails(jobs("list"), ExitCode.NO, "incumbent_job does not exist");
+    deploy();
+    assertFails(jobs("pause invoice"), ExitCode.NO, "[invoices]");
+    assertFails(jobs("run a'b"), ExitCode.BAD_INPUT, "not valid");
+    assertFails(jobs("history invoices --limit 0"), ExitCode.BAD_INPUT, "--limit");
+    assertFails(jobs("list --schema a;b"), ExitCode.BAD_INPUT, "schema");
+    assertFails(CommandLineRun.of("jobs", "list"), ExitCode.BAD_INPUT, "--url is missing");
+  }
+
+  @Test
+  void usesTheCoordinatorsDatabaseByDefault() {
+    deploy();
+    Map<String, String> environment = Map.of("INCUMBENT_COORDINATOR", url + ";USER=app;PASSWORD=" + PASSWORD);
+
+    assertThat(CommandLineRun.with(environment, "", "jobs", "list").out()).contains("invoices");
+  }
+
+  @Test
+  void exitsWithThreeAndPrintsNoPasswordWithoutADatabase() throws Exception {
+    deploy();
+    assertFails(CommandLineRun.of("jobs", "list", "--url", url + ";USER=other;PASSWORD=" + PASSWORD), ExitCode.UNREACHABLE, "cannot be read");
+    String postgres = "jdbc:postgresql://app:" + PASSWORD + "@127.0.0.1:%d/app";
+    assertFails(CommandLineRun.of("jobs", "run", "invoices", "--url", postgres.formatted(Ports.free())), ExitCode.UNREACHABLE, "");
+    try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
+      String hanging = postgres.formatted(silent.getLocalPort());
+      assertFails(CommandLineRun.of("jobs", "pause", "invoices", "--timeout", "300ms", "--url", hanging), ExitCode.UNREACHABLE, "did not answer within 300ms");
+    }
+  }
+
+  private static void assertFails(CommandLineRun run, int code, String message) {
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(code);
+    assertThat(run.out()).isEmpty();
+    assertThat(run.err()).contains(message).doesNotContain(PASSWORD, "\tat ");
+  }
+
+  private CommandLineRun jobs(String words) {
+    return CommandLineRun.with(
+        Map.of("INCUMBENT_JDBC_PASSWORD_FILE", directory.resolve("password").toString()),
+        "",
+        ("jobs " + words + " --timeout 60s --user app --url " + url).split(" ", -1));
+  }
+
+  private JsonObject json(String words) {
+    CommandLineRun run = jobs(words + " --json");
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return JsonParser.parseString(run.out()).getAsJsonObject();
+  }
+}

@@ -1,0 +1,203 @@
+package dev.incumbent.cli.run;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.ClassArchive;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.cluster.node.Node;
+import dev.incumbent.cluster.node.NodeConfig;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.Await;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.ZonedDateTime;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+/** {@code run --cron} as processes that stay up. {@link CronCursorTest} covers the clock. */
+@Tag("cli")
+@Timeout(240)
+@ExtendWith(ClassArchive.class)
+class CronRunTest {
+  private static final String EVERY_SECOND = "* * * * * *";
+
+  @TempDir Path folder;
+  private final List<RunProcess> started = new ArrayList<>();
+  private String uri = "";
+
+  @BeforeEach
+  void name() throws IOException {
+    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    Files.createFile(folder.resolve("runs"));
+  }
+
+  @AfterEach
+  void end() {
+    started.forEach(RunProcess::close);
+  }
+
+  @Test
+  void twoHostsRunEachInstantOnceAndMakeUpForADowntimeWithOneRun() throws Exception {
+    RunProcess a = start("*/2 * * * * *", "--as a", "true");
+    RunProcess b = start("*/2 * * * * *", "--as b", "true");
+    a.awaitSaid("the next instant is");
+    b.awaitSaid("the next instant is");
+    int before = runs().size();
+    Await.until(() -> runs().size() >= before + 3);
+    assertThat(runs()).doesNotHaveDuplicates().isSorted().allMatch(it -> it.getEpochSecond() % 2 == 0);
+    stop(a);
+    stop(b);
+    int stopped = runs().size();
+    Instant restart = runs().get(stopped - 1).plusSeconds(6);
+    Await.until(() -> Instant.now().isAfter(restart));
+
+    start("*/2 * * * * *", "-q", "true").awaitSaid("has had no successful run since");
+
+    Await.until(() -> runs().size() > stopped);
+    assertThat(runs().get(stopped)).isAfterOrEqualTo(restart);
+  }
+
+  @Test
+  void aNewJobOwesNothingAndIsListedBeforeItsFirstRun() throws Exception {
+    ZonedDateTime earlier = ZonedDateTime.now(ZoneOffset.UTC).minusHours(1).truncatedTo(ChronoUnit.MINUTES);
+    String cron = earlier.getMinute() + " " + earlier.getHour() + " * * *";
+    RunProcess run = start(cron, "--zone UTC", "true");
+    Await.until(() -> command("show", "job").contains("resigned"));
+    stop(run);
+
+    assertThat(runs()).isEmpty();
+    assertThat(command("list")).contains("cron '" + cron + "' UTC", "no success yet").doesNotContain("[job", "OVERDUE");
+    JsonObject json = JsonParser.parseString(command("show", "job", "--json")).getAsJsonObject();
+    assertThat(json.getAsJsonObject("schedule").get("cron").getAsString()).isEqualTo(cron);
+    assertThat(json.get("dueAtMillis").getAsLong()).isEqualTo(earlier.plusDays(1).toInstant().toEpochMilli());
+  }
+
+  @Test
+  void aFailingCommandIsReportedAndDoesNotEndTheScheduler() throws Exception {
+    RunProcess run = start(EVERY_SECOND, "-q", "exit 7");
+
+    Await.until(() -> runs().size() >= 3);
+    run.awaitSaid("job 'job' is overdue");
+
+    assertThat(runs()).doesNotHaveDuplicates();
+    assertThat(run.text()).contains("exited with 7");
+    assertThat(command("list")).contains("FAILED", "OVERDUE", "exit code 7");
+    stop(run);
+  }
+
+  @Test
+  void retriesAnInstantUpToTheLimitAndCountsATimeOut() throws Exception {
+    RunProcess run = start("*/15 * * * * *", "--max-attempts 2 --max-runtime 200ms", "sleep 600");
+
+    run.awaitSaid("2 of 2 attempts");
+
+    List<Instant> runs = runs();
+    assertThat(runs).filteredOn(runs.get(runs.size() - 1)::equals).hasSize(2);
+    assertThat(run.text()).contains("exceeded --max-runtime").doesNotContain("--force");
+    stop(run);
+  }
+
+  @Test
+  void sigtermStopsTheCommandAndTheScheduler() throws Exception {
+    RunProcess run = start(EVERY_SECOND, "-q", "exec sleep 600");
+    Await.until(() -> runs().size() == 1);
+
+    stop(run);
+
+    assertThat(run.text()).contains("cut short by SIGTERM");
+    assertThat(runs()).hasSize(1);
+  }
+
+  @Test
+  void outlastsACoordinatorOutageAndThenRunsTheNewestInstant() throws Exception {
+    List<Integer> ports = Ports.free(2);
+    NodeConfig config = NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node")).raftPort(ports.get(1)).bootstrap(true).build();
+    RunProcess run;
+    try (Node node = Node.start(config)) {
+      assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
+      uri = node.uri();
+      run = start("*/2 * * * * *", "--ttl 6s --grace 1s", "true");
+      run.awaitSaid("ended: resigned");
+    }
+    run.awaitSaid("no coordinator is available");
+    int before = runs().size();
+    Instant outage = Instant.now();
+
+    try (Node node = Node.start(config)) {
+      Await.until(() -> runs().size() > before + 1);
+      assertThat(runs().get(before)).isAfter(outage.minusSeconds(2));
+      stop(run);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "* * * * * | --every 1h | cannot be used with --every",
+        "* * * * * | --at 02:00 | cannot be used with --at",
+        "* * * * * | --once | cannot be used with --once",
+        "* * * * * | --force | cannot be used with --force",
+        "* * * * * | --wait 1h | cannot be used with --wait",
+        "* * * * * | --on-loss exit | cannot be used with --on-loss exit",
+        "* * * * * | --zone Mars | not a known time zone",
+        "* * * * | -q | 5 or 6 fields",
+        "0 0 30 2 * | -q | matches no date",
+        "1,3,5,7,9,11,13,15,17,19,21,23,25,27,29,31,33,35,37,39,41,43,45,47 * * * * | -q | too long"
+      })
+  void rejectsInvalidAndConflictingOptions(String cron, String options, String message) {
+    CommandLineRun run = CommandLineRun.of(arguments(cron, options, "true"));
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains(message);
+  }
+
+  private String[] arguments(String cron, String options, String script) {
+    List<String> line = new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--cron", cron));
+    line.addAll(List.of(options.split(" ", -1)));
+    String log = "echo $INCUMBENT_SCHEDULED_FOR >> " + folder.resolve("runs") + "; ";
+    line.addAll(List.of("--", "sh", "-c", log + script));
+    return line.toArray(String[]::new);
+  }
+
+  private RunProcess start(String cron, String options, String script) throws IOException {
+    RunProcess process = RunProcess.start(folder.resolve(started.size() + ".said"), arguments(cron, options, script));
+    started.add(process);
+    return process;
+  }
+
+  private static void stop(RunProcess run) throws Exception {
+    run.signal("TERM");
+    assertThat(run.exitCode()).as(run.text()).isEqualTo(143);
+  }
+
+  private List<Instant> runs() {
+    try {
+      return Files.readAllLines(folder.resolve("runs")).stream().map(Instant::parse).toList();
+    } catch (IOException e) {
+      throw new UncheckedIOException(e);
+    }
+  }
+
+  private String command(String... words) {
+    return CommandLineRun.at(uri, words).out();
+  }
+}

@@ -1,0 +1,108 @@
+package dev.incumbent.lab.bench.jobs;
+
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.lab.faults.machine.Postgres;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+
+/** A PostgreSQL server on the loopback address that counts its statements. */
+final class BenchDatabase {
+  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final String NAME = "postgres";
+
+  private final ChildProcesses children;
+  private final int port = Ports.free();
+  private final List<String> command;
+  private ChildProcess server;
+
+  BenchDatabase(ChildProcesses children, Path directory) throws InterruptedException {
+    this.children = children;
+    command = new ArrayList<>(Postgres.make(directory));
+    command.addAll(Postgres.listeningOn("127.0.0.1", port));
+    command.addAll(List.of("-c", "max_connections=400"));
+    command.addAll(List.of("-c", "shared_preload_libraries=pg_stat_statements"));
+    command.addAll(List.of("-c", "pg_stat_statements.track=all"));
+    server = start();
+    execute(NAME, "CREATE EXTENSION pg_stat_statements");
+  }
+
+  private ChildProcess start() throws InterruptedException {
+    ChildProcess started = children.start(command, NAME, line -> {});
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (started.isAlive() && System.nanoTime() - deadline < 0) {
+      try {
+        DriverManager.getConnection(url(NAME)).close();
+        return started;
+      } catch (SQLException e) {
+        Thread.sleep(50);
+      }
+    }
+    throw new IllegalStateException("PostgreSQL did not start: " + children.lastWords(NAME));
+  }
+
+  /** As {@code pg_ctl restart} does by default: open transactions are rolled back. */
+  void restart() throws InterruptedException {
+    server.signal("INT");
+    if (!server.awaitEnd(PATIENCE)) {
+      throw new IllegalStateException("PostgreSQL did not stop: " + children.lastWords(NAME));
+    }
+    server = start();
+  }
+
+  String url(String database) {
+    return "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=" + Postgres.USER;
+  }
+
+  void create(String database, String tables) {
+    execute(NAME, "CREATE DATABASE " + database);
+    execute(database, tables);
+  }
+
+  /** How many statements a database has run so far, and how many rows they wrote or locked. */
+  record StatementCount(double statements, double writes) {}
+
+  StatementCount count(String database) {
+    String from = " FROM pg_stat_statements JOIN pg_database ON oid = dbid WHERE datname = '" + database + "'";
+    return new StatementCount(
+        number(NAME, "SELECT sum(calls)" + from),
+        number(NAME, "SELECT sum(rows)" + from + " AND query ~* '\\m(insert|update|delete)\\M'"));
+  }
+
+  /** The first value of a query's result; 0 for NULL. */
+  double number(String database, String query) {
+    return numbers(database, query).get(0);
+  }
+
+  /** The first column of a query's result. */
+  List<Double> numbers(String database, String query) {
+    try (Connection connection = DriverManager.getConnection(url(database));
+        Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(query)) {
+      List<Double> values = new ArrayList<>();
+      while (rows.next()) {
+        values.add(rows.getDouble(1));
+      }
+      return values;
+    } catch (SQLException e) {
+      throw new IllegalStateException(query + " failed: " + e.getMessage(), e);
+    }
+  }
+
+  void execute(String database, String sql) {
+    try (Connection connection = DriverManager.getConnection(url(database));
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    } catch (SQLException e) {
+      throw new IllegalStateException(sql + " failed: " + e.getMessage(), e);
+    }
+  }
+}
