@@ -142,6 +142,7 @@ class CronRunTest {
     Instant outage = Instant.now();
 
     try (Node node = Node.start(config)) {
+      assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
       Await.until(() -> runs().size() > before + 1);
       assertThat(runs().get(before)).isAfter(outage.minusSeconds(2));
       stop(run);
