@@ -108,7 +108,8 @@ public final class JobRecord {
   }
 
   static Optional<JobStatus> read(ElectionView.Past past, CronParser parser) {
-    return parse(past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty(), parser);
+    return parse(
+        past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty(), parser);
   }
 
   static Optional<JobStatus> read(ElectionView.Holder holder, CronParser parser) {
@@ -116,7 +117,8 @@ public final class JobRecord {
         holder.metadata().toUtf8(),
         holder.candidate().value(),
         holder.grantedAtMillis(),
-        Optional.of(holder.token()), parser);
+        Optional.of(holder.token()),
+        parser);
   }
 
   private static String write(JobStatus status, JobStatus before, int hostBytes, String more) {
@@ -138,7 +140,10 @@ public final class JobRecord {
   }
 
   private static String fields(JobSchedule schedule) {
-    return schedule.cron().map(JobRecord::cronField).orElse(" every=" + schedule.period().toMillis())
+    return schedule
+            .cron()
+            .map(JobRecord::cronField)
+            .orElse(" every=" + schedule.period().toMillis())
         + schedule.anchor().map(it -> " at=" + it.time() + "," + it.zone()).orElse("")
         + schedule.overdueAfter().map(it -> " late=" + it.toMillis()).orElse("");
   }
@@ -175,7 +180,11 @@ public final class JobRecord {
    * @param token for metadata, the holder's: runs in it may be left from an earlier leadership
    */
   private static Optional<JobStatus> parse(
-      String text, String writer, long grantedAtMillis, Optional<FencingToken> token, CronParser parser) {
+      String text,
+      String writer,
+      long grantedAtMillis,
+      Optional<FencingToken> token,
+      CronParser parser) {
     Matcher found = RECORD.matcher(text);
     if (!found.find()) {
       return Optional.empty();
@@ -188,7 +197,8 @@ public final class JobRecord {
       fields.put(name, field.substring(equals + 1).split(",", parts));
     }
     try {
-      Optional<JobSchedule> schedule = field(fields, "every").map(it -> schedule(it[0], fields)).or(() -> cron(fields, parser));
+      Optional<JobSchedule> schedule =
+          field(fields, "every").map(it -> schedule(it[0], fields)).or(() -> cron(fields, parser));
       Instant granted = Instant.ofEpochMilli(grantedAtMillis);
       JobStatus status =
           new JobStatus(
@@ -212,7 +222,12 @@ public final class JobRecord {
 
   private static Optional<JobSchedule> cron(Map<String, String[]> fields, CronParser parser) {
     return field(fields, "cron")
-        .flatMap(it -> parser.parse(it[2].replace('_', ' '), ZoneId.of(it[1]), Instant.ofEpochSecond(Long.parseLong(it[0]))))
+        .flatMap(
+            it ->
+                parser.parse(
+                    it[2].replace('_', ' '),
+                    ZoneId.of(it[1]),
+                    Instant.ofEpochSecond(Long.parseLong(it[0]))))
         .map(cron -> JobSchedule.of(cron, field(fields, "late").map(it -> duration(it[0]))));
   }
 

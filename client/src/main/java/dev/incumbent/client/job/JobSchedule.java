@@ -18,7 +18,10 @@ import java.util.Optional;
  * @param overdueAfter how long after it became due a run must have completed; empty for the default
  */
 public record JobSchedule(
-    Duration period, Optional<Anchor> anchor, Optional<Duration> overdueAfter, Optional<Cron> cron) {
+    Duration period,
+    Optional<Anchor> anchor,
+    Optional<Duration> overdueAfter,
+    Optional<Cron> cron) {
   private static final Duration MIN_PERIOD = Duration.ofSeconds(1);
   private static final Duration MAX_TIME = Duration.ofDays(365);
   private static final Duration MAX_EARLY = Duration.ofMinutes(5);

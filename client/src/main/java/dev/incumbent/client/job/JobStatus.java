@@ -177,7 +177,11 @@ public record JobStatus(
   /** When the next run is or was due; empty without a schedule. */
   public Optional<Instant> dueAt() {
     return schedule.flatMap(
-        it -> lastSuccess.map(run -> it.nextStart(run.start())).or(() -> it.cron().map(cron -> cron.next(cron.start()))).or(() -> since));
+        it ->
+            lastSuccess
+                .map(run -> it.nextStart(run.start()))
+                .or(() -> it.cron().map(cron -> cron.next(cron.start())))
+                .or(() -> since));
   }
 
   /** When the job becomes or became overdue; empty without a schedule. */

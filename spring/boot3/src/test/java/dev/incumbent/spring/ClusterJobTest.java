@@ -255,10 +255,13 @@ class ClusterJobTest {
       assertThat(entries()).containsExactly(INSTANT.toString());
 
       assertThat(endpoint(replica, "list")).asString().contains("name=tick", "overdueSeconds=0");
-      assertThat(endpoint(replica, "job", "tick")).asString().contains("history=[", "state=succeeded");
+      assertThat(endpoint(replica, "job", "tick"))
+          .asString()
+          .contains("history=[", "state=succeeded");
       assertThat(endpoint(replica, "job", "no such job")).isNull();
       if (allowed) {
-        assertThat(endpoint(replica, "control", "tick", "pause")).isEqualTo(Map.of("changed", true));
+        assertThat(endpoint(replica, "control", "tick", "pause"))
+            .isEqualTo(Map.of("changed", true));
         assertThat(replica.bean(Jobs.class).list().get(0).paused()).isTrue();
       } else {
         assertThatThrownBy(() -> endpoint(replica, "control", "tick", "pause"))

@@ -136,7 +136,8 @@ public final class RunCommand implements Callable<Integer> {
     schedule.rejectWithCron(wait != null, "--wait", "an instant waits until it has run");
     schedule.rejectWithCron(onLoss == OnLoss.EXIT, "--on-loss exit", "it keeps running");
     long startNanos = options.surroundings().startNanos();
-    Optional<JobSchedule> given = schedule.schedule(Instant.now().minusNanos(System.nanoTime() - startNanos));
+    Optional<JobSchedule> given =
+        schedule.schedule(Instant.now().minusNanos(System.nanoTime() - startNanos));
     RunConfig config = config(given);
     requireSupervisor();
     Coordinator coordinator =
@@ -147,10 +148,12 @@ public final class RunCommand implements Callable<Integer> {
         http.watch(coordinator, config.campaign().election(), config.campaign().candidate());
     String uri = options.coordinatorUri();
     if (given.flatMap(JobSchedule::cron).isPresent()) {
-      CronRunner runner = new CronRunner(config, it -> config(Optional.of(it)), coordinator, uri, options.output());
+      CronRunner runner =
+          new CronRunner(config, it -> config(Optional.of(it)), coordinator, uri, options.output());
       return exit(runner.run(), runner.mustNotRelease(), coordinator);
     }
-    LeaderCommandRunner runner = new LeaderCommandRunner(config, coordinator, uri, options.output(), startNanos);
+    LeaderCommandRunner runner =
+        new LeaderCommandRunner(config, coordinator, uri, options.output(), startNanos);
     return exit(runner.run(), runner.mustNotRelease(), coordinator);
   }
 
@@ -181,7 +184,8 @@ public final class RunCommand implements Callable<Integer> {
         LeaseTimings.ofTtl(ttl),
         grace,
         new RunConfig.Patience(
-            Optional.ofNullable(wait).or(() -> given.filter(it -> it.cron().isEmpty()).map(JobSchedule::period)),
+            Optional.ofNullable(wait)
+                .or(() -> given.filter(it -> it.cron().isEmpty()).map(JobSchedule::period)),
             options.givenTimeout()),
         onLoss == OnLoss.EXIT,
         repetition,

@@ -77,7 +77,8 @@ public final class ScheduleOptions {
       names = "--zone",
       paramLabel = "ZONE",
       description =
-          "The time zone of --at or --cron, such as Europe/Berlin or UTC. " + "Default: this host's time zone.")
+          "The time zone of --at or --cron, such as Europe/Berlin or UTC. "
+              + "Default: this host's time zone.")
   private @Nullable String zone;
 
   @Option(
@@ -146,7 +147,9 @@ public final class ScheduleOptions {
   /** Rejects an option that was given together with {@code --cron}. */
   void rejectWithCron(boolean given, String option, String reason) {
     if (given && cron != null) {
-      throw new IllegalArgumentException("--cron cannot be used with %s, because %s. Remove one of them".formatted(option, reason));
+      throw new IllegalArgumentException(
+          "--cron cannot be used with %s, because %s. Remove one of them"
+              .formatted(option, reason));
     }
   }
 
@@ -160,7 +163,8 @@ public final class ScheduleOptions {
     if (times.expression().length() > room) {
       throw new IllegalArgumentException(
           ("--cron '%s' is too long to be stored: allowed %d characters in this zone; use ranges"
-                  + " and steps, such as 1-5 or */10").formatted(times.expression(), room));
+                  + " and steps, such as 1-5 or */10")
+              .formatted(times.expression(), room));
     }
     return JobSchedule.of(times, Optional.ofNullable(overdueAfter));
   }

@@ -62,7 +62,8 @@ public class DriverDataSource implements DataSource {
   }
 
   /** A data source for a command's {@code --url} and {@code --user}. */
-  public static DriverDataSource of(String url, Optional<String> user, Map<String, String> environment) {
+  public static DriverDataSource of(
+      String url, Optional<String> user, Map<String, String> environment) {
     CoordinatorUri uri = CoordinatorUri.of(url);
     Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
     if (login.isPresent()) {

@@ -12,8 +12,6 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fencing.TokenSpace;
-import dev.incumbent.spi.CoordinatorUri;
-import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -83,7 +81,8 @@ public final class FenceMoveCommand implements Runnable {
   public void run() {
     ElectionName name = new ElectionName(election);
     OptionalLong wanted = floor == null ? OptionalLong.empty() : OptionalLong.of(floor);
-    DriverDataSource database = DriverDataSource.of(url, Optional.ofNullable(user), options.surroundings().environment());
+    DriverDataSource database =
+        DriverDataSource.of(url, Optional.ofNullable(user), options.surroundings().environment());
     JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database, scope, "fence");
     Optional.ofNullable(schema).ifPresent(config::schema);
     JdbcFence fence = JdbcFence.of(config.build());

@@ -19,7 +19,10 @@ import java.util.function.Function;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
-/** The options that locate the job table, and calls to it that end within {@code --timeout}. A failed call throws a {@link CompletionException}. */
+/**
+ * The options that locate the job table, and calls to it that end within {@code --timeout}. A
+ * failed call throws a {@link CompletionException}.
+ */
 final class JobDatabase {
   @Option(
       names = "--url",
@@ -52,7 +55,10 @@ final class JobDatabase {
 
   /** Call {@link #read} first, so that an unreachable database is not an unknown outcome. */
   boolean write(Function<JobStore, Boolean> call) {
-    return call(call, FailureCode.OUTCOME_UNKNOWN, "The change may still take effect: check with 'incumbent jobs list'");
+    return call(
+        call,
+        FailureCode.OUTCOME_UNKNOWN,
+        "The change may still take effect: check with 'incumbent jobs list'");
   }
 
   private <T> T call(Function<JobStore, T> call, FailureCode onTimeout, String remedy) {
@@ -68,7 +74,8 @@ final class JobDatabase {
       if (e instanceof InterruptedException) {
         Thread.currentThread().interrupt();
       }
-      String message = "the database did not answer within " + JobSchedule.text(timeout) + ". " + remedy;
+      String message =
+          "the database did not answer within " + JobSchedule.text(timeout) + ". " + remedy;
       throw new CompletionException(CommandFailedException.of(Failure.of(onTimeout, message)));
     }
   }
@@ -80,7 +87,10 @@ final class JobDatabase {
               + "the application's database");
     }
     DriverDataSource database =
-        DriverDataSource.of(url == null ? options.coordinatorUri() : url, Optional.ofNullable(user), options.surroundings().environment());
+        DriverDataSource.of(
+            url == null ? options.coordinatorUri() : url,
+            Optional.ofNullable(user),
+            options.surroundings().environment());
     return schema == null ? JobStore.of(database) : JobStore.of(database, schema);
   }
 }

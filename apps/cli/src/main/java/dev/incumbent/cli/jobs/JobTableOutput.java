@@ -18,12 +18,19 @@ final class JobTableOutput {
     Duration due = Duration.ofSeconds(job.overdue().toSeconds());
     return job.name()
         + "  "
-        + job.schedule().map(it -> "cron '" + it.expression() + "' " + it.zone()).orElse("on request")
+        + job.schedule()
+            .map(it -> "cron '" + it.expression() + "' " + it.zone())
+            .orElse("on request")
         + (job.paused() ? "; PAUSED" : "")
         + (job.runRequested() ? "; a requested run is waiting" : "")
         + (due.isZero() ? "" : "; due for " + JobSchedule.text(due))
-        + job.lastRun().filter(it -> it.state() != RunState.SUCCEEDED).map(it -> "; run " + it.number() + " " + state(it)).orElse("")
-        + job.lastSuccess().map(it -> "; last success " + JobStatus.text(it)).orElse("; no success yet")
+        + job.lastRun()
+            .filter(it -> it.state() != RunState.SUCCEEDED)
+            .map(it -> "; run " + it.number() + " " + state(it))
+            .orElse("")
+        + job.lastSuccess()
+            .map(it -> "; last success " + JobStatus.text(it))
+            .orElse("; no success yet")
         + job.nextRun().map(it -> "; next run " + JobStatus.text(it)).orElse("");
   }
 
@@ -35,9 +42,15 @@ final class JobTableOutput {
     }
     return head
         + (run.isManual() ? "; requested" : "")
-        + "; attempt " + run.attempts() + " started " + JobStatus.text(run.startedAt())
-        + " with token " + run.token()
-        + run.finishedAt().map(it -> " and took " + JobSchedule.text(Duration.between(run.startedAt(), it))).orElse("")
+        + "; attempt "
+        + run.attempts()
+        + " started "
+        + JobStatus.text(run.startedAt())
+        + " with token "
+        + run.token()
+        + run.finishedAt()
+            .map(it -> " and took " + JobSchedule.text(Duration.between(run.startedAt(), it)))
+            .orElse("")
         + run.retryAt().map(it -> "; next attempt " + JobStatus.text(it)).orElse("")
         + detail;
   }
@@ -60,7 +73,8 @@ final class JobTableOutput {
     object.addProperty("runRequested", job.runRequested());
     object.addProperty("nextRunAtMillis", job.nextRun().map(Instant::toEpochMilli).orElse(null));
     object.addProperty("overdueMillis", job.overdue().toMillis());
-    object.addProperty("lastSuccessAtMillis", job.lastSuccess().map(Instant::toEpochMilli).orElse(null));
+    object.addProperty(
+        "lastSuccessAtMillis", job.lastSuccess().map(Instant::toEpochMilli).orElse(null));
     object.add("lastRun", job.lastRun().map(JobTableOutput::json).orElse(null));
     return object;
   }
@@ -70,12 +84,14 @@ final class JobTableOutput {
     object.addProperty("job", run.job());
     object.addProperty("number", run.number());
     object.addProperty("scheduledForMillis", run.scheduledFor().toEpochMilli());
-    object.addProperty("requestedAtMillis", run.requestedAt().map(Instant::toEpochMilli).orElse(null));
+    object.addProperty(
+        "requestedAtMillis", run.requestedAt().map(Instant::toEpochMilli).orElse(null));
     object.addProperty("state", run.state().label());
     object.addProperty("attempts", run.attempts());
     object.addProperty("failures", run.failures());
     object.addProperty("startedAtMillis", run.startedAt().toEpochMilli());
-    object.addProperty("finishedAtMillis", run.finishedAt().map(Instant::toEpochMilli).orElse(null));
+    object.addProperty(
+        "finishedAtMillis", run.finishedAt().map(Instant::toEpochMilli).orElse(null));
     object.addProperty("retryAtMillis", run.retryAt().map(Instant::toEpochMilli).orElse(null));
     object.addProperty("runner", run.runner());
     object.addProperty("token", run.token());

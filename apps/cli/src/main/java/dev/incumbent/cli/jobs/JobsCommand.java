@@ -47,7 +47,9 @@ public final class JobsCommand {
       object.addProperty("job", job);
       object.addProperty("paused", paused);
       object.addProperty("changed", changed);
-      options.output().answer(() -> "job '" + job + "' " + (changed ? change : noChange), () -> object);
+      options
+          .output()
+          .answer(() -> "job '" + job + "' " + (changed ? change : noChange), () -> object);
     }
   }
 
@@ -62,7 +64,8 @@ public final class JobsCommand {
     public void run() {
       Output output = options.output();
       List<JobInfo> jobs = database.read(JobStore::list);
-      jobs.forEach(job -> output.answer(() -> JobTableOutput.line(job), () -> JobTableOutput.json(job)));
+      jobs.forEach(
+          job -> output.answer(() -> JobTableOutput.line(job), () -> JobTableOutput.json(job)));
       if (jobs.isEmpty()) {
         output.aside("there are no jobs");
       }
@@ -87,11 +90,13 @@ public final class JobsCommand {
     @Override
     public void run() {
       if (limit < 1 || limit > MAX_LIMIT) {
-        throw new IllegalArgumentException("--limit '" + limit + "' is out of range: allowed 1 to " + MAX_LIMIT);
+        throw new IllegalArgumentException(
+            "--limit '" + limit + "' is out of range: allowed 1 to " + MAX_LIMIT);
       }
       Output output = options.output();
       List<RunRecord> runs = database.read(store -> store.history(job, limit));
-      runs.forEach(run -> output.answer(() -> JobTableOutput.line(run), () -> JobTableOutput.json(run)));
+      runs.forEach(
+          run -> output.answer(() -> JobTableOutput.line(run), () -> JobTableOutput.json(run)));
       if (runs.isEmpty()) {
         output.aside("job '" + job + "' has not run yet");
       }

@@ -87,7 +87,8 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
           Failure.of(
               FailureCode.OUTCOME_UNKNOWN,
               ("a run of job '%s' was requested, but the database became unavailable before it"
-                      + " was seen to start. Check with 'incumbent jobs history'").formatted(job)));
+                      + " was seen to start. Check with 'incumbent jobs history'")
+                  .formatted(job)));
     }
   }
 
@@ -96,7 +97,8 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
         info.lastRun()
             .filter(it -> it.state() == RunState.RUNNING)
             .map(it -> "It starts after run " + it.number() + ", which has not ended")
-            .orElse("Check that an application with this job is running and can reach its coordinator");
+            .orElse(
+                "Check that an application with this job is running and can reach its coordinator");
     return CommandFailedException.of(
         Failure.of(
             FailureCode.NOT_FOUND,

@@ -2,7 +2,6 @@ package dev.incumbent.cli.output;
 
 import dev.incumbent.cli.CronTimes;
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;

@@ -84,7 +84,11 @@ final class JobOutput {
     JsonObject object = new JsonObject();
     object.addProperty("periodMillis", schedule.period().toMillis());
     object.addProperty("at", schedule.anchor().map(it -> it.time().toString()).orElse(null));
-    Optional<ZoneId> zone = schedule.anchor().map(JobSchedule.Anchor::zone).or(() -> schedule.cron().map(JobSchedule.Cron::zone));
+    Optional<ZoneId> zone =
+        schedule
+            .anchor()
+            .map(JobSchedule.Anchor::zone)
+            .or(() -> schedule.cron().map(JobSchedule.Cron::zone));
     object.addProperty("zone", zone.map(ZoneId::getId).orElse(null));
     object.addProperty("cron", schedule.cron().map(JobSchedule.Cron::expression).orElse(null));
     return object;

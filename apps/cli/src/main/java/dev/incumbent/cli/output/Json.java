@@ -7,7 +7,6 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
 import dev.incumbent.cli.CronTimes;
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;

@@ -51,7 +51,11 @@ final class CompletedRuns {
   private volatile long tokenAtStart;
 
   CompletedRuns(
-      Elections elections, ElectionName election, Repetition repetition, long startNanos, Optional<CronCursor> cron) {
+      Elections elections,
+      ElectionName election,
+      Repetition repetition,
+      long startNanos,
+      Optional<CronCursor> cron) {
     this.cron = cron;
     this.startNanos = startNanos;
     this.elections = elections;
@@ -190,7 +194,8 @@ final class CompletedRuns {
                         failed.count(),
                         repetition.maxAttempts().orElseThrow(),
                         status.lastFailure().map(JobRun::outcome).orElse("is unknown"),
-                        text(repetition.schedule().orElseThrow().nextStart(failed.first())), cron.isPresent() ? "" : "; use --force to run it now"))
+                        text(repetition.schedule().orElseThrow().nextStart(failed.first())),
+                        cron.isPresent() ? "" : "; use --force to run it now"))
         .map(why -> new Settled(why, false, ExitCode.NO));
   }
 
@@ -234,7 +239,8 @@ final class CompletedRuns {
 
   /** A cron run is granted just after its instant, which a slower clock shows as just before. */
   private long skewMillis() {
-    return cron.map(it -> Math.min(it.schedule().period().toMillis() / 10, MAX_SKEW_MILLIS)).orElse(0L);
+    return cron.map(it -> Math.min(it.schedule().period().toMillis() / 10, MAX_SKEW_MILLIS))
+        .orElse(0L);
   }
 
   /**
@@ -295,7 +301,10 @@ final class CompletedRuns {
         + " with token "
         + token
         + "; the next run is due at "
-        + text(schedule.anchor().isPresent() || cron.isPresent() ? schedule.nextStart(began) : schedule.dueAt(began));
+        + text(
+            schedule.anchor().isPresent() || cron.isPresent()
+                ? schedule.nextStart(began)
+                : schedule.dueAt(began));
   }
 
   /** A hand-over or a failed health check passes the run on, so it is never skipped. */

@@ -46,7 +46,12 @@ final class CronCursor {
   /**
    * @param times starts when this process started
    */
-  CronCursor(ElectionName election, CronTimes times, Optional<Duration> overdueAfter, InstantSource clock, LongSupplier nanos) {
+  CronCursor(
+      ElectionName election,
+      CronTimes times,
+      Optional<Duration> overdueAfter,
+      InstantSource clock,
+      LongSupplier nanos) {
     this.election = election;
     this.clock = clock;
     this.nanos = nanos;
@@ -133,7 +138,12 @@ final class CronCursor {
     }
     return completed
         .filter(it -> !it.isBefore(instant.get()))
-        .map(it -> new Settled("'%s' has already run for %s; the next run is due at %s".formatted(election, instant.get(), times.next(it)), true));
+        .map(
+            it ->
+                new Settled(
+                    "'%s' has already run for %s; the next run is due at %s"
+                        .formatted(election, instant.get(), times.next(it)),
+                    true));
   }
 
   /** Describes the earlier instants that the current one's run stands in for. */
@@ -141,14 +151,21 @@ final class CronCursor {
     Instant first = times.next(view.flatMap(this::findCompleted).orElse(times.start()));
     return instant
         .filter(first::isBefore)
-        .map(it -> "'%s' has had no successful run since one was due at %s. Running it once, for %s".formatted(election, first, it));
+        .map(
+            it ->
+                "'%s' has had no successful run since one was due at %s. Running it once, for %s"
+                    .formatted(election, first, it));
   }
 
   /** After a record from the future, later runs show only in the job's status. */
   private Optional<Instant> findCompleted(ElectionView view) {
     return view.lastRun()
         .map(run -> Instant.ofEpochMilli(run.beganAtMillis()))
-        .map(began -> isAhead(began) ? CronTimes.statusOf(view).lastSuccess().map(it -> it.start()).orElse(began) : began);
+        .map(
+            began ->
+                isAhead(began)
+                    ? CronTimes.statusOf(view).lastSuccess().map(it -> it.start()).orElse(began)
+                    : began);
   }
 
   private Optional<Settled> awaitStillness(ElectionView.Run last) {
@@ -163,7 +180,10 @@ final class CronCursor {
         ("'%s' was not run here for %s: its last run is recorded at %s, ahead of this host's"
                 + " clock. Check the hosts' clocks. The job resumes here if no other host runs it"
                 + " for a period")
-            .formatted(election, instant.orElseThrow(), JobStatus.text(Instant.ofEpochMilli(last.beganAtMillis())));
+            .formatted(
+                election,
+                instant.orElseThrow(),
+                JobStatus.text(Instant.ofEpochMilli(last.beganAtMillis())));
     return Optional.of(new Settled(why, false));
   }
 

@@ -46,7 +46,12 @@ public final class CronRunner {
    * @param config has a cron schedule that starts when this process started
    * @param configs gives the same settings with the schedule that the hosts share
    */
-  public CronRunner(RunConfig config, Function<JobSchedule, RunConfig> configs, Coordinator coordinator, String coordinatorUri, Output output) {
+  public CronRunner(
+      RunConfig config,
+      Function<JobSchedule, RunConfig> configs,
+      Coordinator coordinator,
+      String coordinatorUri,
+      Output output) {
     this.config = config;
     this.configs = configs;
     this.coordinator = coordinator;
@@ -54,7 +59,13 @@ public final class CronRunner {
     this.output = output;
     JobSchedule schedule = config.repetition().schedule().orElseThrow();
     this.times = (CronTimes) schedule.cron().orElseThrow();
-    this.cursor = new CronCursor(config.election(), times, schedule.overdueAfter(), InstantSource.system(), System::nanoTime);
+    this.cursor =
+        new CronCursor(
+            config.election(),
+            times,
+            schedule.overdueAfter(),
+            InstantSource.system(),
+            System::nanoTime);
   }
 
   /** Runs until a signal arrives, and returns the exit code. See {@link #mustNotRelease}. */
@@ -72,7 +83,10 @@ public final class CronRunner {
         if (cursor.isJoining() && code.isPresent() && signal.isEmpty()) {
           joined(timer);
         }
-        boolean retries = code.isEmpty() || (config.repetition().maxAttempts().isPresent() && turn.orElseThrow().hasFailed());
+        boolean retries =
+            code.isEmpty()
+                || (config.repetition().maxAttempts().isPresent()
+                    && turn.orElseThrow().hasFailed());
         retry = retries ? Optional.of(longer(retry)) : Optional.empty();
       } while (awaitTurn(retry));
       return signal.orElseThrow().exitCode();
@@ -92,7 +106,13 @@ public final class CronRunner {
     boolean isFirst = turn.isEmpty();
     cursor.startTurn();
     LeaderCommandRunner runner =
-        new LeaderCommandRunner(configs.apply(cursor.schedule()), coordinator, coordinatorUri, output, System.nanoTime(), Optional.of(cursor));
+        new LeaderCommandRunner(
+            configs.apply(cursor.schedule()),
+            coordinator,
+            coordinatorUri,
+            output,
+            System.nanoTime(),
+            Optional.of(cursor));
     turn = Optional.of(runner);
     signal.ifPresent(runner::onSignal);
     try {
@@ -108,9 +128,13 @@ public final class CronRunner {
 
   private void joined(ScheduledExecutorService timer) {
     JobSchedule schedule = cursor.schedule();
-    output.note("'%s' runs on %s; the next instant is %s".formatted(config.election(), schedule, schedule.nextStart(Instant.now())));
+    output.note(
+        "'%s' runs on %s; the next instant is %s"
+            .formatted(config.election(), schedule, schedule.nextStart(Instant.now())));
     overdue.ifPresent(OverdueWatch::close);
-    overdue = Optional.of(new OverdueWatch(coordinator, config.election(), schedule, timer, output::warn));
+    overdue =
+        Optional.of(
+            new OverdueWatch(coordinator, config.election(), schedule, timer, output::warn));
     overdue.ifPresent(OverdueWatch::check);
   }
 
@@ -124,11 +148,13 @@ public final class CronRunner {
     long startNanos = System.nanoTime();
     while (signal.isEmpty()) {
       Instant now = Instant.now();
-      if (cursor.needsTurn() || retry.filter(it -> System.nanoTime() - startNanos >= it.toNanos()).isPresent()) {
+      if (cursor.needsTurn()
+          || retry.filter(it -> System.nanoTime() - startNanos >= it.toNanos()).isPresent()) {
         return true;
       }
       long leftMillis = Duration.between(now, cursor.schedule().nextStart(now)).toMillis() + 1;
-      boolean unused = stopping.await(Math.min(leftMillis, CLOCK_CHECK_MILLIS), TimeUnit.MILLISECONDS);
+      boolean unused =
+          stopping.await(Math.min(leftMillis, CLOCK_CHECK_MILLIS), TimeUnit.MILLISECONDS);
     }
     return false;
   }

@@ -70,7 +70,8 @@ public record RunConfig(
     public Repetition {
       if (skipsUnknown && schedule.isEmpty()) {
         throw new IllegalArgumentException(
-            "--on-unknown 'skip' requires --every or --cron: " + "expected a period, such as --every 1d");
+            "--on-unknown 'skip' requires --every or --cron: "
+                + "expected a period, such as --every 1d");
       }
       if (maxAttempts.isPresent() && (schedule.isEmpty() || maxAttempts.getAsInt() < 1)) {
         throw new IllegalArgumentException(

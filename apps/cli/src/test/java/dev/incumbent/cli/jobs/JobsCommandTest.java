@@ -45,7 +45,11 @@ class JobsCommandTest {
     Files.writeString(directory.resolve("password"), PASSWORD + "\n");
     DriverDataSource database = new DriverDataSource(url, "app", PASSWORD);
     incumbent = Incumbent.connect(database);
-    jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).candidate("replica").pollInterval(Duration.ofMillis(50)).build();
+    jobs =
+        Jobs.builder(incumbent, FencedDataSource.of(database))
+            .candidate("replica")
+            .pollInterval(Duration.ofMillis(50))
+            .build();
   }
 
   @AfterEach
@@ -55,25 +59,30 @@ class JobsCommandTest {
   }
 
   private void deploy() {
-    jobs.schedule(JobDefinition.of("invoices", "0 4 29 2 *", ZoneId.of("Europe/Berlin")), run -> runs.incrementAndGet());
+    jobs.schedule(
+        JobDefinition.of("invoices", "0 4 29 2 *", ZoneId.of("Europe/Berlin")),
+        run -> runs.incrementAndGet());
   }
 
   @Test
   void listsRunsPausesAndResumes() {
     deploy();
-    assertThat(jobs("list").out()).contains("invoices  cron '0 4 29 2 *' Europe/Berlin; no success yet; next run");
+    assertThat(jobs("list").out())
+        .contains("invoices  cron '0 4 29 2 *' Europe/Berlin; no success yet; next run");
     assertThat(jobs("history invoices").err()).contains("has not run yet");
 
     assertThat(json("pause invoices").get("changed").getAsBoolean()).isTrue();
     assertThat(jobs("pause invoices").out()).contains("already paused");
     assertThat(jobs("list").out()).contains("PAUSED").doesNotContain("next run");
-    assertThat(json("run invoices --wait 60s").getAsJsonObject("run").get("runner").getAsString()).isEqualTo("replica");
+    assertThat(json("run invoices --wait 60s").getAsJsonObject("run").get("runner").getAsString())
+        .isEqualTo("replica");
     Await.until(() -> jobs("history invoices").out().contains("succeeded on replica; requested"));
     assertThat(jobs("resume invoices").out()).contains("is resumed");
 
     assertThat(runs).hasValue(1);
     assertThat(json("list").get("paused").getAsBoolean()).isFalse();
-    assertThat(json("history invoices --limit 1").get("state").getAsString()).isEqualTo("succeeded");
+    assertThat(json("history invoices --limit 1").get("state").getAsString())
+        .isEqualTo("succeeded");
   }
 
   @Test
@@ -104,7 +113,10 @@ class JobsCommandTest {
     fails.countDown();
 
     Await.until(() -> jobs("list").out().contains("run 2 failed on replica"));
-    assertThat(jobs("history export").out()).hasLineCount(2).contains("luck").doesNotContain("\u001b");
+    assertThat(jobs("history export").out())
+        .hasLineCount(2)
+        .contains("luck")
+        .doesNotContain("\u001b");
   }
 
   @Test
@@ -121,7 +133,8 @@ class JobsCommandTest {
   @Test
   void usesTheCoordinatorsDatabaseByDefault() {
     deploy();
-    Map<String, String> environment = Map.of("INCUMBENT_COORDINATOR", url + ";USER=app;PASSWORD=" + PASSWORD);
+    Map<String, String> environment =
+        Map.of("INCUMBENT_COORDINATOR", url + ";USER=app;PASSWORD=" + PASSWORD);
 
     assertThat(CommandLineRun.with(environment, "", "jobs", "list").out()).contains("invoices");
   }
@@ -129,12 +142,21 @@ class JobsCommandTest {
   @Test
   void exitsWithThreeAndPrintsNoPasswordWithoutADatabase() throws Exception {
     deploy();
-    assertFails(CommandLineRun.of("jobs", "list", "--url", url + ";USER=other;PASSWORD=" + PASSWORD), ExitCode.UNREACHABLE, "cannot be read");
+    assertFails(
+        CommandLineRun.of("jobs", "list", "--url", url + ";USER=other;PASSWORD=" + PASSWORD),
+        ExitCode.UNREACHABLE,
+        "cannot be read");
     String postgres = "jdbc:postgresql://app:" + PASSWORD + "@127.0.0.1:%d/app";
-    assertFails(CommandLineRun.of("jobs", "run", "invoices", "--url", postgres.formatted(Ports.free())), ExitCode.UNREACHABLE, "");
+    assertFails(
+        CommandLineRun.of("jobs", "run", "invoices", "--url", postgres.formatted(Ports.free())),
+        ExitCode.UNREACHABLE,
+        "");
     try (ServerSocket silent = new ServerSocket(0, 1, InetAddress.getLoopbackAddress())) {
       String hanging = postgres.formatted(silent.getLocalPort());
-      assertFails(CommandLineRun.of("jobs", "pause", "invoices", "--timeout", "300ms", "--url", hanging), ExitCode.UNREACHABLE, "did not answer within 300ms");
+      assertFails(
+          CommandLineRun.of("jobs", "pause", "invoices", "--timeout", "300ms", "--url", hanging),
+          ExitCode.UNREACHABLE,
+          "did not answer within 300ms");
     }
   }
 

@@ -134,7 +134,8 @@ class CompletedRunsTest {
   }
 
   private CompletedRuns runs(Repetition repetition) {
-    return new CompletedRuns(coordinator.elections(), ELECTION, repetition, System.nanoTime(), Optional.empty());
+    return new CompletedRuns(
+        coordinator.elections(), ELECTION, repetition, System.nanoTime(), Optional.empty());
   }
 
   private static long minutesAgo(long minutes) {

@@ -176,7 +176,8 @@ class CronCursorTest {
   }
 
   private Optional<ElectionView> view() {
-    return Optional.of(new ElectionView(ELECTION, Optional.empty(), List.of(), history, Conditions.NONE, lastRun));
+    return Optional.of(
+        new ElectionView(ELECTION, Optional.empty(), List.of(), history, Conditions.NONE, lastRun));
   }
 
   private JobStatus status() {
@@ -194,15 +195,23 @@ class CronCursorTest {
 
     Host(String cron) {
       CronTimes times = new CronTimes(CronSchedule.parse(cron, ZoneId.of("UTC")), now);
-      cursor = new CronCursor(ELECTION, times, Optional.empty(), () -> now.plus(offset), () -> Duration.between(MONDAY, now).toNanos());
+      cursor =
+          new CronCursor(
+              ELECTION,
+              times,
+              Optional.empty(),
+              () -> now.plus(offset),
+              () -> Duration.between(MONDAY, now).toNanos());
     }
 
     void poll() {
       while (!started || cursor.needsTurn()) {
         started = true;
         cursor.startTurn();
-        Repetition repetition = new Repetition(false, Optional.of(cursor.schedule()), skipsUnknown, maxAttempts, false);
-        CompletedRuns completed = new CompletedRuns(null, ELECTION, repetition, 0, Optional.of(cursor));
+        Repetition repetition =
+            new Repetition(false, Optional.of(cursor.schedule()), skipsUnknown, maxAttempts, false);
+        CompletedRuns completed =
+            new CompletedRuns(null, ELECTION, repetition, 0, Optional.of(cursor));
         completed.begin(view());
         Optional<Settled> settled = completed.findSettled(view());
         settled.filter(it -> !it.completed()).ifPresent(it -> warnings.add(it.why()));
@@ -223,7 +232,11 @@ class CronCursorTest {
         Instant began = completed.beginning(view());
         Instant instant = completed.scheduledFor().orElseThrow();
         runs.add(instant);
-        after = after.after(new JobRun("a", now.plus(offset), Optional.of(Duration.ZERO), result, OptionalInt.of(0)), instant);
+        after =
+            after.after(
+                new JobRun(
+                    "a", now.plus(offset), Optional.of(Duration.ZERO), result, OptionalInt.of(0)),
+                instant);
         crashes = result == Result.CUT_SHORT;
         if (result == Result.SUCCEEDED) {
           lastRun = Optional.of(new ElectionView.Run(granted, began.toEpochMilli()));
@@ -234,8 +247,13 @@ class CronCursorTest {
       history.add(
           0,
           new ElectionView.Past(
-              new CandidateName("a"), new SessionId(1, 2), granted, new GrantId(1, 2),
-              crashes ? EndReason.CRASHED : EndReason.RESIGNED, millis, millis,
+              new CandidateName("a"),
+              new SessionId(1, 2),
+              granted,
+              new GrantId(1, 2),
+              crashes ? EndReason.CRASHED : EndReason.RESIGNED,
+              millis,
+              millis,
               crashes ? "" : JobRecord.detail(after, before)));
     }
   }

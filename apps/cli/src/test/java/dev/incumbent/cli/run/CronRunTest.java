@@ -62,7 +62,10 @@ class CronRunTest {
     b.awaitSaid("the next instant is");
     int before = runs().size();
     Await.until(() -> runs().size() >= before + 3);
-    assertThat(runs()).doesNotHaveDuplicates().isSorted().allMatch(it -> it.getEpochSecond() % 2 == 0);
+    assertThat(runs())
+        .doesNotHaveDuplicates()
+        .isSorted()
+        .allMatch(it -> it.getEpochSecond() % 2 == 0);
     stop(a);
     stop(b);
     int stopped = runs().size();
@@ -77,17 +80,21 @@ class CronRunTest {
 
   @Test
   void aNewJobOwesNothingAndIsListedBeforeItsFirstRun() throws Exception {
-    ZonedDateTime earlier = ZonedDateTime.now(ZoneOffset.UTC).minusHours(1).truncatedTo(ChronoUnit.MINUTES);
+    ZonedDateTime earlier =
+        ZonedDateTime.now(ZoneOffset.UTC).minusHours(1).truncatedTo(ChronoUnit.MINUTES);
     String cron = earlier.getMinute() + " " + earlier.getHour() + " * * *";
     RunProcess run = start(cron, "--zone UTC", "true");
     Await.until(() -> command("show", "job").contains("resigned"));
     stop(run);
 
     assertThat(runs()).isEmpty();
-    assertThat(command("list")).contains("cron '" + cron + "' UTC", "no success yet").doesNotContain("[job", "OVERDUE");
+    assertThat(command("list"))
+        .contains("cron '" + cron + "' UTC", "no success yet")
+        .doesNotContain("[job", "OVERDUE");
     JsonObject json = JsonParser.parseString(command("show", "job", "--json")).getAsJsonObject();
     assertThat(json.getAsJsonObject("schedule").get("cron").getAsString()).isEqualTo(cron);
-    assertThat(json.get("dueAtMillis").getAsLong()).isEqualTo(earlier.plusDays(1).toInstant().toEpochMilli());
+    assertThat(json.get("dueAtMillis").getAsLong())
+        .isEqualTo(earlier.plusDays(1).toInstant().toEpochMilli());
   }
 
   @Test
@@ -129,7 +136,11 @@ class CronRunTest {
   @Test
   void outlastsACoordinatorOutageAndThenRunsTheNewestInstant() throws Exception {
     List<Integer> ports = Ports.free(2);
-    NodeConfig config = NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node")).raftPort(ports.get(1)).bootstrap(true).build();
+    NodeConfig config =
+        NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node"))
+            .raftPort(ports.get(1))
+            .bootstrap(true)
+            .build();
     RunProcess run;
     try (Node node = Node.start(config)) {
       assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
@@ -172,7 +183,8 @@ class CronRunTest {
   }
 
   private String[] arguments(String cron, String options, String script) {
-    List<String> line = new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--cron", cron));
+    List<String> line =
+        new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--cron", cron));
     line.addAll(List.of(options.split(" ", -1)));
     String log = "echo $INCUMBENT_SCHEDULED_FOR >> " + folder.resolve("runs") + "; ";
     line.addAll(List.of("--", "sh", "-c", log + script));
@@ -180,7 +192,9 @@ class CronRunTest {
   }
 
   private RunProcess start(String cron, String options, String script) throws IOException {
-    RunProcess process = RunProcess.start(folder.resolve(started.size() + ".said"), arguments(cron, options, script));
+    RunProcess process =
+        RunProcess.start(
+            folder.resolve(started.size() + ".said"), arguments(cron, options, script));
     started.add(process);
     return process;
   }

@@ -116,7 +116,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
     Output output = options.output();
     Duration time = duration == null ? JobsBenchmark.DEFAULT_DURATION : duration;
-    try (JobsBenchmark benchmark = new JobsBenchmark(time, against, PeerSystems.jar(), output::note)) {
+    try (JobsBenchmark benchmark =
+        new JobsBenchmark(time, against, PeerSystems.jar(), output::note)) {
       Thread closer = new Thread(benchmark::close, "bench-stop");
       Runtime.getRuntime().addShutdownHook(closer);
       MachineDescription machine = MachineDescription.now(benchmark.directory());

@@ -60,7 +60,12 @@ public record JobWorkload(String url, boolean idle) {
       return IntStream.range(0, IDLE_JOBS).mapToObj(i -> new Job("idle-" + i, cron, 0)).toList();
     }
     return IntStream.range(0, BUSY_JOBS)
-        .mapToObj(i -> new Job("job-" + i, i % PERIOD_SECONDS + "/" + PERIOD_SECONDS + " * * * * *", i % PERIOD_SECONDS))
+        .mapToObj(
+            i ->
+                new Job(
+                    "job-" + i,
+                    i % PERIOD_SECONDS + "/" + PERIOD_SECONDS + " * * * * *",
+                    i % PERIOD_SECONDS))
         .toList();
   }
 
@@ -86,7 +91,8 @@ public record JobWorkload(String url, boolean idle) {
             connection.prepareStatement(
                 "INSERT INTO effect (job, instant, started) VALUES (?, ?, clock_timestamp()) RETURNING id");
         PreparedStatement finish =
-            connection.prepareStatement("UPDATE effect SET finished = clock_timestamp() WHERE id = ?")) {
+            connection.prepareStatement(
+                "UPDATE effect SET finished = clock_timestamp() WHERE id = ?")) {
       insert.setString(1, job.name());
       insert.setLong(2, instant.getEpochSecond());
       try (ResultSet row = insert.executeQuery()) {

@@ -11,8 +11,8 @@ import java.time.ZoneOffset;
 import javax.sql.DataSource;
 
 /**
- * A replica of {@code bench jobs} with db-scheduler. With the third argument {@code tuned}, it polls
- * as often as Incumbent, and regards a run as dead after about Incumbent's TTL.
+ * A replica of {@code bench jobs} with db-scheduler. With the third argument {@code tuned}, it
+ * polls as often as Incumbent, and regards a run as dead after about Incumbent's TTL.
  */
 public final class DbSchedulerReplica {
   private static final int MISSED_HEARTBEATS = 5;
@@ -23,7 +23,8 @@ public final class DbSchedulerReplica {
     JobWorkload workload = JobWorkload.of(arguments);
     DataSource pool = PeerPool.of(workload);
     SchedulerBuilder builder =
-        Scheduler.create(pool).startTasks(workload.jobs().stream().map(job -> task(pool, job)).toList());
+        Scheduler.create(pool)
+            .startTasks(workload.jobs().stream().map(job -> task(pool, job)).toList());
     if (arguments.length > 2 && arguments[2].equals("tuned")) {
       builder
           .pollingInterval(Duration.ofSeconds(1))
@@ -38,6 +39,8 @@ public final class DbSchedulerReplica {
   /** A revived run has the time of its revival, so the instant is derived from that time. */
   private static RecurringTask<Void> task(DataSource pool, JobWorkload.Job job) {
     return Tasks.recurring(job.name(), Schedules.cron(job.cron(), ZoneOffset.UTC))
-        .execute((instance, context) -> JobWorkload.run(pool, job, job.instantAt(context.getExecution().executionTime)));
+        .execute(
+            (instance, context) ->
+                JobWorkload.run(pool, job, job.instantAt(context.getExecution().executionTime)));
   }
 }

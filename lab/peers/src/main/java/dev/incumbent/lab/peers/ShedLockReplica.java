@@ -43,10 +43,13 @@ public final class ShedLockReplica {
     scheduler.initialize();
     for (JobWorkload.Job job : workload.jobs()) {
       // Spring does not pass the scheduled instant to a task, and may start it a little early.
-      Runnable work = () -> JobWorkload.run(pool, job, job.instantAt(Instant.now().plusMillis(100)));
+      Runnable work =
+          () -> JobWorkload.run(pool, job, job.instantAt(Instant.now().plusMillis(100)));
       var unused =
           scheduler.schedule(
-              () -> locks.executeWithLock(work, new LockConfiguration(Instant.now(), job.name(), LOCK, LOCK)),
+              () ->
+                  locks.executeWithLock(
+                      work, new LockConfiguration(Instant.now(), job.name(), LOCK, LOCK)),
               new CronTrigger(job.cron(), ZoneOffset.UTC));
     }
     JobWorkload.serve(scheduler::shutdown);

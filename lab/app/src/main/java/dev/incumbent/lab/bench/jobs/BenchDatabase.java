@@ -71,7 +71,10 @@ final class BenchDatabase {
   record StatementCount(double statements, double writes) {}
 
   StatementCount count(String database) {
-    String from = " FROM pg_stat_statements JOIN pg_database ON oid = dbid WHERE datname = '" + database + "'";
+    String from =
+        " FROM pg_stat_statements JOIN pg_database ON oid = dbid WHERE datname = '"
+            + database
+            + "'";
     return new StatementCount(
         number(NAME, "SELECT sum(calls)" + from),
         number(NAME, "SELECT sum(rows)" + from + " AND query ~* '\\m(insert|update|delete)\\M'"));

@@ -11,9 +11,12 @@ import java.time.Instant;
 record EffectQueries(BenchDatabase server, String database, Instant from, Instant to) {
   long due() {
     return new JobWorkload("", false)
-        .jobs().stream()
-            .mapToLong(job -> job.instantAt(to.minusSeconds(1)).getEpochSecond() - job.instantAt(from.minusSeconds(1)).getEpochSecond())
-            .sum()
+            .jobs().stream()
+                .mapToLong(
+                    job ->
+                        job.instantAt(to.minusSeconds(1)).getEpochSecond()
+                            - job.instantAt(from.minusSeconds(1)).getEpochSecond())
+                .sum()
         / JobWorkload.PERIOD_SECONDS;
   }
 
@@ -29,7 +32,8 @@ record EffectQueries(BenchDatabase server, String database, Instant from, Instan
   /** Effects that were committed although a later run of their job had started meanwhile. */
   long stale() {
     return count(
-        "SELECT count(*)" + effects()
+        "SELECT count(*)"
+            + effects()
             + " AND EXISTS (SELECT FROM effect later WHERE later.job = e.job"
             + " AND later.started > e.started AND later.started < e.finished)");
   }
@@ -38,7 +42,11 @@ record EffectQueries(BenchDatabase server, String database, Instant from, Instan
   Figure lateness() {
     Figure figure = Figure.millis();
     server
-        .numbers(database, "SELECT (extract(epoch FROM min(started)) - instant) * 1000" + effects() + " GROUP BY job, instant")
+        .numbers(
+            database,
+            "SELECT (extract(epoch FROM min(started)) - instant) * 1000"
+                + effects()
+                + " GROUP BY job, instant")
         .forEach(figure::add);
     return figure;
   }
@@ -47,11 +55,15 @@ record EffectQueries(BenchDatabase server, String database, Instant from, Instan
   long staleSteps(boolean fenced) {
     return count(
         ("SELECT count(*) FROM (SELECT token, max(token) OVER (ORDER BY id) AS newest FROM step"
-                + " WHERE fenced = %b) steps WHERE token < newest").formatted(fenced));
+                + " WHERE fenced = %b) steps WHERE token < newest")
+            .formatted(fenced));
   }
 
   private String effects() {
-    return " FROM effect e WHERE instant >= " + from.getEpochSecond() + " AND instant < " + to.getEpochSecond();
+    return " FROM effect e WHERE instant >= "
+        + from.getEpochSecond()
+        + " AND instant < "
+        + to.getEpochSecond();
   }
 
   private long count(String query) {

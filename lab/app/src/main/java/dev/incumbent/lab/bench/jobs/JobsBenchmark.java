@@ -69,16 +69,22 @@ public final class JobsBenchmark implements AutoCloseable {
    * @param peers the jar with their replicas
    * @throws CommandFailedException as bad input, if something is out of range or missing
    */
-  public JobsBenchmark(Duration duration, List<String> against, Path peers, Consumer<String> progress) {
+  public JobsBenchmark(
+      Duration duration, List<String> against, Path peers, Consumer<String> progress) {
     if (duration.compareTo(CYCLE) < 0 || duration.compareTo(MAX_DURATION) > 0) {
-      throw CommandFailedException.badInput("--duration '" + JobSchedule.text(duration) + "' is out of range: allowed 1m to 1h");
+      throw CommandFailedException.badInput(
+          "--duration '" + JobSchedule.text(duration) + "' is out of range: allowed 1m to 1h");
     }
     this.schedulers = select(against);
     if (schedulers.size() > 1 && !Files.isRegularFile(peers)) {
       throw CommandFailedException.badInput(
           "the other schedulers are not built. Run ./incumbent bench jobs in a checkout, or add --against none");
     }
-    Postgres.missing().ifPresent(why -> { throw CommandFailedException.badInput(why); });
+    Postgres.missing()
+        .ifPresent(
+            why -> {
+              throw CommandFailedException.badInput(why);
+            });
     this.duration = duration.truncatedTo(ChronoUnit.SECONDS);
     this.peers = peers;
     this.progress = progress;
@@ -92,10 +98,13 @@ public final class JobsBenchmark implements AutoCloseable {
     List<String> names = selected.stream().skip(1).map(it -> it.label).toList();
     for (String name : against) {
       if (!names.contains(name) && !name.equals("none")) {
-        throw CommandFailedException.badInput("--against '" + name + "' is unknown: allowed " + String.join(", ", names) + ", none");
+        throw CommandFailedException.badInput(
+            "--against '" + name + "' is unknown: allowed " + String.join(", ", names) + ", none");
       }
     }
-    selected.removeIf(it -> it != ComparedScheduler.INCUMBENT && !against.isEmpty() && !against.contains(it.label));
+    selected.removeIf(
+        it ->
+            it != ComparedScheduler.INCUMBENT && !against.isEmpty() && !against.contains(it.label));
     return selected;
   }
 
@@ -109,7 +118,8 @@ public final class JobsBenchmark implements AutoCloseable {
     Map<ComparedScheduler, SchedulerReplicas> sides = start(server, false);
     Instant from = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     Instant to = from.plus(duration);
-    EffectQueries ours = new EffectQueries(server, database(ComparedScheduler.INCUMBENT, false), from, to);
+    EffectQueries ours =
+        new EffectQueries(server, database(ComparedScheduler.INCUMBENT, false), from, to);
     progress.accept("injecting faults for " + JobSchedule.text(duration));
     injectFaults(server, sides);
     long drainNanos = System.nanoTime();
@@ -118,22 +128,35 @@ public final class JobsBenchmark implements AutoCloseable {
       for (SchedulerReplicas replicas : sides.values()) {
         replicas.superviseUntil(System.nanoTime());
       }
-    } while (System.nanoTime() - drainNanos < (ours.missed() > 0 ? MAX_DRAIN : MIN_DRAIN).toNanos());
+    } while (System.nanoTime() - drainNanos
+        < (ours.missed() > 0 ? MAX_DRAIN : MIN_DRAIN).toNanos());
     for (SchedulerReplicas replicas : sides.values()) {
       replicas.kill();
     }
     Map<ComparedScheduler, FaultResult> results = new EnumMap<>(ComparedScheduler.class);
-    sides.forEach((scheduler, replicas) ->
-        results.put(scheduler, FaultResult.of(new EffectQueries(server, database(scheduler, false), from, to), replicas)));
-    return new JobsReport(duration, (int) duration.dividedBy(CYCLE), results, measureIdle(server), ours.staleSteps(true), ours.staleSteps(false));
+    sides.forEach(
+        (scheduler, replicas) ->
+            results.put(
+                scheduler,
+                FaultResult.of(
+                    new EffectQueries(server, database(scheduler, false), from, to), replicas)));
+    return new JobsReport(
+        duration,
+        (int) duration.dividedBy(CYCLE),
+        results,
+        measureIdle(server),
+        ours.staleSteps(true),
+        ours.staleSteps(false));
   }
 
-  private Map<ComparedScheduler, SchedulerReplicas> start(BenchDatabase server, boolean idle) throws InterruptedException {
+  private Map<ComparedScheduler, SchedulerReplicas> start(BenchDatabase server, boolean idle)
+      throws InterruptedException {
     progress.accept("starting the replicas with " + (idle ? "idle" : "busy") + " jobs");
     Map<ComparedScheduler, SchedulerReplicas> sides = new EnumMap<>(ComparedScheduler.class);
     for (ComparedScheduler scheduler : schedulers) {
       String database = database(scheduler, idle);
-      server.create(database, JobWorkload.TABLE + "; CREATE INDEX ON effect (id); " + scheduler.tables);
+      server.create(
+          database, JobWorkload.TABLE + "; CREATE INDEX ON effect (id); " + scheduler.tables);
       JobWorkload workload = new JobWorkload(server.url(database), idle);
       sides.put(scheduler, new SchedulerReplicas(replicaProcesses, scheduler, workload, peers));
     }
@@ -147,7 +170,8 @@ public final class JobsBenchmark implements AutoCloseable {
     return scheduler.name().toLowerCase(Locale.ROOT) + (idle ? "_idle" : "");
   }
 
-  private void injectFaults(BenchDatabase server, Map<ComparedScheduler, SchedulerReplicas> sides) throws InterruptedException {
+  private void injectFaults(BenchDatabase server, Map<ComparedScheduler, SchedulerReplicas> sides)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     List<Future<Boolean>> running = new ArrayList<>();
     for (SchedulerReplicas replicas : sides.values()) {
@@ -164,7 +188,8 @@ public final class JobsBenchmark implements AutoCloseable {
     }
   }
 
-  private boolean injectFaults(SchedulerReplicas replicas, long startNanos) throws InterruptedException {
+  private boolean injectFaults(SchedulerReplicas replicas, long startNanos)
+      throws InterruptedException {
     for (long cycle = 0; cycle < duration.dividedBy(CYCLE); cycle++) {
       long cycleNanos = startNanos + cycle * CYCLE.toNanos();
       replicas.superviseUntil(cycleNanos + TimeUnit.SECONDS.toNanos(PAUSE_SECOND));
@@ -183,7 +208,8 @@ public final class JobsBenchmark implements AutoCloseable {
   }
 
   /** Per second, of all three replicas together. */
-  private Map<ComparedScheduler, StatementCount> measureIdle(BenchDatabase server) throws InterruptedException {
+  private Map<ComparedScheduler, StatementCount> measureIdle(BenchDatabase server)
+      throws InterruptedException {
     Map<ComparedScheduler, SchedulerReplicas> sides = start(server, true);
     Thread.sleep(IDLE_SETTLE.toMillis());
     Map<ComparedScheduler, StatementCount> counts = new EnumMap<>(ComparedScheduler.class);
@@ -193,7 +219,9 @@ public final class JobsBenchmark implements AutoCloseable {
     counts.replaceAll(
         (scheduler, before) -> {
           StatementCount after = server.count(database(scheduler, true));
-          return new StatementCount((after.statements() - before.statements()) / seconds, (after.writes() - before.writes()) / seconds);
+          return new StatementCount(
+              (after.statements() - before.statements()) / seconds,
+              (after.writes() - before.writes()) / seconds);
         });
     for (SchedulerReplicas replicas : sides.values()) {
       replicas.kill();

@@ -66,9 +66,11 @@ public final class JobsReplica {
     }
   }
 
-  private static void writeStep(DataSource database, boolean fenced, long token) throws SQLException {
+  private static void writeStep(DataSource database, boolean fenced, long token)
+      throws SQLException {
     try (Connection connection = database.getConnection();
-        PreparedStatement insert = connection.prepareStatement("INSERT INTO step (fenced, token) VALUES (?, ?)")) {
+        PreparedStatement insert =
+            connection.prepareStatement("INSERT INTO step (fenced, token) VALUES (?, ?)")) {
       insert.setBoolean(1, fenced);
       insert.setLong(2, token);
       insert.executeUpdate();

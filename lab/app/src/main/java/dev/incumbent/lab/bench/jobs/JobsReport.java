@@ -21,9 +21,25 @@ public final class JobsReport {
    *
    * @param stuck jobs that a crash cut short and that had not started again at the end
    */
-  record FaultResult(long due, long doubled, long missed, long stale, Figure resume, int stuck, Figure lateness, int unexpectedExits) {
+  record FaultResult(
+      long due,
+      long doubled,
+      long missed,
+      long stale,
+      Figure resume,
+      int stuck,
+      Figure lateness,
+      int unexpectedExits) {
     static FaultResult of(EffectQueries effects, SchedulerReplicas replicas) {
-      return new FaultResult(effects.due(), effects.doubled(), effects.missed(), effects.stale(), replicas.resumes(), replicas.stuck(), effects.lateness(), replicas.unexpectedExits());
+      return new FaultResult(
+          effects.due(),
+          effects.doubled(),
+          effects.missed(),
+          effects.stale(),
+          replicas.resumes(),
+          replicas.stuck(),
+          effects.lateness(),
+          replicas.unexpectedExits());
     }
   }
 
@@ -34,7 +50,13 @@ public final class JobsReport {
   private final long staleFenced;
   private final long staleUnfenced;
 
-  JobsReport(Duration duration, int cycles, Map<ComparedScheduler, FaultResult> results, Map<ComparedScheduler, StatementCount> idle, long staleFenced, long staleUnfenced) {
+  JobsReport(
+      Duration duration,
+      int cycles,
+      Map<ComparedScheduler, FaultResult> results,
+      Map<ComparedScheduler, StatementCount> idle,
+      long staleFenced,
+      long staleUnfenced) {
     this.duration = duration;
     this.cycles = cycles;
     this.results = results;
@@ -70,9 +92,15 @@ public final class JobsReport {
 
   public String text(String machine) {
     List<String> lines = new ArrayList<>();
-    lines.add("jobs: %d jobs of %d s, each due every %d s, on three replicas for %s"
-            .formatted(JobWorkload.BUSY_JOBS, JobWorkload.RUN_TIME.toSeconds(), JobWorkload.PERIOD_SECONDS, JobSchedule.text(duration)));
-    lines.add("faults per scheduler: %d SIGKILL, %d SIGSTOP for %d s, %d SIGTERM, 1 database restart"
+    lines.add(
+        "jobs: %d jobs of %d s, each due every %d s, on three replicas for %s"
+            .formatted(
+                JobWorkload.BUSY_JOBS,
+                JobWorkload.RUN_TIME.toSeconds(),
+                JobWorkload.PERIOD_SECONDS,
+                JobSchedule.text(duration)));
+    lines.add(
+        "faults per scheduler: %d SIGKILL, %d SIGSTOP for %d s, %d SIGTERM, 1 database restart"
             .formatted(2 * cycles - 1, cycles, SchedulerReplicas.PAUSE.toSeconds(), cycles));
     lines.add("The schedulers ran at the same time, in separate databases of one PostgreSQL.");
     lines.add(machine + "\n");
@@ -81,7 +109,8 @@ public final class JobsReport {
     lines.add(row("doubled effects", it -> result(it).doubled()));
     lines.add(row("missed runs", it -> result(it).missed()));
     lines.add(row("stale commits", it -> result(it).stale()));
-    lines.add(row("runs cut short by a crash", it -> result(it).resume().count() + result(it).stuck()));
+    lines.add(
+        row("runs cut short by a crash", it -> result(it).resume().count() + result(it).stuck()));
     lines.add(row("  not resumed by the end", it -> result(it).stuck()));
     lines.add(row("  resumed after, median", it -> millis(result(it).resume(), Figure::median)));
     lines.add(row("  resumed after, maximum", it -> millis(result(it).resume(), Figure::max)));
@@ -93,9 +122,16 @@ public final class JobsReport {
     lines.add(row(idleJobs + "statements/s", it -> rate(idle(it).statements())));
     lines.add("");
     results.keySet().forEach(it -> lines.add(it.label + ": " + it.settings));
-    lines.add("\ncontrol: stale writes of a job of several transactions: %d with the fence, %d without%s"
-            .formatted(staleFenced, staleUnfenced, staleUnfenced == 0 ? " (inconclusive: no pause caught the job)" : ""));
-    lines.add(violations().isEmpty() ? "Incumbent: each due instant took effect exactly once" : "Incumbent FAILED: " + String.join("; ", violations()));
+    lines.add(
+        "\ncontrol: stale writes of a job of several transactions: %d with the fence, %d without%s"
+            .formatted(
+                staleFenced,
+                staleUnfenced,
+                staleUnfenced == 0 ? " (inconclusive: no pause caught the job)" : ""));
+    lines.add(
+        violations().isEmpty()
+            ? "Incumbent: each due instant took effect exactly once"
+            : "Incumbent FAILED: " + String.join("; ", violations()));
     return String.join("\n", lines);
   }
 
@@ -106,7 +142,9 @@ public final class JobsReport {
   }
 
   private static String millis(Figure figure, Function<Figure, Double> statistic) {
-    return figure.count() == 0 ? "-" : String.format(Locale.ROOT, "%,.0f ms", statistic.apply(figure));
+    return figure.count() == 0
+        ? "-"
+        : String.format(Locale.ROOT, "%,.0f ms", statistic.apply(figure));
   }
 
   private static String rate(double value) {

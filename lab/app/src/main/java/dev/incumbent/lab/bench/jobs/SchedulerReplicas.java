@@ -60,7 +60,8 @@ final class SchedulerReplicas {
   private final Figure resumes = Figure.millis();
   private int unexpectedExits;
 
-  SchedulerReplicas(ChildProcesses children, ComparedScheduler scheduler, JobWorkload workload, Path peers) {
+  SchedulerReplicas(
+      ChildProcesses children, ComparedScheduler scheduler, JobWorkload workload, Path peers) {
     this.children = children;
     this.scheduler = scheduler;
     this.workload = workload;
@@ -73,7 +74,12 @@ final class SchedulerReplicas {
   private Replica start(int number) {
     ReplicaState state = new ReplicaState();
     String name = scheduler.label + "-" + number;
-    List<String> call = List.of(scheduler.mainClass, workload.url(), Boolean.toString(workload.idle()), scheduler.variant);
+    List<String> call =
+        List.of(
+            scheduler.mainClass,
+            workload.url(),
+            Boolean.toString(workload.idle()),
+            scheduler.variant);
     return new Replica(
         scheduler == ComparedScheduler.INCUMBENT
             ? children.java(name, VM, call, line -> printed(state, line))
@@ -164,7 +170,11 @@ final class SchedulerReplicas {
             replicas.stream()
                 .filter(it -> it.process().isAlive() && !it.process().isEndExpected())
                 .filter(it -> isLate || it.state().startNanos - since > 0)
-                .filter(it -> !withControl || now - it.state().stepNanos < RECENT_STEP.toNanos() || now - since > 2 * VICTIM_WAIT.toNanos())
+                .filter(
+                    it ->
+                        !withControl
+                            || now - it.state().stepNanos < RECENT_STEP.toNanos()
+                            || now - since > 2 * VICTIM_WAIT.toNanos())
                 .findFirst();
       }
     }

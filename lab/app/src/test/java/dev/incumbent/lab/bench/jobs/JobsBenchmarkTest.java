@@ -6,8 +6,8 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.dev.ChildProcesses;
-import dev.incumbent.lab.bench.jobs.JobsReport.FaultResult;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.jobs.JobsReport.FaultResult;
 import dev.incumbent.lab.harness.JobWorkload;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -24,7 +24,8 @@ import org.junit.jupiter.api.io.TempDir;
 class JobsBenchmarkTest {
   @Test
   void eachInstantTakesEffectOnceUnderEveryFaultAndOnlyUnfencedWritesAreStale() {
-    CommandLineRun run = CommandLineRun.of("bench", "jobs", "--duration", "1m", "--against", "none", "--json");
+    CommandLineRun run =
+        CommandLineRun.of("bench", "jobs", "--duration", "1m", "--against", "none", "--json");
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
     JsonObject report = JsonParser.parseString(run.out()).getAsJsonObject();
@@ -50,12 +51,34 @@ class JobsBenchmarkTest {
             ('job-1', 41, to_timestamp(41), to_timestamp(43));
           INSERT INTO step (fenced, token) VALUES (true, 2), (false, 2), (true, 1)
           """);
-      EffectQueries effects = new EffectQueries(server, "planted", Instant.ofEpochSecond(20), Instant.ofEpochSecond(40));
-      FaultResult result = new FaultResult(effects.due(), effects.doubled(), effects.missed(), effects.stale(), Figure.millis(), 0, effects.lateness(), 0);
-      JobsReport report = new JobsReport(Duration.ZERO, 1, Map.of(ComparedScheduler.INCUMBENT, result), Map.of(), effects.staleSteps(true), effects.staleSteps(false));
+      EffectQueries effects =
+          new EffectQueries(
+              server, "planted", Instant.ofEpochSecond(20), Instant.ofEpochSecond(40));
+      FaultResult result =
+          new FaultResult(
+              effects.due(),
+              effects.doubled(),
+              effects.missed(),
+              effects.stale(),
+              Figure.millis(),
+              0,
+              effects.lateness(),
+              0);
+      JobsReport report =
+          new JobsReport(
+              Duration.ZERO,
+              1,
+              Map.of(ComparedScheduler.INCUMBENT, result),
+              Map.of(),
+              effects.staleSteps(true),
+              effects.staleSteps(false));
 
       assertThat(report.violations())
-          .containsExactly("doubled effects: 1", "missed runs: 49", "stale commits: 1", "stale writes through the fence: 1");
+          .containsExactly(
+              "doubled effects: 1",
+              "missed runs: 49",
+              "stale commits: 1",
+              "stale writes through the fence: 1");
       assertThat(effects.lateness().sorted()).containsExactly(1_000.0);
       assertThat(server.count("planted").writes()).isEqualTo(6);
     }
