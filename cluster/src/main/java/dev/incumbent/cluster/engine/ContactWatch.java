@@ -73,6 +73,10 @@ final class ContactWatch {
     return best;
   }
 
+  Optional<Voters.Follower> follower(String id) {
+    return find(id).map(it -> new Voters.Follower(ageNanos(id), it.getMatchIndex()));
+  }
+
   private long ageNanos(String id) {
     return find(id)
         .map(

@@ -37,6 +37,9 @@ public interface Engine extends AutoCloseable {
   /** What this node knows right now; cheap enough for every request. */
   EngineStatus status();
 
+  /** The voters of the group. */
+  Voters voters();
+
   /**
    * Hands leadership to another node, at the latest within {@code timeout}.
    *

@@ -102,6 +102,10 @@ final class EngineEvents {
     }
   }
 
+  void members(MemberState members) {
+    tell(() -> listener.onMembers(members));
+  }
+
   void snapshotFailed(Throwable why) {
     tell(() -> listener.onSnapshotFailed(why));
   }

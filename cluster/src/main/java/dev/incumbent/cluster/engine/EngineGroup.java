@@ -8,19 +8,18 @@ import java.util.UUID;
 /**
  * Which node of which group.
  *
- * @param nodeId this node; one of the peers
+ * @param self this node; not among the peers while it joins
  * @param groupId the same on every node, and never used for another group
- * @param peers all voters, this node included: 1, 3, 5 or 7
+ * @param peers committed voters, used until the snapshot or the log names any
  */
-public record EngineGroup(String nodeId, UUID groupId, List<EnginePeer> peers) {
+public record EngineGroup(EnginePeer self, UUID groupId, List<EnginePeer> peers) {
 
-  private static final Set<Integer> SIZES = Set.of(1, 3, 5, 7);
+  private static final int MAX_VOTERS = 7;
 
   public EngineGroup {
     peers = List.copyOf(peers);
-    if (!SIZES.contains(peers.size())) {
-      throw new IllegalArgumentException(
-          peers.size() + " voters: expected 1, 3, 5 or 7 (an even number adds no fault tolerance)");
+    if (peers.isEmpty() || peers.size() > MAX_VOTERS) {
+      throw new IllegalArgumentException(peers.size() + " voters: expected 1 to " + MAX_VOTERS);
     }
     Set<String> ids = new HashSet<>();
     for (EnginePeer peer : peers) {
@@ -28,17 +27,23 @@ public record EngineGroup(String nodeId, UUID groupId, List<EnginePeer> peers) {
         throw new IllegalArgumentException("node id " + peer.nodeId() + " is listed twice");
       }
     }
-    if (!ids.contains(nodeId)) {
-      throw new IllegalArgumentException("node id " + nodeId + " is not among the peers " + ids);
-    }
   }
 
-  /** This node's own line in the list of peers. */
-  public EnginePeer self() {
-    return peer(nodeId);
+  /** The group of a node that is one of the peers. */
+  public EngineGroup(String nodeId, UUID groupId, List<EnginePeer> peers) {
+    this(find(nodeId, peers), groupId, peers);
   }
 
-  private EnginePeer peer(String id) {
-    return peers.stream().filter(peer -> peer.nodeId().equals(id)).findFirst().orElseThrow();
+  private static EnginePeer find(String nodeId, List<EnginePeer> peers) {
+    return peers.stream()
+        .filter(peer -> peer.nodeId().equals(nodeId))
+        .findFirst()
+        .orElseThrow(
+            () -> new IllegalArgumentException("node id " + nodeId + " is not among " + peers));
+  }
+
+  /** This node's id. */
+  public String nodeId() {
+    return self.nodeId();
   }
 }

@@ -32,4 +32,7 @@ public interface EngineListener {
 
   /** A snapshot could not be written; the node goes on with a longer log and tries again later. */
   default void onSnapshotFailed(Throwable why) {}
+
+  /** The members changed, in the log or by a snapshot. */
+  default void onMembers(MemberState members) {}
 }

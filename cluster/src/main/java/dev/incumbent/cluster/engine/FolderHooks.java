@@ -2,8 +2,10 @@ package dev.incumbent.cluster.engine;
 
 import dev.incumbent.cluster.engine.rpc.TransportHooks;
 import java.io.IOException;
+import java.util.Optional;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 
@@ -24,6 +26,11 @@ record FolderHooks(GroupFolder folder, ContactWatch contact, Consumer<Throwable>
   @Override
   public void onPiece(SnapshotChunkProto piece) throws IOException {
     folder.received().add(piece);
+  }
+
+  @Override
+  public Optional<LogEntryProto> receivedConfiguration(SnapshotChunkProto last) throws IOException {
+    return folder.received().configuration(last);
   }
 
   @Override

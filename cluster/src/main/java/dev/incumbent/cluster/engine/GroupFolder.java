@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * One group's files on one node, and what has to be on disk when.
@@ -104,7 +105,7 @@ final class GroupFolder implements AutoCloseable {
     if (KeptVote.restore(voteFile())) {
       port.sync(log());
     }
-    dropEmptyConfiguration();
+
     Files.createDirectories(snapshotFolder());
     SnapshotFiles snapshots = snapshots();
     Optional<SnapshotFiles.Snapshot> newest = snapshots.newest();
@@ -113,6 +114,7 @@ final class GroupFolder implements AutoCloseable {
     }
     long index = newest.map(SnapshotFiles.Snapshot::index).orElse(-1L);
     new LogCheck(log(), index, maxEntryBytes).run();
+    resetConfiguration(newest);
     forceLog();
     if (Files.exists(voteFile())) {
       // Else the first heartbeat would wait for it.
@@ -121,12 +123,18 @@ final class GroupFolder implements AutoCloseable {
   }
 
   /**
-   * What a full disk leaves of it. The library starts without one, on the peers that it is told.
+   * Ratis ignores a failure to write or read this file, and would then start with voters that were
+   * replaced long ago. So it is derived from the snapshot at each start; the log has the rest.
    */
-  private void dropEmptyConfiguration() throws IOException {
-    Path configuration = log().resolve("raft-meta.conf");
-    if (Files.exists(configuration) && Files.size(configuration) == 0) {
-      Files.delete(configuration);
+  private void resetConfiguration(Optional<SnapshotFiles.Snapshot> snapshot) throws IOException {
+    Path file = log().resolve("raft-meta.conf");
+    Optional<LogEntryProto> configuration =
+        snapshot.isEmpty()
+            ? Optional.empty()
+            : SnapshotFiles.configuration(snapshot.get().file(), snapshot.get().index());
+    Files.deleteIfExists(file);
+    if (configuration.isPresent()) {
+      Files.write(file, configuration.get().toByteArray());
     }
   }
 

@@ -52,6 +52,7 @@ final class MachineAdapter extends BaseStateMachine {
   private final StateMachineStorage storage = new Storage();
   private volatile boolean broken;
   private volatile long configurationTerm;
+  private volatile AppliedMembers members = AppliedMembers.INITIAL;
 
   MachineAdapter(ReplicatedMachine machine, Wiring wiring) {
     this.machine = machine;
@@ -90,7 +91,7 @@ final class MachineAdapter extends BaseStateMachine {
     Optional<SnapshotFiles.Snapshot> snapshot = wiring.snapshots().open(files);
     if (snapshot.isPresent()) {
       SnapshotFiles.Snapshot found = snapshot.get();
-      files.read(found, in -> machine.restore(in, found.term(), found.index()));
+      adopt(files.read(found, in -> machine.restore(in, found.term(), found.index())));
       setLastAppliedTermIndex(TermIndex.valueOf(found.term(), found.index()));
     }
   }
@@ -108,7 +109,11 @@ final class MachineAdapter extends BaseStateMachine {
     }
     byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
     try {
-      machine.apply(entry.getTerm(), entry.getIndex(), data);
+      if (AppliedMembers.isAnnouncement(data)) {
+        adopt(members.afterAnnouncement(data));
+      } else {
+        machine.apply(entry.getTerm(), entry.getIndex(), data);
+      }
     } catch (RuntimeException | Error e) {
       broken = true;
       wiring.fail().accept(e);
@@ -118,6 +123,27 @@ final class MachineAdapter extends BaseStateMachine {
     updateLastAppliedTermIndex(entry.getTerm(), entry.getIndex());
     wiring.snapshots().applied(data.length);
     return CompletableFuture.completedFuture(Message.valueOf(encode(entry.getTerm())));
+  }
+
+  AppliedMembers members() {
+    return members;
+  }
+
+  private void adopt(AppliedMembers next) {
+    MemberState before = members.state();
+    members = next;
+    if (!next.state().equals(before)) {
+      wiring.events().members(next.state());
+    }
+  }
+
+  private ReplicatedMachine.View view() {
+    AppliedMembers header = members;
+    ReplicatedMachine.View state = machine.view();
+    return out -> {
+      header.writeHeader(out);
+      state.writeTo(out);
+    };
   }
 
   private static ByteString encode(long term) {
@@ -153,7 +179,7 @@ final class MachineAdapter extends BaseStateMachine {
   public long takeSnapshot() {
     return broken
         ? RaftLog.INVALID_LOG_INDEX
-        : wiring.snapshots().poll(getLastAppliedTermIndex(), machine::view);
+        : wiring.snapshots().poll(getLastAppliedTermIndex(), this::view);
   }
 
   @Override
@@ -177,8 +203,12 @@ final class MachineAdapter extends BaseStateMachine {
 
   /** On the apply thread: just before readiness is told, with the exact term of the leadership. */
   @Override
-  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto ignored) {
-    configurationTerm = term;
+  public void notifyConfigurationChanged(long term, long index, RaftConfigurationProto next) {
+    // A received snapshot's configuration is reported on another thread; its header follows.
+    if (term != AppliedMembers.NO_TERM && !broken) {
+      configurationTerm = term;
+      adopt(members.afterConfiguration(index, next));
+    }
   }
 
   /** On the apply thread. */

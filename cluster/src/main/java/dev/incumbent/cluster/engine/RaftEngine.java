@@ -9,9 +9,7 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -22,10 +20,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -69,6 +65,7 @@ public final class RaftEngine implements Engine {
       RaftServer.Division node,
       StatusReader status,
       ControlRequests control,
+      Voters voters,
       LeaderProcessWatch line) {}
 
   private RaftEngine(EngineConfig config, EngineListener listener, DirectorySync sync) {
@@ -148,10 +145,9 @@ public final class RaftEngine implements Engine {
 
   private PeerTransport.Settings transport() {
     EngineGroup group = config.group();
-    Set<String> members =
-        group.peers().stream().map(EnginePeer::nodeId).collect(Collectors.toSet());
+
     return new PeerTransport.Settings(
-        new PeerIdentity(group.groupId(), group.nodeId(), members),
+        new PeerIdentity(group.groupId(), group.nodeId()),
         new FolderHooks(folder, contact, this::fail),
         socket.orElseThrow(),
         Math.toIntExact(config.timings().requestTimeout().toMillis()),
@@ -168,6 +164,7 @@ public final class RaftEngine implements Engine {
         node,
         new StatusReader(node, snapshots, contact),
         new ControlRequests(server, node, snapshots),
+        new Voters(node, submitter, contact),
         new LeaderProcessWatch(nodeId(), new QuickElection(server, node, turnMillis)));
   }
 
@@ -180,17 +177,7 @@ public final class RaftEngine implements Engine {
   }
 
   private RaftGroup group() {
-    List<RaftPeer> peers =
-        config.group().peers().stream()
-            .map(
-                peer ->
-                    RaftPeer.newBuilder()
-                        .setId(peer.nodeId())
-                        .setAddress(peer.raftAddress().toString())
-                        .setClientAddress(peer.frontAddress().toString())
-                        .build())
-            .toList();
-    return RaftGroup.valueOf(groupId(), peers);
+    return RaftGroup.valueOf(groupId(), RatisPeers.of(config.group().peers()));
   }
 
   private String nodeId() {
@@ -209,6 +196,11 @@ public final class RaftEngine implements Engine {
   @Override
   public EngineStatus status() {
     return running.orElseThrow().status().read(stopped.get());
+  }
+
+  @Override
+  public Voters voters() {
+    return running.orElseThrow().voters();
   }
 
   @Override

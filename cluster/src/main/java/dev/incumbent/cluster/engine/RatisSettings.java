@@ -62,6 +62,8 @@ final class RatisSettings {
     // For so long a leader that lost its majority does not stand again; 10 s by default.
     RaftServerConfigKeys.LeaderElection.setLeaderStepDownWaitTime(properties, max);
     RaftServerConfigKeys.LeaderElection.setMemberMajorityAdd(properties, false);
+    // By default a node that is being added may be silent for only three election timeouts.
+    RaftServerConfigKeys.setStagingTimeout(properties, seconds(10));
     RaftServerConfigKeys.Notification.setNoLeaderTimeout(properties, seconds(1));
     // By default a process that was stopped for a minute closes its node when it goes on.
     RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3_650, TimeUnit.DAYS));

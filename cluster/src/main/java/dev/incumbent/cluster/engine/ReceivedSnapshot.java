@@ -8,10 +8,12 @@ import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.UUID;
 import org.apache.ratis.io.MD5Hash;
 import org.apache.ratis.proto.RaftProtos.FileChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
@@ -34,7 +36,7 @@ final class ReceivedSnapshot {
 
   /** Keeps a piece. With the last one the whole snapshot is on disk, and is what was sent. */
   void add(SnapshotChunkProto piece) throws IOException {
-    Path files = folder.resolve("snapshot-" + UUID.fromString(piece.getRequestId()));
+    Path files = folderOf(piece);
     if (piece.getRequestIndex() == 0) {
       deleteAllBut(files);
     }
@@ -49,6 +51,17 @@ final class ReceivedSnapshot {
     if (piece.getDone()) {
       sync.sync(files);
     }
+  }
+
+  private Path folderOf(SnapshotChunkProto piece) {
+    return folder.resolve("snapshot-" + UUID.fromString(piece.getRequestId()));
+  }
+
+  /** The Raft configuration in the snapshot that this piece has completed, if it has one. */
+  Optional<LogEntryProto> configuration(SnapshotChunkProto last) throws IOException {
+    Path name = Path.of(last.getFileChunks(0).getFilename()).getFileName();
+    return SnapshotFiles.configuration(
+        folderOf(last).resolve(name), last.getTermIndex().getIndex());
   }
 
   /** What was begun and never finished would fill the disk. */

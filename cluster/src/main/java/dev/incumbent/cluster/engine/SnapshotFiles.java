@@ -6,6 +6,7 @@ import java.io.BufferedOutputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
+import java.io.PushbackInputStream;
 import java.nio.channels.Channels;
 import java.nio.channels.FileChannel;
 import java.nio.file.DirectoryStream;
@@ -24,6 +25,7 @@ import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.apache.ratis.io.MD5Hash;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.util.MD5FileUtil;
 
 /**
@@ -88,18 +90,33 @@ final class SnapshotFiles {
     return new Snapshot(file, term, index, digest);
   }
 
-  /** Hands the contents to the reader and fails if they are not what was written. */
-  void read(Snapshot snapshot, Reader reader) throws IOException {
+  /**
+   * Hands the machine's state to the reader and fails if the contents are not what was written.
+   *
+   * @return the snapshot's header
+   */
+  AppliedMembers read(Snapshot snapshot, Reader reader) throws IOException {
     MessageDigest md5 = md5();
-    try (InputStream in =
-        new DigestInputStream(
-            new BufferedInputStream(Files.newInputStream(snapshot.file())), md5)) {
+    AppliedMembers members;
+    try (PushbackInputStream in =
+        AppliedMembers.wrap(
+            new DigestInputStream(
+                new BufferedInputStream(Files.newInputStream(snapshot.file())), md5))) {
+      members = AppliedMembers.readHeader(in);
       reader.read(in);
       in.transferTo(OutputStream.nullOutputStream());
     }
     if (!MD5Hash.newInstance(md5.digest()).equals(snapshot.digest())) {
       throw new IOException(
           "Snapshot " + snapshot.file() + " is damaged: its contents do not match its digest");
+    }
+    return members;
+  }
+
+  /** The Raft configuration of a verified snapshot; empty if the members never changed. */
+  static Optional<LogEntryProto> configuration(Path file, long index) throws IOException {
+    try (PushbackInputStream in = AppliedMembers.wrap(Files.newInputStream(file))) {
+      return AppliedMembers.readHeader(in).entryAt(index);
     }
   }
 

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.engine.rpc;
 
 import java.io.IOException;
 import java.io.InterruptedIOException;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -16,7 +17,9 @@ import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
+import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotResult;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
@@ -156,8 +159,13 @@ final class EntryReceiver {
    *
    * <p>Entries that the log has in the place of the leader's end with the snapshot. The library
    * would keep them where more of them follow, and this node send them to others as leader.
+   *
+   * @param lastPiece the last request that the library has accepted, without its data
+   * @param configuration the snapshot's; empty if the members never changed
    */
-  InstallSnapshotReplyProto replaceLog(InstallSnapshotRequestProto lastPiece) throws IOException {
+  InstallSnapshotReplyProto replaceLog(
+      InstallSnapshotRequestProto lastPiece, Optional<LogEntryProto> configuration)
+      throws IOException {
     TermIndex included = TermIndex.valueOf(lastPiece.getSnapshotChunk().getTermIndex());
     RaftLog log = log(lastPiece.getServerRequest());
     synchronized (turn) {
@@ -174,13 +182,35 @@ final class EntryReceiver {
       } else if (own != null) {
         await(endAt(log, included.getIndex()), boundNanos);
       }
-      InstallSnapshotReplyProto reply = server.installSnapshot(lastPiece);
+      InstallSnapshotRequestProto sent = lastPiece;
+      // Ratis drops every later configuration, so a log that stays must not be given this one. It
+      // comes first, so that the node never campaigns with the new log and the old voters.
+      if (configuration.isPresent()
+          && !included.equals(own)
+          && log.getLastCommittedIndex() < included.getIndex()) {
+        sent = following(sent, false);
+        var unused =
+            server.installSnapshot(
+                sent.toBuilder()
+                    .setLastRaftConfigurationLogEntryProto(configuration.get())
+                    .build());
+      }
+      InstallSnapshotReplyProto reply = server.installSnapshot(following(sent, true));
       if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
         // The library forgets what was under way.
         underWay.forEach(this::end);
       }
       return reply;
     }
+  }
+
+  private static InstallSnapshotRequestProto following(
+      InstallSnapshotRequestProto request, boolean done) {
+    SnapshotChunkProto piece = request.getSnapshotChunk();
+    return request.toBuilder()
+        .setSnapshotChunk(
+            piece.toBuilder().setRequestIndex(piece.getRequestIndex() + 1).setDone(done))
+        .build();
   }
 
   /** Under way like a batch: whoever gives up waiting for it waits again before the next change. */

@@ -25,6 +25,11 @@ final class FollowerProgress {
     byId.put(id, keepsUp);
   }
 
+  /** The log is no longer sent to this follower, unless it was added again since. */
+  void remove(String id, BooleanSupplier keepsUp) {
+    byId.remove(id, keepsUp);
+  }
+
   /** Whether those that go before this one make a majority with the leader. */
   boolean canDoWithout(String id) {
     int missing = (byId.size() + 1) / 2;

@@ -1,7 +1,6 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import java.io.IOException;
-import java.util.Set;
 import java.util.UUID;
 
 /**
@@ -10,12 +9,8 @@ import java.util.UUID;
  *
  * @param formation the id that was drawn when the nodes formed their group: the Raft group's
  * @param node this node
- * @param members the ids of all, this node's included
  */
-public record PeerIdentity(UUID formation, String node, Set<String> members) {
-  public PeerIdentity {
-    members = Set.copyOf(members);
-  }
+public record PeerIdentity(UUID formation, String node) {
 
   PeerHello helloTo(String peer) {
     return new PeerHello(PeerHello.SPOKEN, formation, node, peer);
@@ -25,7 +20,8 @@ public record PeerIdentity(UUID formation, String node, Set<String> members) {
    * Throws, naming who met whom, unless whoever says this hello is a peer and looks for this node.
    */
   void requirePeer(PeerHello hello) throws IOException {
-    boolean isPeer = members.contains(hello.from()) && !hello.from().equals(node);
+    // Any node of the formation: a follower may not know yet that its leader is a member.
+    boolean isPeer = !hello.from().equals(node);
     if (!isPeer || !hello.formation().equals(formation) || !hello.to().equals(node)) {
       throw met(hello, helloTo(hello.from()));
     }

@@ -3,14 +3,17 @@ package dev.incumbent.cluster.engine.rpc;
 import java.io.IOException;
 import java.io.InterruptedIOException;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.BooleanSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto.AppendResult;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
@@ -37,6 +40,9 @@ final class PeerLogAppender extends LogAppenderBase {
   private static final long REST_MILLIS = 20;
   private static final long REST_NANOS = TimeUnit.MILLISECONDS.toNanos(REST_MILLIS);
 
+  /** How long a node that is being added may take to catch up. Ratis would wait forever. */
+  private static final long STAGING_NANOS = TimeUnit.MINUTES.toNanos(2);
+
   /** What a connection takes at once on which nothing else is under way. */
   static final int SMALL_BYTES = 32 << 10;
 
@@ -50,6 +56,7 @@ final class PeerLogAppender extends LogAppenderBase {
   private final ReentrantLock lock = new ReentrantLock();
 
   private final FollowerProgress followers;
+  private final long createdNanos = System.nanoTime();
   private final FollowerBackoff backoff = new FollowerBackoff();
 
   /** A snapshot that is being sent; the sender's own. */
@@ -88,8 +95,9 @@ final class PeerLogAppender extends LogAppenderBase {
   }
 
   /** Whether it answers, and has what is committed. */
-  boolean keepsUp() {
+  private boolean keepsUp() {
     return backoff.isOver()
+        && !getLeaderState().isFollowerBootstrapping(getFollower())
         && !(entriesUnderWay && System.nanoTime() - entriesSentNanos > REST_NANOS)
         && getFollower().getMatchIndex() >= getRaftLog().getLastCommittedIndex();
   }
@@ -111,6 +119,16 @@ final class PeerLogAppender extends LogAppenderBase {
 
   @Override
   public void run() throws InterruptedException, IOException {
+    BooleanSupplier keepsUp = this::keepsUp;
+    followers.add(getFollowerId().toString(), keepsUp);
+    try {
+      sendUntilStopped();
+    } finally {
+      followers.remove(getFollowerId().toString(), keepsUp);
+    }
+  }
+
+  private void sendUntilStopped() throws InterruptedException, IOException {
     while (isRunning()) {
       wake.drainPermits();
       long waitMillis = backoff.millisLeft();
@@ -122,6 +140,8 @@ final class PeerLogAppender extends LogAppenderBase {
         waitMillis = getHeartbeatWaitTimeMs();
         if (rests) {
           waitMillis = Math.min(waitMillis, REST_MILLIS);
+        } else if (isJoint()) {
+          waitMillis = 1; // Ratis does not report the flush that entries may wait for.
         }
       }
       getLeaderState().checkHealth(getFollower());
@@ -181,7 +201,7 @@ final class PeerLogAppender extends LogAppenderBase {
         return null;
       }
       long call = lastCallId + 1;
-      AppendEntriesRequestProto request = newAppendEntriesRequest(call, heartbeat);
+      AppendEntriesRequestProto request = flushedIfJoint(newAppendEntriesRequest(call, heartbeat));
       if (request == null || request.getSerializedSize() > maxBytes) {
         return null;
       }
@@ -193,6 +213,53 @@ final class PeerLogAppender extends LogAppenderBase {
       return request;
     } finally {
       lock.unlock();
+    }
+  }
+
+  /**
+   * In a joint configuration only entries on the leader's disk are sent. After a power loss, a node
+   * that is being added or removed could otherwise have the longest log. It cannot campaign, and
+   * would deny the others a vote that they may need.
+   */
+  private @Nullable AppendEntriesRequestProto flushedIfJoint(
+      @Nullable AppendEntriesRequestProto request) {
+    if (request == null
+        || request.getEntriesCount() == 0
+        || !(isJoint() || hasJointEntry(request))) {
+      return request;
+    }
+    long flushed = getRaftLog().getFlushIndex();
+    List<LogEntryProto> entries =
+        request.getEntriesList().stream().takeWhile(entry -> entry.getIndex() <= flushed).toList();
+    return entries.isEmpty()
+        ? null
+        : request.toBuilder().clearEntries().addAllEntries(entries).build();
+  }
+
+  private boolean isJoint() {
+    return !getServer().getRaftConf().getPreviousPeers().isEmpty();
+  }
+
+  /** The entry is in the log a moment before Ratis uses it. */
+  private static boolean hasJointEntry(AppendEntriesRequestProto request) {
+    for (LogEntryProto entry : request.getEntriesList()) {
+      if (entry.getConfigurationEntry().getOldPeersCount() > 0) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  /** Whether the follower is catching up in order to become a voter. */
+  private boolean isStaged() {
+    return getLeaderState().isFollowerBootstrapping(getFollower())
+        && getServer().getRaftConf().getPeer(getFollowerId()) == null;
+  }
+
+  /** Under load, Ratis looks for a timeout of the staging only after this call. */
+  private void reviewStaging() {
+    if (isStaged()) {
+      getLeaderState().onFollowerSuccessAppendEntries(getFollower());
     }
   }
 
@@ -232,7 +299,9 @@ final class PeerLogAppender extends LogAppenderBase {
       AppendEntriesRequestProto request, Timestamp sent, AppendEntriesReplyProto reply) {
     FollowerInfo follower = getFollower();
     follower.updateLastRespondedAppendEntriesSendTime(sent);
-    follower.updateLastRpcResponseTime();
+    if (!isStaged() || System.nanoTime() - createdNanos < STAGING_NANOS) {
+      follower.updateLastRpcResponseTime();
+    }
     backoff.reached();
     boolean further;
     lock.lock();
@@ -249,6 +318,8 @@ final class PeerLogAppender extends LogAppenderBase {
     }
     if (further) {
       getLeaderState().onFollowerSuccessAppendEntries(follower);
+    } else {
+      reviewStaging();
     }
     getLeaderState().onAppendEntriesReply(this, reply);
     notifyLogAppender();
@@ -283,6 +354,7 @@ final class PeerLogAppender extends LogAppenderBase {
   private void failed(boolean heartbeat, Throwable why) {
     LOG.log(System.Logger.Level.DEBUG, "{0}: {1}", this, why);
     backoff.failed();
+    reviewStaging();
     if (!heartbeat) {
       entriesUnderWay = false;
     }

@@ -24,19 +24,26 @@ final class PeerRequests {
   private final RaftServer server;
   private final EntryReceiver entries;
   private final SnapshotReceiver snapshots;
+  private final TransitionVoting voting;
 
-  PeerRequests(RaftServer server, EntryReceiver entries, SnapshotReceiver snapshots) {
+  PeerRequests(
+      RaftServer server,
+      EntryReceiver entries,
+      SnapshotReceiver snapshots,
+      TransitionVoting voting) {
     this.server = server;
     this.entries = entries;
     this.snapshots = snapshots;
+    this.voting = voting;
   }
 
   CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request)
       throws IOException {
     AppendEntriesRequestProto bounded = boundCommit(request);
-    return bounded.getEntriesCount() == 0
-        ? server.appendEntriesAsync(bounded)
-        : entries.take(bounded);
+    CompletableFuture<AppendEntriesReplyProto> reply =
+        bounded.getEntriesCount() == 0 ? server.appendEntriesAsync(bounded) : entries.take(bounded);
+    voting.review();
+    return reply;
   }
 
   /**
@@ -54,7 +61,7 @@ final class PeerRequests {
   }
 
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return server.requestVote(request);
+    return voting.requestVote(request);
   }
 
   StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
@@ -64,6 +71,8 @@ final class PeerRequests {
 
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    return snapshots.take(request);
+    InstallSnapshotReplyProto reply = snapshots.take(request);
+    voting.review();
+    return reply;
   }
 }

@@ -16,6 +16,7 @@ import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionReplyProto;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
+import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.rpc.RpcType;
@@ -55,7 +56,11 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
     this.settings = settings;
     this.entries = new EntryReceiver(server, settings.threads(), bulkMillis());
     this.requests =
-        new PeerRequests(server, entries, new SnapshotReceiver(server, entries, settings.hooks()));
+        new PeerRequests(
+            server,
+            entries,
+            new SnapshotReceiver(server, entries, settings.hooks()),
+            new TransitionVoting(server, RaftGroupId.valueOf(settings.self().formation())));
   }
 
   private static PeerLines connect(PeerTransport.Settings settings, RaftPeer peer) {

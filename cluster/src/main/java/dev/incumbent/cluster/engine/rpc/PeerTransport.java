@@ -97,9 +97,7 @@ public final class PeerTransport implements RpcType {
       settings.hooks().onFollower(state, follower);
       FollowerProgress followers =
           ((PeerRpc) server.getRaftServer().getServerRpc()).followersOf(state);
-      PeerLogAppender appender = new PeerLogAppender(server, state, follower, followers);
-      followers.add(follower.getId().toString(), appender::keepsUp);
-      return appender;
+      return new PeerLogAppender(server, state, follower, followers);
     }
   }
 }

@@ -30,13 +30,13 @@ final class SnapshotReceiver {
   synchronized InstallSnapshotReplyProto take(InstallSnapshotRequestProto request)
       throws IOException {
     SnapshotChunkProto piece = request.getSnapshotChunk();
-    SnapshotChunkProto.Builder empty = piece.toBuilder().clearFileChunks();
-    InstallSnapshotReplyProto reply =
-        server.installSnapshot(
-            request.toBuilder()
-                .clearLastRaftConfigurationLogEntryProto()
-                .setSnapshotChunk(empty.setDone(false))
-                .build());
+    // The leader's newest configuration may be uncommitted. The snapshot has its own.
+    InstallSnapshotRequestProto empty =
+        request.toBuilder()
+            .clearLastRaftConfigurationLogEntryProto()
+            .setSnapshotChunk(piece.toBuilder().clearFileChunks().setDone(false))
+            .build();
+    InstallSnapshotReplyProto reply = server.installSnapshot(empty);
     if (reply.getResult() != InstallSnapshotResult.SUCCESS) {
       return reply;
     }
@@ -44,11 +44,7 @@ final class SnapshotReceiver {
     if (!piece.getDone()) {
       return reply;
     }
-    reply =
-        entries.replaceLog(
-            request.toBuilder()
-                .setSnapshotChunk(empty.setRequestIndex(piece.getRequestIndex() + 1).setDone(true))
-                .build());
+    reply = entries.replaceLog(empty, hooks.receivedConfiguration(piece));
     if (reply.getResult() == InstallSnapshotResult.SUCCESS) {
       hooks.beforeInstallReply();
     }

@@ -1,7 +1,9 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import java.io.IOException;
+import java.util.Optional;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto.SnapshotChunkProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LeaderState;
 
@@ -13,6 +15,9 @@ public interface TransportHooks {
 
   /** Keeps a piece of a leader's snapshot; with the last one all of it is on disk. */
   void onPiece(SnapshotChunkProto piece) throws IOException;
+
+  /** The Raft configuration in the snapshot that this piece has completed, if it has one. */
+  Optional<LogEntryProto> receivedConfiguration(SnapshotChunkProto last) throws IOException;
 
   /** Syncs everything under the group's folder: a snapshot was installed. */
   void beforeInstallReply() throws IOException;

@@ -10,7 +10,6 @@ import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.nio.channels.SocketChannel;
 import java.nio.charset.StandardCharsets;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
@@ -31,8 +30,7 @@ class PeerLineTest {
   private static final int MAX_BODY = 1_000;
   private static final long LONG_MILLIS = 30_000;
   private static final UUID FORMATION = new UUID(1, 2);
-  static final PeerLine.Pair PAIR =
-      new PeerLine.Pair(new PeerIdentity(FORMATION, "n1", Set.of("n1", "n2")), "n2");
+  static final PeerLine.Pair PAIR = new PeerLine.Pair(new PeerIdentity(FORMATION, "n1"), "n2");
 
   private final AtomicBoolean timerStarted = new AtomicBoolean();
   private final ScheduledExecutorService timer =
@@ -157,7 +155,7 @@ class PeerLineTest {
     CompletableFuture<byte[]> call = call("a");
     try (SocketChannel accepted = peer.accept()) {
       PeerFrame.read(accepted, MAX_BODY);
-      PeerIdentity other = new PeerIdentity(new UUID(3, 4), "n9", Set.of("n9"));
+      PeerIdentity other = new PeerIdentity(new UUID(3, 4), "n9");
       other.helloTo("n1").frame().writeTo(accepted);
 
       assertThatThrownBy(() -> text(call)).hasMessageContaining("but reached node n9 of formation");
@@ -183,10 +181,7 @@ class PeerLineTest {
   /** Answers a line's hello as the peer that it looks for. */
   static void greet(SocketChannel channel) throws IOException {
     PeerHello hello = PeerHello.read(PeerFrame.read(channel, MAX_BODY));
-    new PeerIdentity(hello.formation(), hello.to(), Set.of(hello.from(), hello.to()))
-        .helloTo(hello.from())
-        .frame()
-        .writeTo(channel);
+    new PeerIdentity(hello.formation(), hello.to()).helloTo(hello.from()).frame().writeTo(channel);
   }
 
   /** The line's next connection, behind both hellos. */

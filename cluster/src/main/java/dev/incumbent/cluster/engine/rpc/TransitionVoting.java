@@ -1,0 +1,138 @@
+package dev.incumbent.cluster.engine.rpc;
+
+import java.io.IOException;
+import java.util.Objects;
+import java.util.Optional;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
+import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.LeaderElectionManagementRequest;
+import org.apache.ratis.protocol.RaftGroupId;
+import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.apache.ratis.util.LifeCycle;
+
+/**
+ * Keeps a node voting while it is being added or removed, because others may need its vote.
+ *
+ * <pre>
+ * node                                     Ratis alone                  here
+ * not in its own newest configuration      closes at its next timeout   does not campaign
+ * started outside a stable configuration   votes only after a leader    votes when it is asked
+ *                                          has contacted it
+ * </pre>
+ *
+ * <p>Neither affects safety: each real vote is still decided and stored by Ratis.
+ *
+ * <p>Threads: any.
+ */
+final class TransitionVoting {
+  private final RaftServer server;
+  private final RaftGroupId group;
+  private final ClientId clientId = ClientId.randomId();
+  private volatile boolean paused;
+
+  TransitionVoting(RaftServer server, RaftGroupId group) {
+    this.server = server;
+    this.group = group;
+  }
+
+  /** Called after each request that may have changed the configuration or started the timer. */
+  void review() throws IOException {
+    RaftServer.Division node = server.getDivision(group);
+    if (paused == isVoter(node, node.getId())) {
+      pauseUnlessVoter(node);
+    }
+  }
+
+  private synchronized void pauseUnlessVoter(RaftServer.Division node) {
+    boolean pause = !isVoter(node, node.getId());
+    if (pause != paused && node.getInfo().getLifeCycleState() == LifeCycle.State.RUNNING) {
+      LeaderElectionManagementRequest request =
+          pause
+              ? LeaderElectionManagementRequest.newPause(clientId, node.getId(), group, 0)
+              : LeaderElectionManagementRequest.newResume(clientId, node.getId(), group, 0);
+      var unused = server.leaderElectionManagementAsync(request).join();
+      paused = pause;
+    }
+  }
+
+  private static boolean isVoter(RaftServer.Division node, RaftPeerId id) {
+    for (RaftPeer peer : node.getRaftConf().getCurrentPeers()) {
+      if (peer.getId().equals(id)) {
+        return true;
+      }
+    }
+    return false;
+  }
+
+  RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
+    RaftServer.Division node = server.getDivision(group);
+    RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
+    if (node.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+        && node.getRaftLog().isOpened()
+        && isVoter(node, candidate)) {
+      if (request.getPreVote()) {
+        return preVote(node, request);
+      }
+      wake(node, candidate, request);
+    }
+    // Only a committed member list proves a removal, and the node then stops in good order.
+    return server.requestVote(request).toBuilder().clearShouldShutdown().build();
+  }
+
+  /** A pre-vote binds nobody. */
+  private static RequestVoteReplyProto preVote(
+      RaftServer.Division node, RequestVoteRequestProto request) {
+    TermIndex own = lastEntry(node);
+    RaftRpcRequestProto header = request.getServerRequest();
+    return RequestVoteReplyProto.newBuilder()
+        .setServerReply(
+            RaftRpcReplyProto.newBuilder()
+                .setRequestorId(header.getRequestorId())
+                .setReplyId(header.getReplyId())
+                .setRaftGroupId(header.getRaftGroupId())
+                .setSuccess(own.compareTo(TermIndex.valueOf(request.getCandidateLastEntry())) <= 0))
+        .setTerm(node.getInfo().getCurrentTerm())
+        .setLastEntry(own.toProto())
+        .build();
+  }
+
+  private static TermIndex lastEntry(RaftServer.Division node) {
+    return Optional.ofNullable(node.getRaftLog().getLastEntryTermIndex())
+        .or(
+            () ->
+                Optional.ofNullable(node.getStateMachine().getLatestSnapshot())
+                    .map(SnapshotInfo::getTermIndex))
+        .orElse(TermIndex.INITIAL_VALUE);
+  }
+
+  /**
+   * Ratis leaves its starting state only on a heartbeat. This one is of the node's own term, and
+   * appends and commits nothing. The vote that follows ends that term, and with it the leader that
+   * the heartbeat named.
+   */
+  private void wake(RaftServer.Division node, RaftPeerId candidate, RequestVoteRequestProto request)
+      throws IOException {
+    long term = node.getInfo().getCurrentTerm();
+    if (request.getCandidateTerm() > term) {
+      RaftPeerId leader = Objects.requireNonNullElse(node.getInfo().getLeaderId(), candidate);
+      var unused =
+          server.appendEntries(
+              AppendEntriesRequestProto.newBuilder()
+                  .setServerRequest(
+                      request.getServerRequest().toBuilder().setRequestorId(leader.toByteString()))
+                  .setLeaderTerm(term)
+                  .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                  .build());
+      review();
+    }
+  }
+}
