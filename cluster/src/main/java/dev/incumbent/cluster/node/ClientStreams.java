@@ -43,6 +43,8 @@ final class ClientStreams implements StreamListener {
   private final Map<Long, WireStream> streams = new LinkedHashMap<>();
   private final Queue<WireStream> withoutRoom = new ArrayDeque<>();
   private Optional<HostDriver> host = Optional.empty();
+  private final OperatorAudit audit =
+      new OperatorAudit(session -> host.map(driver -> driver.label(session)).orElse(""));
   private String notYet = "the node starts";
 
   ClientStreams(NodeLoop loop, Bounds bounds) {
@@ -86,6 +88,7 @@ final class ClientStreams implements StreamListener {
     }
     try {
       ClientMessage message = WireFormat.decodeClientMessage(bytes);
+      audit.received(stream, message);
       tell(new HostEvent.Received(stream.id(), message));
       giveRoom(stream);
     } catch (CodecException e) {
@@ -129,6 +132,7 @@ final class ClientStreams implements StreamListener {
         () -> {
           tellIfKnown(stream, new HostEvent.StreamClosed(stream.id(), byOtherSide));
           streams.remove(stream.id());
+          audit.closed(stream.id());
         });
   }
 
@@ -143,6 +147,7 @@ final class ClientStreams implements StreamListener {
   }
 
   void send(long id, ServerMessage message) {
+    audit.sent(id, message);
     WireStream stream = streams.get(id);
     if (stream != null) {
       try {
@@ -166,6 +171,11 @@ final class ClientStreams implements StreamListener {
     if (stream != null) {
       stream.close();
     }
+  }
+
+  /** The node stops: logs the operator actions that it will not answer any more. */
+  void stopping() {
+    streams.keySet().forEach(audit::closed);
   }
 
   int count() {

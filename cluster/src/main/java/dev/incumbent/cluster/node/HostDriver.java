@@ -7,6 +7,7 @@ import dev.incumbent.core.node.HostAction;
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.node.SessionHost;
 import dev.incumbent.core.protocol.LogEntry;
+import dev.incumbent.session.SessionId;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
 
@@ -49,6 +50,11 @@ final class HostDriver {
     for (HostAction action : host.on(event, loop.now())) {
       action.match(actions);
     }
+  }
+
+  /** Returns the label of a session's client, or an empty string; on the loop only. */
+  String label(SessionId session) {
+    return host.label(session).orElse("");
   }
 
   /** Behind what was handed over before: the host takes it for a sign that it is up to date. */

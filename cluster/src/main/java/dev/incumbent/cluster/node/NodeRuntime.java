@@ -273,6 +273,7 @@ final class NodeRuntime {
         () -> {
           peers.close();
           serving.ifPresent(parts -> parts.host().tellNow(new HostEvent.Stopping()));
+          clients.stopping();
           told.countDown();
         });
     waitFor(() -> told.await(TOLD_MILLIS, TimeUnit.MILLISECONDS));

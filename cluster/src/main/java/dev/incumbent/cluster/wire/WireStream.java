@@ -34,6 +34,7 @@ public final class WireStream {
   private volatile Optional<StreamListener> owner;
   private volatile Optional<SocketConnection> connection = Optional.empty();
   private volatile String why = "";
+  private volatile String peer = "";
   private boolean congested;
   private boolean over;
 
@@ -72,6 +73,11 @@ public final class WireStream {
   /** The number by which its owner knows it: never used twice in one process. */
   public long id() {
     return id;
+  }
+
+  /** Returns the other side's IP address and port, or an empty string before it is connected. */
+  public String peer() {
+    return peer;
   }
 
   /** Why it ended, in words; empty until then. */
@@ -171,6 +177,8 @@ public final class WireStream {
   private void connect(SocketChannel channel) throws IOException {
     FrameReader frames = new FrameReader(limits.maxMessageBytes(), owner.isEmpty());
     SocketConnection made = new SocketConnection(this, loop, channel, frames);
+    InetSocketAddress other = (InetSocketAddress) channel.getRemoteAddress();
+    peer = other.getAddress().getHostAddress() + ":" + other.getPort();
     synchronized (this) {
       outbox.connected(channel);
       connection = Optional.of(made);

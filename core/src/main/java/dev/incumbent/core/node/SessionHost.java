@@ -51,6 +51,11 @@ public final class SessionHost {
     return roles.outbox.drain();
   }
 
+  /** Returns the label of a session's client, if this node knows the session. */
+  public Optional<String> label(SessionId session) {
+    return roles.situation.state().session(session).map(StateView.SessionView::client);
+  }
+
   private final class Dispatch implements HostEvent.Cases {
     @Override
     public void becameReady(HostEvent.BecameReady event) {

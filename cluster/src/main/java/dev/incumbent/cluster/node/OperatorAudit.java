@@ -1,0 +1,143 @@
+package dev.incumbent.cluster.node;
+
+import dev.incumbent.cluster.wire.WireStream;
+import dev.incumbent.core.protocol.Answer;
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
+import dev.incumbent.core.protocol.Query;
+import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.election.OperatorAct;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.session.SessionId;
+import java.util.HashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+
+/**
+ * Finds operator actions among the clients' messages, and writes each to the {@link AuditLog} when
+ * this node answers it. If the stream ends first, the outcome is logged as unknown.
+ *
+ * <p>An attempt that the client must repeat elsewhere or later is not logged: nothing was done.
+ *
+ * <p>Bounds: {@link #MAX_PENDING} unanswered actions per stream. Further ones are logged on
+ * arrival.
+ *
+ * <p>Threads: the node's loop.
+ */
+final class OperatorAudit {
+  private static final int MAX_PENDING = 1_024;
+  private static final Set<FailureCode> NOT_ATTEMPTED =
+      Set.of(FailureCode.NOT_LEADER, FailureCode.NO_QUORUM, FailureCode.UNAVAILABLE);
+
+  /** Requests and reads are numbered separately. */
+  private record Call(boolean read, long number) {}
+
+  private final Function<SessionId, String> labels;
+  private final Map<Long, SessionId> sessions = new HashMap<>();
+  private final Map<Long, Map<Call, AuditLog>> pending = new HashMap<>();
+
+  /**
+   * @param labels returns a session's client label, or an empty string
+   */
+  OperatorAudit(Function<SessionId, String> labels) {
+    this.labels = labels;
+  }
+
+  void received(WireStream stream, ClientMessage message) {
+    if (message instanceof ClientMessage.Attach attach) {
+      sessions.putIfAbsent(stream.id(), attach.session());
+    } else if (message instanceof ClientMessage.Request request) {
+      Operation operation = request.operation();
+      describe(operation, action -> line(action, stream).with("election", operation.election()))
+          .ifPresent(line -> await(stream, new Call(false, request.sequence()), line));
+    } else if (message instanceof ClientMessage.Read read && read.query() instanceof Query.Backup) {
+      await(stream, new Call(true, read.id()), line("backup", stream));
+    }
+  }
+
+  private AuditLog line(String action, WireStream stream) {
+    SessionId session = sessions.get(stream.id());
+    return AuditLog.of(action, session == null ? "" : labels.apply(session), stream.peer());
+  }
+
+  private static Optional<AuditLog> describe(Operation operation, Function<String, AuditLog> line) {
+    if (operation instanceof Operation.RequestHandover handover) {
+      return Optional.of(line.apply("handover").with("to", handover.to()));
+    } else if (operation instanceof Operation.Revoke revoke) {
+      return Optional.of(line.apply("revoke").with("token", revoke.token()));
+    } else if (operation instanceof Operation.Remove) {
+      return Optional.of(line.apply("delete-election"));
+    } else if (operation instanceof Operation.Operate operate) {
+      return Optional.of(describe(operate.act(), line));
+    }
+    return Optional.empty();
+  }
+
+  private static AuditLog describe(OperatorAct act, Function<String, AuditLog> line) {
+    return act.match(
+        pause -> line.apply("pause"),
+        resume -> line.apply("resume"),
+        retire -> line.apply("retire-fence").with("fence", retire.fence()),
+        forget -> line.apply("forget-predecessor").with("token", forget.token()),
+        dead -> line.apply("confirm-dead").with("token", dead.token()),
+        raise ->
+            line.apply("raise-floor").with("above", raise.above()).with("forced", raise.forced()));
+  }
+
+  private void await(WireStream stream, Call call, AuditLog line) {
+    Map<Call, AuditLog> calls = pending.computeIfAbsent(stream.id(), id -> new HashMap<>());
+    if (calls.size() < MAX_PENDING) {
+      calls.putIfAbsent(call, line);
+    } else {
+      line.log("unknown: too many unanswered requests");
+    }
+  }
+
+  void sent(long stream, ServerMessage message) {
+    Map<Call, AuditLog> calls = pending.get(stream);
+    if (calls == null) {
+      return;
+    }
+    if (message instanceof ServerMessage.Response response) {
+      take(calls, false, response.sequence()).ifPresent(it -> it.log(outcome(response.result())));
+    } else if (message instanceof ServerMessage.RequestRefused refused) {
+      take(calls, false, refused.sequence()).ifPresent(it -> logRefusal(it, refused.failure()));
+    } else if (message instanceof ServerMessage.ReadFailed failed) {
+      take(calls, true, failed.id()).ifPresent(it -> logRefusal(it, failed.failure()));
+    } else if (message instanceof ServerMessage.ReadAnswer answer
+        && answer.answer() instanceof Answer.Piece) {
+      // At the first piece: from then on the client has some of the data.
+      take(calls, true, answer.id()).ifPresent(it -> it.log("done"));
+    }
+  }
+
+  private static Optional<AuditLog> take(Map<Call, AuditLog> calls, boolean read, long number) {
+    return Optional.ofNullable(calls.remove(new Call(read, number)));
+  }
+
+  private static String outcome(OperationResult result) {
+    return result instanceof OperationResult.Failed failed ? rejected(failed.failure()) : "done";
+  }
+
+  private static void logRefusal(AuditLog line, Failure failure) {
+    if (!NOT_ATTEMPTED.contains(failure.code())) {
+      line.log(rejected(failure));
+    }
+  }
+
+  private static String rejected(Failure failure) {
+    return "rejected: " + failure.message();
+  }
+
+  void closed(long stream) {
+    sessions.remove(stream);
+    Map<Call, AuditLog> calls = pending.remove(stream);
+    if (calls != null) {
+      calls.values().forEach(line -> line.log("unknown: the connection ended before the answer"));
+    }
+  }
+}
