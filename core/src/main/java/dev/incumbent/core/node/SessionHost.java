@@ -2,6 +2,7 @@ package dev.incumbent.core.node;
 
 import dev.incumbent.core.machine.StateView;
 import dev.incumbent.core.node.HostConfig.HostPorts;
+import dev.incumbent.session.SessionId;
 import java.util.List;
 import java.util.Optional;
 
