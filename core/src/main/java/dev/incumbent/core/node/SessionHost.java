@@ -2,6 +2,7 @@ package dev.incumbent.core.node;
 
 import dev.incumbent.core.machine.StateView;
 import dev.incumbent.core.node.HostConfig.HostPorts;
+import dev.incumbent.session.SessionId;
 import java.util.List;
 import java.util.Optional;
 
@@ -44,6 +45,11 @@ public final class SessionHost {
     event.match(dispatch);
     roles.settle();
     return roles.outbox.drain();
+  }
+
+  /** Returns the label of a session's client, if this node knows the session. */
+  public Optional<String> label(SessionId session) {
+    return roles.situation.state().session(session).map(StateView.SessionView::client);
   }
 
   private final class Dispatch implements HostEvent.Cases {
