@@ -1,6 +1,7 @@
 package dev.incumbent.session;
 
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SortedMap;
 
@@ -32,8 +33,24 @@ public record NodeView(
     boolean insecure,
     List<Voter> voters,
     SortedMap<String, Long> counters) {
+  /** The start of the name of the counter that carries a node's release version. */
+  public static final String VERSION_PREFIX = "version:";
+
   public NodeView {
     voters = List.copyOf(voters);
+  }
+
+  /** The node's release version; empty for a release that does not report it. */
+  public Optional<String> version() {
+    return counters.keySet().stream()
+        .filter(name -> name.startsWith(VERSION_PREFIX))
+        .map(name -> name.substring(VERSION_PREFIX.length()))
+        .findFirst();
+  }
+
+  /** The format level of its data directory: 1 until the cluster's members first change. */
+  public long formatLevel() {
+    return counters.getOrDefault("format.level", 1L);
   }
 
   /** What a node is in Raft. */

@@ -15,7 +15,10 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.Elections;
+import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.FencedStore;
+import dev.incumbent.election.FencedStore.Stored;
+import dev.incumbent.election.FencedStore.Writer;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
@@ -31,6 +34,7 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.session.NodeView;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -131,7 +135,21 @@ public final class SessionCoordinator implements Coordinator {
       known = reports.size();
       askUnasked(reports);
     }
-    return List.copyOf(reports.values());
+    return withoutFormerMembers(reports.values());
+  }
+
+  /** An address that does not answer, and that the leader does not list, is not a node any more. */
+  private static List<NodeReport> withoutFormerMembers(Collection<NodeReport> reports) {
+    List<String> members =
+        reports.stream()
+            .flatMap(report -> report.view().stream())
+            .filter(NodeView::ready)
+            .flatMap(view -> view.voters().stream())
+            .map(NodeView.Voter::address)
+            .toList();
+    return reports.stream()
+        .filter(it -> it.view().isPresent() || members.isEmpty() || members.contains(it.address()))
+        .toList();
   }
 
   @Override

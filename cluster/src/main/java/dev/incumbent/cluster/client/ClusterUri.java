@@ -12,7 +12,7 @@ import java.util.List;
  * <p>In a list, the brackets of an IPv6 address are written {@code %5B} and {@code %5D}: the syntax
  * of URIs allows them plain only around a single host.
  */
-final class ClusterUri {
+public final class ClusterUri {
   static final String SCHEME = "incumbent";
   static final int DEFAULT_PORT = 7480;
 
@@ -23,7 +23,7 @@ final class ClusterUri {
   private ClusterUri() {}
 
   /** The front addresses that it names, in its order, without repeats. */
-  static List<String> addresses(URI uri) {
+  public static List<String> addresses(URI uri) {
     String path = uri.getPath();
     if (uri.getAuthority() == null || !(path == null || path.isEmpty() || path.equals("/"))) {
       throw malformed(uri, "it lists no nodes, or it has a path");

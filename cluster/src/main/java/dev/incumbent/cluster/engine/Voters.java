@@ -4,11 +4,13 @@ import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.SetConfigurationRequest;
+import org.apache.ratis.protocol.exceptions.ReconfigurationTimeoutException;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.Nullable;
 
@@ -26,6 +28,19 @@ public final class Voters {
    * @param matchIndex the last entry that it is known to have; negative if none
    */
   public record Follower(long silenceNanos, long matchIndex) {}
+
+  /** How a change ended. */
+  public enum Outcome {
+    COMMITTED,
+
+    /** The new node did not catch up in time. Nothing reached the log. */
+    NOT_CAUGHT_UP,
+
+    /** This node does not lead, or no longer does, or the voters were not the expected ones. */
+    UNKNOWN
+  }
+
+  private static final System.Logger LOG = System.getLogger(Voters.class.getName());
 
   private final RaftServer server;
   private final RaftServer.Division node;
@@ -66,12 +81,11 @@ public final class Voters {
    * configuration continues with its new half alone, so every majority of the new voters must
    * intersect every majority of the old ones.
    *
-   * @return empty once the change is committed; otherwise why it was not confirmed
    * @throws IllegalArgumentException if the lists do not differ in exactly one voter, or {@code
    *     next} lacks this node
    * @throws IllegalStateException if no change was announced
    */
-  public CompletionStage<Optional<String>> change(List<EnginePeer> current, List<EnginePeer> next) {
+  public CompletionStage<Outcome> change(List<EnginePeer> current, List<EnginePeer> next) {
     requireOneStep(current, next);
     SetConfigurationRequest.Arguments arguments =
         SetConfigurationRequest.Arguments.newBuilder()
@@ -87,9 +101,9 @@ public final class Voters {
             calls.incrementAndGet(),
             arguments);
     try {
-      return server.setConfigurationAsync(request).handle(Voters::failure);
+      return server.setConfigurationAsync(request).handle(Voters::outcome);
     } catch (IOException | RuntimeException e) {
-      return CompletableFuture.completedFuture(Optional.of(e.toString()));
+      return CompletableFuture.completedFuture(outcome(null, e));
     }
   }
 
@@ -105,10 +119,15 @@ public final class Voters {
     }
   }
 
-  private static Optional<String> failure(RaftClientReply reply, @Nullable Throwable error) {
-    if (error != null) {
-      return Optional.of(error.toString());
+  private static Outcome outcome(@Nullable RaftClientReply reply, @Nullable Throwable error) {
+    if (reply != null && reply.isSuccess()) {
+      return Outcome.COMMITTED;
     }
-    return reply.isSuccess() ? Optional.empty() : Optional.of(String.valueOf(reply.getException()));
+    Throwable why = reply != null ? reply.getException() : error;
+    LOG.log(System.Logger.Level.DEBUG, "A membership change was not confirmed", why);
+    Throwable cause = why instanceof CompletionException ? why.getCause() : why;
+    return cause instanceof ReconfigurationTimeoutException
+        ? Outcome.NOT_CAUGHT_UP
+        : Outcome.UNKNOWN;
   }
 }

@@ -199,9 +199,47 @@ public final class DataFolder implements AutoCloseable {
     if (identity.group().isPresent() || group.member(identity.node()).isEmpty()) {
       throw new IllegalStateException("node " + identity.node() + " cannot join " + group);
     }
-    NodeIdentity joined = new NodeIdentity(identity.node(), Optional.of(group));
-    files.replace(path.resolve(IdentityFile.NAME), identityFile.encode(joined));
-    identity = joined;
+    store(new NodeIdentity(identity.node(), Optional.of(group)));
+  }
+
+  /**
+   * Binds the node to a running cluster that is about to add it.
+   *
+   * @throws IllegalStateException if it has a group already
+   */
+  public synchronized void admit(FormedCluster group, NodeIdentity.Admission admission)
+      throws IOException {
+    requireOpen();
+    if (identity.group().isPresent()) {
+      throw new IllegalStateException("node " + identity.node() + " cannot join " + group);
+    }
+    store(new NodeIdentity(identity.node(), Optional.of(group), Optional.of(admission)));
+  }
+
+  /**
+   * Keeps a committed member list and format level, as far as they are newer than the stored ones.
+   * A list that drops this node is not kept: the directory is rejected from then on instead.
+   *
+   * @return whether the node was removed
+   */
+  public synchronized boolean update(
+      FormedCluster.Revision revision, List<FormedCluster.Member> members) throws IOException {
+    requireOpen();
+    FormedCluster group = identity.group().orElseThrow().updated(revision, members);
+    NodeIdentity next = new NodeIdentity(identity.node(), Optional.of(group), identity.admission());
+    if (identity.isMember() && !next.isMember()) {
+      refuseForEver("node " + identity.node() + " was removed from cluster " + group.cluster());
+      return true;
+    }
+    if (!next.equals(identity)) {
+      store(next);
+    }
+    return false;
+  }
+
+  private void store(NodeIdentity next) throws IOException {
+    files.replace(path.resolve(IdentityFile.NAME), identityFile.encode(next));
+    identity = next;
   }
 
   /** The newest mark of each start of this node, oldest first; the last is the one under way. */

@@ -1,23 +1,28 @@
 package dev.incumbent.cluster.folder;
 
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeSet;
 import java.util.regex.Pattern;
 
 /**
- * A cluster as it was formed: its ids, its settings and its voters, in order of their front
- * addresses.
+ * A cluster: its ids, its settings and its voters, in order of their front addresses.
  *
  * @param cluster what clients and fences know it by: random, drawn once when the cluster was
  *     formed; that of the backup if it was formed from one
  * @param formation what nodes know one another by: the cluster's id, but drawn anew for a cluster
  *     that is formed from a backup, so that nodes of the old one that still run are strangers
  * @param settings what the state depends on, and so all nodes have alike
- * @param members 1, 3, 5 or 7
+ * @param members 1 to 7; always a list that the cluster was formed with, or has committed
+ * @param revision which list that is
  */
 public record FormedCluster(
-    RandomId cluster, RandomId formation, Settings settings, List<Member> members) {
+    RandomId cluster,
+    RandomId formation,
+    Settings settings,
+    List<Member> members,
+    Revision revision) {
   /** The largest number of voters. */
   public static final int MAX_MEMBERS = 7;
 
@@ -29,6 +34,17 @@ public record FormedCluster(
    * @param raft where its peers' Raft engines reach it
    */
   public record Member(RandomId node, Address front, Address raft) {}
+
+  /**
+   * How far a cluster has moved from its formation. Both numbers only grow.
+   *
+   * @param level the format level
+   * @param version the log index at which the members last changed; 0 if they never did
+   */
+  public record Revision(int level, long version) {
+    /** That of a cluster whose files and messages every release can read. */
+    public static final Revision FIRST = new Revision(1, 0);
+  }
 
   /**
    * What every node of the cluster has set alike, because the replicated state depends on it.
@@ -73,8 +89,8 @@ public record FormedCluster(
 
   public FormedCluster {
     members = List.copyOf(members);
-    if (members.size() % 2 == 0 || members.size() > MAX_MEMBERS) {
-      throw new IllegalArgumentException(members.size() + " members: expected 1, 3, 5 or 7");
+    if (members.isEmpty() || members.size() > MAX_MEMBERS) {
+      throw new IllegalArgumentException(members.size() + " members: expected 1 to " + MAX_MEMBERS);
     }
     TreeSet<RandomId> nodes = new TreeSet<>();
     TreeSet<Address> addresses = new TreeSet<>();
@@ -91,6 +107,26 @@ public record FormedCluster(
   /** A cluster that began with nothing, whose two ids are one. */
   public FormedCluster(RandomId cluster, Settings settings, List<Member> members) {
     this(cluster, cluster, settings, members);
+  }
+
+  /** A cluster as it is formed. */
+  public FormedCluster(
+      RandomId cluster, RandomId formation, Settings settings, List<Member> members) {
+    this(cluster, formation, settings, members, Revision.FIRST);
+  }
+
+  /** This cluster with the higher of the two levels, and the newer of the two member lists. */
+  public FormedCluster updated(Revision other, List<Member> others) {
+    return new FormedCluster(
+        cluster,
+        formation,
+        settings,
+        other.version() > revision.version()
+            ? others.stream().sorted(Comparator.comparing(Member::front)).toList()
+            : members,
+        new Revision(
+            Math.max(revision.level(), other.level()),
+            Math.max(revision.version(), other.version())));
   }
 
   /** How many voters are a majority. */

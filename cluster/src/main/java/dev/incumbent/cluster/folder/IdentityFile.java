@@ -10,17 +10,20 @@ import java.util.Deque;
 import java.util.List;
 import java.util.NoSuchElementException;
 import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * The text of the file {@code node}: who the node is, and its group once formed.
  *
  * <pre>
- * incumbent-node VERSION     2 if there is a formation line, else 1, which older programs read
+ * incumbent-node VERSION     3 with a revision line, 2 with a formation line, else 1
  * node ID
  * cluster ID                 this and the following with the group only
  * formation ID               only if it is another than the cluster's
  * settings HISTORY MAXTTL    ends kept an election, longest time to live in milliseconds
  * copy ID DIGEST             only if it was formed from a backup: the cluster's id in it, its SHA-256
+ * revision LEVEL VERSION     only above format level 1; older programs then reject the file
+ * joined FRONT RAFT BASE     only if the node joined a running cluster
  * member ID FRONT RAFT       one a voter
  * crc32c CHECKSUM
  * </pre>
@@ -29,19 +32,25 @@ final class IdentityFile {
   static final String NAME = "node";
   static final int VERSION = 1;
   static final int VERSION_WITH_FORMATION = 2;
+  static final int VERSION_WITH_REVISION = 3;
 
   private final FolderText text;
   private final FolderText textWithFormation;
+  private final FolderText textWithRevision;
 
   IdentityFile(Path file) {
     this.text = new FolderText(file, "incumbent-node", VERSION);
     this.textWithFormation = new FolderText(file, "incumbent-node", VERSION_WITH_FORMATION);
+    this.textWithRevision = new FolderText(file, "incumbent-node", VERSION_WITH_REVISION);
   }
 
   byte[] encode(NodeIdentity identity) {
     List<String> lines = new ArrayList<>();
     lines.add("node " + identity.node());
-    identity.group().ifPresent(group -> encode(group, lines));
+    identity.group().ifPresent(group -> encode(group, identity.admission(), lines));
+    if (identity.group().filter(IdentityFile::isRevised).isPresent()) {
+      return textWithRevision.encode(lines);
+    }
     return identity.group().filter(IdentityFile::hasOwnFormation).isPresent()
         ? textWithFormation.encode(lines)
         : text.encode(lines);
@@ -51,7 +60,12 @@ final class IdentityFile {
     return !group.formation().equals(group.cluster());
   }
 
-  private static void encode(FormedCluster group, List<String> lines) {
+  private static boolean isRevised(FormedCluster group) {
+    return !group.revision().equals(FormedCluster.Revision.FIRST);
+  }
+
+  private static void encode(
+      FormedCluster group, Optional<NodeIdentity.Admission> admission, List<String> lines) {
     Settings settings = group.settings();
     lines.add("cluster " + group.cluster());
     if (hasOwnFormation(group)) {
@@ -59,24 +73,34 @@ final class IdentityFile {
     }
     lines.add("settings " + settings.historyKept() + " " + settings.maxTtlMillis());
     settings.copy().ifPresent(copy -> lines.add("copy " + copy.cluster() + " " + copy.digest()));
+    if (isRevised(group)) {
+      lines.add("revision " + group.revision().level() + " " + group.revision().version());
+    }
+    admission.ifPresent(
+        it ->
+            lines.add(
+                "joined " + it.self().front() + " " + it.self().raft() + " " + it.baseIndex()));
     for (Member member : group.members()) {
       lines.add("member " + member.node() + " " + member.front() + " " + member.raft());
     }
   }
 
   NodeIdentity decode(byte[] content) {
-    FolderText found = text.isHeaderOf(content) ? text : textWithFormation;
+    FolderText found =
+        Stream.of(text, textWithFormation)
+            .filter(it -> it.isHeaderOf(content))
+            .findFirst()
+            .orElse(textWithRevision);
     Deque<String> lines = new ArrayDeque<>(found.decode(content));
     try {
       RandomId node = RandomId.parse(field(lines.remove(), "node", 1)[1]);
-      return new NodeIdentity(
-          node, lines.isEmpty() ? Optional.empty() : Optional.of(group(node, lines)));
+      return lines.isEmpty() ? new NodeIdentity(node, Optional.empty()) : withGroup(node, lines);
     } catch (IllegalArgumentException | NoSuchElementException e) {
       throw found.damaged(String.valueOf(e.getMessage()));
     }
   }
 
-  private static FormedCluster group(RandomId node, Deque<String> lines) {
+  private static NodeIdentity withGroup(RandomId node, Deque<String> lines) {
     RandomId cluster = RandomId.parse(field(lines.remove(), "cluster", 1)[1]);
     RandomId formation =
         next(lines, "formation")
@@ -84,16 +108,33 @@ final class IdentityFile {
             .orElse(cluster);
     Settings settings = settings(lines.remove());
     Optional<Copy> copy = next(lines, "copy").map(IdentityFile::copy);
+    FormedCluster.Revision revision =
+        next(lines, "revision").map(IdentityFile::revision).orElse(FormedCluster.Revision.FIRST);
+    Optional<NodeIdentity.Admission> admission =
+        next(lines, "joined").map(line -> admission(node, line));
     FormedCluster group =
         new FormedCluster(
             cluster,
             formation,
             settings.withCopy(copy),
-            lines.stream().map(IdentityFile::member).toList());
-    if (group.member(node).isEmpty()) {
+            lines.stream().map(IdentityFile::member).toList(),
+            revision);
+    if (group.member(node).isEmpty() && admission.isEmpty()) {
       throw new IllegalArgumentException("its member list does not include this node");
     }
-    return group;
+    return new NodeIdentity(node, Optional.of(group), admission);
+  }
+
+  private static FormedCluster.Revision revision(String line) {
+    String[] fields = field(line, "revision", 2);
+    return new FormedCluster.Revision(Integer.parseInt(fields[1]), Long.parseLong(fields[2]));
+  }
+
+  private static NodeIdentity.Admission admission(RandomId node, String line) {
+    String[] fields = field(line, "joined", 3);
+    return new NodeIdentity.Admission(
+        new Member(node, Address.parse(fields[1]), Address.parse(fields[2])),
+        Long.parseLong(fields[3]));
   }
 
   /** Takes the next line if it is of that name. */

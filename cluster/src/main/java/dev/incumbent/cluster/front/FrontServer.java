@@ -38,11 +38,13 @@ public final class FrontServer implements AutoCloseable {
    *
    * @param sessions told of clients' streams
    * @param peers told of peers' streams
+   * @param members told of calls about members
    * @param form answers a call of formation; why it failed is passed on in words
    */
   public record Services(
       StreamListener sessions,
       StreamListener peers,
+      StreamListener members,
       Function<byte[], CompletionStage<byte[]>> form) {
 
     private Function<WireService, StreamListener> byService() {
@@ -52,6 +54,7 @@ public final class FrontServer implements AutoCloseable {
             case SESSION -> sessions;
             case PEER -> peers;
             case FORM -> forming;
+            case MEMBERS -> members;
           };
     }
   }

@@ -18,7 +18,7 @@ import java.util.function.Function;
  *
  * <p>Errors: {@link CodecException} names an unknown version, and says what is malformed.
  */
-final class FormCodec {
+public final class FormCodec {
   /** The format version that is written, and the only one that is read. */
   static final int VERSION = 2;
 
@@ -109,9 +109,19 @@ final class FormCodec {
   }
 
   private static ByteWriter state(ByteWriter out, NodeState state) {
-    return settings(member(out, state.member()), state.settings())
-        .list(state.peers(), FormCodec::address)
-        .optional(state.group(), FormCodec::group);
+    settings(member(out, state.member()), state.settings()).list(state.peers(), FormCodec::address);
+    // The revision was added later, at the end of the message, and only if it is not the first.
+    return state
+            .group()
+            .filter(it -> !it.revision().equals(FormedCluster.Revision.FIRST))
+            .isPresent()
+        ? out.optional(state.group(), FormCodec::writeGroup)
+        : out.optional(state.group(), FormCodec::group);
+  }
+
+  /** Writes a group with its revision. */
+  public static ByteWriter writeGroup(ByteWriter out, FormedCluster group) {
+    return group(out, group).u8(group.revision().level()).varint(group.revision().version());
   }
 
   private static NodeState readState(ByteReader in) {
@@ -129,12 +139,16 @@ final class FormCodec {
         .list(group.members(), FormCodec::member);
   }
 
-  private static FormedCluster readGroup(ByteReader in) {
+  /** Reads a group; the revision may be missing at the end of a message. */
+  public static FormedCluster readGroup(ByteReader in) {
     return new FormedCluster(
         readId(in),
         readId(in),
         readSettings(in),
-        in.list(FormedCluster.MAX_MEMBERS, FormCodec::readMember));
+        in.list(FormedCluster.MAX_MEMBERS, FormCodec::readMember),
+        in.remaining() == 0
+            ? FormedCluster.Revision.FIRST
+            : new FormedCluster.Revision(in.u8(), in.varint()));
   }
 
   private static ByteWriter settings(ByteWriter out, FormedCluster.Settings settings) {
@@ -152,27 +166,27 @@ final class FormCodec {
     return new FormedCluster.Copy(readId(in), in.string(MAX_TEXT_BYTES));
   }
 
-  private static ByteWriter member(ByteWriter out, FormedCluster.Member member) {
+  public static ByteWriter member(ByteWriter out, FormedCluster.Member member) {
     return address(address(id(out, member.node()), member.front()), member.raft());
   }
 
-  private static FormedCluster.Member readMember(ByteReader in) {
+  public static FormedCluster.Member readMember(ByteReader in) {
     return new FormedCluster.Member(readId(in), readAddress(in), readAddress(in));
   }
 
-  private static ByteWriter id(ByteWriter out, RandomId id) {
+  public static ByteWriter id(ByteWriter out, RandomId id) {
     return out.fixed64(id.high()).fixed64(id.low());
   }
 
-  private static RandomId readId(ByteReader in) {
+  public static RandomId readId(ByteReader in) {
     return new RandomId(in.fixed64(), in.fixed64());
   }
 
-  private static ByteWriter address(ByteWriter out, Address address) {
+  public static ByteWriter address(ByteWriter out, Address address) {
     return out.string(address.toString());
   }
 
-  private static Address readAddress(ByteReader in) {
+  public static Address readAddress(ByteReader in) {
     return Address.parse(in.string(MAX_TEXT_BYTES));
   }
 }

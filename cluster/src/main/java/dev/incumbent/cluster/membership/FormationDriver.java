@@ -3,12 +3,15 @@ package dev.incumbent.cluster.membership;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.NodeIdentity;
+import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
@@ -16,12 +19,17 @@ import java.util.concurrent.CompletionStage;
 final class FormationDriver implements Formation.Action.Cases {
   private static final System.Logger LOG = System.getLogger(FormationDriver.class.getName());
 
+  private static final String WAITING =
+      "waiting to join a cluster. If %s is a member's address, this node replaces that member"
+          + " shortly; otherwise add it with 'incumbent member add'";
+
   private final DataFolder folder;
   private final NodeState self;
   private final MembershipThread thread;
   private final PeerAsking asking;
   private final Formation formation;
   private final CompletableFuture<FormedCluster> formed = new CompletableFuture<>();
+  private EntryMode mode = EntryMode.BOOTSTRAP;
 
   FormationDriver(
       DataFolder folder,
@@ -41,6 +49,11 @@ final class FormationDriver implements Formation.Action.Cases {
     return formed;
   }
 
+  /** To be called before anything else. */
+  void enterBy(EntryMode entryMode) {
+    mode = entryMode;
+  }
+
   /** There will be no group. */
   void fail(Throwable why) {
     formed.completeExceptionally(why);
@@ -48,7 +61,33 @@ final class FormationDriver implements Formation.Action.Cases {
 
   /** Begins, unless the folder has a group already. */
   void start() {
-    folder.identity().group().ifPresentOrElse(formed::complete, () -> obey(formation.start()));
+    folder.identity().group().ifPresent(formed::complete);
+    if (waitsForAdmission()) {
+      say(WAITING.formatted(self.front()));
+    }
+    if (!formed.isDone()) {
+      obey(formation.start());
+    }
+  }
+
+  /** Whether the node stays out of every formation. */
+  boolean waitsForAdmission() {
+    return mode == EntryMode.JOIN && !formed.isDone();
+  }
+
+  /** A running cluster is about to add this node; returns false if it has a cluster already. */
+  boolean admit(FormedCluster group, long baseIndex, Map<RandomId, RandomId> marks)
+      throws IOException {
+    if (formed.isDone()) {
+      return false;
+    }
+    for (Map.Entry<RandomId, RandomId> mark : marks.entrySet()) {
+      folder.storeStartOf(mark.getKey(), mark.getValue());
+    }
+    folder.admit(group, new NodeIdentity.Admission(self.member(), baseIndex));
+    say("admitted to cluster " + group.cluster() + "; catching up before becoming a member");
+    formed.complete(group);
+    return true;
   }
 
   /** What this node says of itself now. */
@@ -63,7 +102,7 @@ final class FormationDriver implements Formation.Action.Cases {
 
   private void obey(List<Formation.Action> actions) {
     for (Formation.Action action : actions) {
-      if (!formed.isDone()) {
+      if (!formed.isDone() && !waitsForAdmission()) {
         action.match(this);
       }
     }
@@ -112,7 +151,12 @@ final class FormationDriver implements Formation.Action.Cases {
 
   @Override
   public void refuse(Failure why) {
-    formed.completeExceptionally(new RejectedException(why));
+    if (mode == EntryMode.BOOTSTRAP) {
+      formed.completeExceptionally(new RejectedException(why));
+    } else {
+      mode = EntryMode.JOIN;
+      say(WAITING.formatted(self.front()));
+    }
   }
 
   @Override

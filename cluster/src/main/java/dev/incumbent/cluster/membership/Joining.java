@@ -52,9 +52,12 @@ final class Joining {
   private boolean storing;
   private boolean done;
 
-  Joining(FormedCluster group, RandomId node, RandomSource random) {
+  /**
+   * @param self the node that starts; it counts itself only if the group lists it
+   */
+  Joining(FormedCluster group, FormedCluster.Member self, RandomSource random) {
     this.group = group;
-    this.self = group.member(node).orElseThrow();
+    this.self = self;
     this.random = random;
   }
 
@@ -163,8 +166,8 @@ final class Joining {
     if (!pending.isEmpty()) {
       return List.of();
     }
-    if (vouching.size() + 1 >= group.majority()) {
-      return storing || group.members().size() == 1 ? enter() : store();
+    if (vouchers() >= group.majority()) {
+      return storing || vouching.isEmpty() ? enter() : store();
     }
     if (group.members().size() - strangers.size() < group.majority()) {
       return refuse(otherCluster(), false);
@@ -177,6 +180,10 @@ final class Joining {
     }
     actions.add(new Action.Pause(pauses.next(random)));
     return actions;
+  }
+
+  private int vouchers() {
+    return vouching.size() + (group.members().contains(self) ? 1 : 0);
   }
 
   private List<Action> store() {
@@ -199,7 +206,7 @@ final class Joining {
     return "waiting for a majority of "
         + String.join(", ", group.fronts().stream().map(Address::toString).toList())
         + " to acknowledge this node's start: "
-        + (vouching.size() + 1)
+        + vouchers()
         + " of "
         + group.majority()
         + why;

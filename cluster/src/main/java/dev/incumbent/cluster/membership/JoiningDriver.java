@@ -17,11 +17,13 @@ final class JoiningDriver implements Joining.Action.Cases {
   private static final System.Logger LOG = System.getLogger(JoiningDriver.class.getName());
 
   private final DataFolder folder;
-  private final FormedCluster group;
+  private final RandomSource random;
   private final MembershipThread thread;
   private final PeerAsking asking;
-  private final Joining joining;
+
   private final CompletableFuture<FormedCluster> entered = new CompletableFuture<>();
+  private FormedCluster group;
+  private Joining joining;
 
   JoiningDriver(
       DataFolder folder,
@@ -33,7 +35,8 @@ final class JoiningDriver implements Joining.Action.Cases {
     this.group = group;
     this.thread = thread;
     this.asking = asking;
-    this.joining = new Joining(group, folder.identity().node(), random);
+    this.random = random;
+    this.joining = new Joining(group, folder.identity().self(), random);
   }
 
   /** Begins; completes with the group once the node may take part in Raft, or with why not. */
@@ -94,7 +97,17 @@ final class JoiningDriver implements Joining.Action.Cases {
 
   @Override
   public void pause(long nanos) {
-    thread.after(nanos, () -> obey(joining.start()));
+    thread.after(nanos, this::nextRound);
+  }
+
+  /** The members may have changed while this node was down; the newest known list counts. */
+  private void nextRound() {
+    FormedCluster newest = folder.identity().group().orElseThrow();
+    if (!newest.equals(group)) {
+      group = newest;
+      joining = new Joining(group, folder.identity().self(), random);
+    }
+    obey(joining.start());
   }
 
   @Override

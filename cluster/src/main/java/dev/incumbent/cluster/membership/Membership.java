@@ -9,6 +9,7 @@ import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -50,8 +51,10 @@ public final class Membership implements AutoCloseable {
    *
    * @param self what the node was started with; its group is the folder's
    */
-  public Membership(DataFolder folder, NodeState self, RandomSource random, PeerCalls peers) {
+  public Membership(
+      DataFolder folder, NodeState self, EntryMode mode, RandomSource random, PeerCalls peers) {
     this(folder, self, random, peers, StartMarks.PERIOD);
+    formation.enterBy(mode);
   }
 
   Membership(
@@ -75,6 +78,26 @@ public final class Membership implements AutoCloseable {
     thread.execute(formation::start);
   }
 
+  /**
+   * Binds this node to a running cluster that is about to add it.
+   *
+   * @param marks what the leader remembers of the members' starts
+   * @return false if the node has a cluster already
+   */
+  public CompletionStage<Boolean> admit(
+      FormedCluster group, long baseIndex, Map<RandomId, RandomId> marks) {
+    CompletableFuture<Boolean> admitted = new CompletableFuture<>();
+    thread.execute(
+        () -> {
+          try {
+            admitted.complete(formation.admit(group, baseIndex, marks));
+          } catch (IOException e) {
+            admitted.completeExceptionally(e);
+          }
+        });
+    return admitted;
+  }
+
   private void join(@Nullable FormedCluster group, @Nullable Throwable error) {
     if (group != null) {
       var unused =
@@ -88,8 +111,7 @@ public final class Membership implements AutoCloseable {
 
   private void enter(@Nullable FormedCluster group, @Nullable Throwable error) {
     if (group != null) {
-      StartMarks running =
-          new StartMarks(folder, group, thread, asking, (peer, mark) -> refuse(group, peer, mark));
+      StartMarks running = new StartMarks(folder, thread, asking, this::refuse);
       marks = Optional.of(running);
       running.start(markPeriod);
       entered.complete(group);
@@ -98,8 +120,8 @@ public final class Membership implements AutoCloseable {
     }
   }
 
-  private void refuse(FormedCluster group, Address peer, RandomId lastShown) {
-    FormedCluster.Member self = group.member(folder.identity().node()).orElseThrow();
+  private void refuse(Address peer, RandomId lastShown) {
+    FormedCluster.Member self = folder.identity().self();
     refused.completeExceptionally(
         JoiningDriver.refuseForEver(folder, Joining.copy(self, peer, lastShown)));
   }
@@ -164,7 +186,10 @@ public final class Membership implements AutoCloseable {
     }
     FormReply answer =
         request.match(
-            tell -> new FormReply.Self(formation.state()),
+            tell ->
+                formation.waitsForAdmission()
+                    ? new FormReply.CannotVouch(false, "the node waits to join a running cluster")
+                    : new FormReply.Self(formation.state()),
             show -> fromDisk(() -> register.answer(show)),
             leave -> fromDisk(() -> register.answer(leave)));
     reply.complete(FormCodec.encode(answer));

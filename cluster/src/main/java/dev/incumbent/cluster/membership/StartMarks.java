@@ -43,7 +43,7 @@ final class StartMarks {
   private static final System.Logger LOG = System.getLogger(StartMarks.class.getName());
 
   private final DataFolder folder;
-  private final FormedCluster group;
+
   private final MembershipThread thread;
   private final PeerAsking asking;
   private final StartRegister register;
@@ -59,14 +59,9 @@ final class StartMarks {
     void isCopy(Address peer, RandomId lastShown);
   }
 
-  StartMarks(
-      DataFolder folder,
-      FormedCluster group,
-      MembershipThread thread,
-      PeerAsking asking,
-      Refused refused) {
+  StartMarks(DataFolder folder, MembershipThread thread, PeerAsking asking, Refused refused) {
     this.folder = folder;
-    this.group = group;
+
     this.thread = thread;
     this.asking = asking;
     this.register = new StartRegister(folder);
@@ -75,13 +70,14 @@ final class StartMarks {
 
   /** Begins to count on. */
   void start(Duration period) {
-    if (group.members().size() > 1) {
-      thread.after(period.toNanos(), () -> countOn(period));
-    }
+    thread.after(period.toNanos(), () -> countOn(period));
   }
 
   private void countOn(Duration period) {
     start(period);
+    if (peers().isEmpty()) {
+      return;
+    }
     try {
       folder.moveMark();
       written = true;
@@ -92,9 +88,13 @@ final class StartMarks {
     }
   }
 
+  private FormedCluster group() {
+    return folder.identity().group().orElseThrow();
+  }
+
   private List<FormedCluster.Member> peers() {
     RandomId self = folder.identity().node();
-    return group.members().stream().filter(member -> !member.node().equals(self)).toList();
+    return group().members().stream().filter(member -> !member.node().equals(self)).toList();
   }
 
   /** That member starts: it may remember more than those who let this node in. */
@@ -108,7 +108,10 @@ final class StartMarks {
       asking.ask(
           front,
           new FormRequest.Show(
-              FormRequest.Header.of(group, peer), folder.identity().node(), true, folder.starts()),
+              FormRequest.Header.of(group(), peer),
+              folder.identity().node(),
+              true,
+              folder.starts()),
           reply -> {
             waiting.remove(front);
             lacked(folder, reply).ifPresent(mark -> refused.isCopy(front, mark));
@@ -140,7 +143,7 @@ final class StartMarks {
       answers.add(answered);
       asking.ask(
           peer.front(),
-          new FormRequest.Leave(FormRequest.Header.of(group, peer), folder.identity().node()),
+          new FormRequest.Leave(FormRequest.Header.of(group(), peer), folder.identity().node()),
           reply -> {
             remember(peer, reply);
             answered.complete(null);

@@ -24,7 +24,7 @@ final class StartRegister {
   }
 
   FormReply answer(FormRequest.Show show) throws IOException {
-    Optional<FormReply> obstacle = obstacle(show.header(), show.node());
+    Optional<FormReply> obstacle = obstacle(show.header());
     if (obstacle.isPresent() || show.starts().isEmpty()) {
       return obstacle.orElseGet(
           () -> new FormReply.CannotVouch(false, "the request has no start marker"));
@@ -40,7 +40,7 @@ final class StartRegister {
 
   /** The caller leaves: it is to know a mark that no copy made until now has. */
   FormReply answer(FormRequest.Leave leave) throws IOException {
-    Optional<FormReply> obstacle = obstacle(leave.header(), leave.node());
+    Optional<FormReply> obstacle = obstacle(leave.header());
     if (obstacle.isPresent()) {
       return obstacle.orElseThrow();
     }
@@ -52,7 +52,7 @@ final class StartRegister {
   }
 
   /** Why nothing can be said to the caller: it is no member of this node's cluster. */
-  private Optional<FormReply> obstacle(FormRequest.Header header, RandomId caller) {
+  private Optional<FormReply> obstacle(FormRequest.Header header) {
     Optional<FormedCluster> found = folder.identity().group();
     if (found.isEmpty()) {
       String node = "node " + folder.identity().node();
@@ -72,16 +72,12 @@ final class StartRegister {
                   + group.cluster()
                   + ": at least one of the two was restored from a backup"));
     }
-    return group.member(caller).isPresent()
-        ? Optional.empty()
-        : Optional.of(
-            new FormReply.CannotVouch(false, "cluster " + group.cluster() + " has no such node"));
+    // Also a caller that the list lacks: it may have been added while this node was down.
+    return Optional.empty();
   }
 
   private String front() {
-    RandomId self = folder.identity().node();
-    FormedCluster group = folder.identity().group().orElseThrow();
-    return group.member(self).orElseThrow().front().toString();
+    return folder.identity().self().front().toString();
   }
 
   /** The caller says that it is this node: it is, or it runs on a copy of this folder. */

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.node;
 import dev.incumbent.cluster.engine.Engine;
 import dev.incumbent.cluster.engine.EngineListener;
 import dev.incumbent.cluster.engine.EngineStatus;
+import dev.incumbent.cluster.engine.MemberState;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.core.node.HostEvent;
@@ -24,22 +25,24 @@ final class EngineBridge implements EngineListener {
   private final NodeServices parts;
   private final NodeLoop loop;
   private final HostDriver host;
-  private final FormedCluster group;
+  private final Consumer<MemberState> onMembers;
   private final Consumer<Throwable> onFailure;
   private final QuorumWatch quorum;
   private final long periodNanos;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private boolean quorumTold;
+  private Optional<String> leaderId = Optional.empty();
+  private long leaderTerm;
 
   EngineBridge(
       NodeServices parts,
-      FormedCluster group,
+      Consumer<MemberState> onMembers,
       Duration electionTimeoutMax,
       Consumer<Throwable> onFailure) {
     this.parts = parts;
     this.loop = parts.loop();
     this.host = parts.host();
-    this.group = group;
+    this.onMembers = onMembers;
     this.onFailure = onFailure;
     this.quorum = new QuorumWatch(electionTimeoutMax);
     this.periodNanos = QuorumWatch.periodNanos(electionTimeoutMax);
@@ -57,7 +60,8 @@ final class EngineBridge implements EngineListener {
 
   private void look(Engine engine) {
     EngineStatus status = engine.status();
-    boolean seen = quorum.sees(status.contact(), loop.now());
+    boolean member = parts.status().self().identity().get().isMember();
+    boolean seen = quorum.sees(status.contact(), loop.now()) && member;
     if (seen != quorumTold) {
       quorumTold = seen;
       parts.status().quorum(seen);
@@ -91,14 +95,35 @@ final class EngineBridge implements EngineListener {
 
   @Override
   public void onLeaderChanged(Optional<String> leaderNodeId, long term) {
-    Optional<FormedCluster.Member> leader =
-        leaderNodeId.flatMap(node -> group.member(RandomId.parse(node)));
     loop.execute(
         () -> {
-          host.tellNow(
-              new HostEvent.LeaderKnown(term, leader.map(member -> member.front().toString())));
-          parts.peers().leader(leader);
+          leaderId = leaderNodeId;
+          leaderTerm = term;
+          tellLeader();
         });
+  }
+
+  private void tellLeader() {
+    FormedCluster group = parts.status().self().group();
+    Optional<FormedCluster.Member> leader =
+        leaderId.flatMap(node -> group.member(RandomId.parse(node)));
+    host.tellNow(
+        new HostEvent.LeaderKnown(leaderTerm, leader.map(member -> member.front().toString())));
+    parts.peers().leader(leader);
+  }
+
+  /** The stored member list changed. It may only now contain the leader's address. */
+  void membersChanged() {
+    loop.execute(
+        () -> {
+          host.tellNow(NodeServices.members(parts.status().self().group()));
+          tellLeader();
+        });
+  }
+
+  @Override
+  public void onMembers(MemberState members) {
+    onMembers.accept(members);
   }
 
   @Override

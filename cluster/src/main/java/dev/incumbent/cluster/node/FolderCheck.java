@@ -28,7 +28,7 @@ final class FolderCheck {
    */
   static DataFolder open(NodeConfig config, RandomSource random) {
     try {
-      if (!config.bootstrap() && DataFolder.isEmpty(config.data())) {
+      if (!acceptsEmpty(config) && DataFolder.isEmpty(config.data())) {
         throw emptyFolder(config, "is empty");
       }
       DataFolder folder = DataFolder.open(config.data(), random);
@@ -59,7 +59,7 @@ final class FolderCheck {
     }
     try {
       Optional<NodeIdentity> identity = DataFolder.findIdentity(config.data());
-      if (identity.isEmpty() && !config.bootstrap()) {
+      if (identity.isEmpty() && !acceptsEmpty(config)) {
         throw emptyFolder(config, "is empty");
       }
       identity.ifPresent(it -> requireFits(config, it));
@@ -78,9 +78,13 @@ final class FolderCheck {
   private static void requireFits(NodeConfig config, NodeIdentity identity) {
     if (identity.group().isPresent()) {
       requireMember(config, identity, identity.group().orElseThrow());
-    } else if (!config.bootstrap()) {
+    } else if (!acceptsEmpty(config)) {
       throw emptyFolder(config, "has a node id but no cluster yet");
     }
+  }
+
+  private static boolean acceptsEmpty(NodeConfig config) {
+    return config.bootstrap() || config.join();
   }
 
   private static RuntimeException emptyFolder(NodeConfig config, String how) {
@@ -88,11 +92,12 @@ final class FolderCheck {
         "data directory " + config.data() + " " + how,
         config.data().toString(),
         "start every node of a new cluster with NodeConfig.bootstrap and the same"
-            + " NodeConfig.peers; start an existing member with its original data directory");
+            + " NodeConfig.peers; start an existing member with its original data directory, and a"
+            + " new or replacement node with NodeConfig.join");
   }
 
   private static void requireMember(NodeConfig config, NodeIdentity identity, FormedCluster group) {
-    FormedCluster.Member member = group.member(identity.node()).orElseThrow();
+    FormedCluster.Member member = identity.self();
     if (!member.front().equals(config.listen()) || !member.raft().equals(config.raft())) {
       throw anothersFolder(config, group, member);
     }
@@ -128,7 +133,9 @@ final class FolderCheck {
 
   private static void requireSame(NodeConfig config, FormedCluster group) {
     List<Address> peers = List.copyOf(new TreeSet<>(config.peers()));
-    if (!peers.isEmpty() && !peers.equals(group.fronts())) {
+    // Once the members can change, the list is only a hint of where to find them.
+    boolean fixed = !config.join() && group.revision().equals(FormedCluster.Revision.FIRST);
+    if (fixed && !peers.isEmpty() && !peers.equals(group.fronts())) {
       throw StartRefusals.refusal(
           "data directory "
               + config.data()

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.node;
 
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.members.ClusterMembers;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.session.NodeView;
@@ -99,6 +100,16 @@ public final class Node implements CoordinatorSource, AutoCloseable {
   /** Whether it listens beyond loopback, where there is no transport security. */
   public boolean isInsecure() {
     return runtime.insecure();
+  }
+
+  /** Lists and changes the members of its cluster. */
+  public ClusterMembers members() {
+    return ClusterMembers.of(uri());
+  }
+
+  /** Whether it was removed from its cluster. It then stops, as after {@link #close}. */
+  public boolean isRemoved() {
+    return runtime.isRemoved();
   }
 
   /** Connects to the whole cluster, as any client does; close it before the node. */

@@ -22,6 +22,7 @@ import java.util.TreeSet;
  * @param insecureNetwork allows a private address beyond loopback, unencrypted and unauthenticated
  * @param settings what all nodes must have alike; fixed when the cluster is formed
  * @param timings of Raft
+ * @param join wait to be admitted to a running cluster if the data directory is empty
  */
 public record NodeConfig(
     Address listen,
@@ -31,7 +32,8 @@ public record NodeConfig(
     boolean bootstrap,
     boolean insecureNetwork,
     Settings settings,
-    EngineTimings timings) {
+    EngineTimings timings,
+    boolean join) {
   /** The front port if nothing else is said. */
   public static final int DEFAULT_PORT = 7480;
 
@@ -57,6 +59,22 @@ public record NodeConfig(
     if (!peers.isEmpty()) {
       requirePeers(listen, peers);
     }
+    if (!peers.isEmpty() && (bootstrap || !join)) {
+      requireSize(peers);
+    }
+  }
+
+  /** The configuration of a node that does not join a running cluster. */
+  public NodeConfig(
+      Address listen,
+      Address raft,
+      List<Address> peers,
+      Path data,
+      boolean bootstrap,
+      boolean insecureNetwork,
+      Settings settings,
+      EngineTimings timings) {
+    this(listen, raft, peers, data, bootstrap, insecureNetwork, settings, timings, false);
   }
 
   private static void requirePeers(Address listen, List<Address> peers) {
@@ -73,7 +91,6 @@ public record NodeConfig(
               + listen
               + ": expected a list of all nodes, each written exactly as its listen address");
     }
-    requireSize(peers);
   }
 
   private static void requireSize(List<Address> peers) {
@@ -122,6 +139,7 @@ public record NodeConfig(
     private OptionalInt raftPort = OptionalInt.empty();
     private List<Address> peers = List.of();
     private boolean bootstrap;
+    private boolean join;
     private boolean insecureNetwork;
     private Optional<Duration> maxTtl = Optional.empty();
     private OptionalInt historyKept = OptionalInt.empty();
@@ -146,6 +164,18 @@ public record NodeConfig(
     /** Takes part in forming a new cluster if the data folder is empty. */
     public Builder bootstrap(boolean value) {
       bootstrap = value;
+      return this;
+    }
+
+    /**
+     * Waits to be admitted to a running cluster if the data directory is empty. If the node has the
+     * address of a member that has been silent for 10 s, the leader replaces that member by it. Any
+     * other node waits for {@link dev.incumbent.cluster.members.ClusterMembers#add}.
+     *
+     * <p>Together with {@link #bootstrap}, the node forms a new cluster only if no peer has one.
+     */
+    public Builder join(boolean value) {
+      join = value;
       return this;
     }
 
@@ -194,7 +224,8 @@ public record NodeConfig(
           bootstrap,
           insecureNetwork,
           new Settings(maxTtl, historyKept),
-          timings);
+          timings,
+          join);
     }
   }
 }

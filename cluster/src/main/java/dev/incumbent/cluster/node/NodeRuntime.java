@@ -8,6 +8,7 @@ import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.cluster.front.FrontServer;
 import dev.incumbent.cluster.front.PeerChannels;
+import dev.incumbent.cluster.members.MemberService;
 import dev.incumbent.cluster.membership.Membership;
 import dev.incumbent.cluster.membership.NodeState;
 import dev.incumbent.core.machine.CoordinatorState;
@@ -58,6 +59,8 @@ final class NodeRuntime {
   private final ClientStreams clients;
   private final PeerLinks peers;
   private final Membership membership;
+  private final NodeMemberHost memberHost;
+  private final MemberService memberService;
   private final FrontServer front;
   private final EngineSlot engine = new EngineSlot();
   private final NodeWarmUp rehearsal;
@@ -65,6 +68,7 @@ final class NodeRuntime {
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
   private final AtomicBoolean closing = new AtomicBoolean();
+  private final AtomicBoolean removed = new AtomicBoolean();
   private volatile Optional<NodeServices> serving = Optional.empty();
 
   NodeRuntime(NodeConfig config, SystemSources sources) {
@@ -78,7 +82,13 @@ final class NodeRuntime {
     this.loop = new NodeLoop("incumbent-node-" + config.listen(), sources.clock(), this::fail);
     this.clients = new ClientStreams(loop, ClientStreams.Bounds.DEFAULT);
     this.peers = new PeerLinks(new LeaderLink.LinkParts(loop, channels, sources.random()));
-    this.membership = new Membership(folder, self(), sources.random(), channels);
+    this.membership =
+        new Membership(
+            folder, self(), NodeMemberHost.entryMode(config), sources.random(), channels);
+    this.memberHost =
+        new NodeMemberHost(
+            config, folder.identity().node(), engine, this::stopAsRemoved, this::fail);
+    this.memberService = new MemberService(memberHost, membership, folder);
     this.front = listen();
   }
 
@@ -109,7 +119,8 @@ final class NodeRuntime {
       ListenPolicy.requireFree(config.raft());
       FrontServer server =
           FrontServer.start(
-              config.listen(), new FrontServer.Services(clients, peers, membership::answer));
+              config.listen(),
+              new FrontServer.Services(clients, peers, memberService, membership::answer));
       listening = true;
       return server;
     } finally {
@@ -123,7 +134,10 @@ final class NodeRuntime {
   /** Begins to become a member. */
   void start() {
     loop.start();
-    clients.refuseBecause("the node is waiting for its cluster to be formed");
+    clients.refuseBecause(
+        config.join()
+            ? "the node is waiting to join a cluster"
+            : "the node is waiting for its cluster to be formed");
     CompletionStage<Void> served = membership.formed().thenAccept(this::serve);
     var unused =
         membership
@@ -132,13 +146,14 @@ final class NodeRuntime {
             .whenComplete(
                 (group, error) -> {
                   if (error == null) {
-                    inBackground("start", () -> takePart(group));
+                    inBackground("start", this::takePart);
                   } else {
                     fail(error);
                   }
                 });
     stopOnceRefused();
     membership.start();
+    memberService.start();
     if (!insecure && config.peers().size() > 1) {
       inBackground("names", this::warnIfUnreachable);
     }
@@ -162,19 +177,40 @@ final class NodeRuntime {
                 });
   }
 
+  private void stopAsRemoved() {
+    if (removed.compareAndSet(false, true)) {
+      LOG.log(
+          Level.INFO, "node at {0} was removed from its cluster, and is stopping", config.listen());
+      inBackground("removed", this::close);
+    }
+  }
+
+  boolean isRemoved() {
+    return removed.get();
+  }
+
   private void serve(FormedCluster group) {
-    FormedCluster.Member self = group.member(folder.identity().node()).orElseThrow();
-    NodeStatus.Self status = new NodeStatus.Self(group, self, insecure);
+    NodeStatus.Self status =
+        new NodeStatus.Self(
+            folder::identity,
+            insecure,
+            values ->
+                memberHost.addGauges(
+                    values,
+                    folder.identity().group().orElseThrow(),
+                    memberService.failuresTolerated()));
     CoordinatorState initial = Restore.initial(folder, NodeServices.stateConfig(group.settings()));
     NodeServices parts = NodeServices.begin(status, initial, sources, loop, clients, peers);
     disk.watch(parts.status().counters(), this::fail);
     serving = Optional.of(parts);
   }
 
-  private void takePart(FormedCluster group) {
+  private void takePart() {
     NodeServices parts = serving.orElseThrow();
     EngineBridge bridge =
-        new EngineBridge(parts, group, config.timings().electionTimeoutMax(), this::fail);
+        new EngineBridge(
+            parts, memberService::applied, config.timings().electionTimeoutMax(), this::fail);
+    memberHost.attach(bridge, parts.replica());
     try {
       Optional<Engine> started =
           engine.start(EngineConfigs.config(folder, config.timings()), parts.replica(), bridge);
@@ -280,6 +316,7 @@ final class NodeRuntime {
         });
     waitFor(() -> told.await(TOLD_MILLIS, TimeUnit.MILLISECONDS));
     front.close(FAREWELL_BOUND);
+    memberService.close();
     membership.close();
     channels.close();
     loop.close();

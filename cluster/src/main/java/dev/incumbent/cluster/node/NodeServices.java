@@ -25,7 +25,7 @@ record NodeServices(
   /**
    * Puts it together, and begins to serve.
    *
-   * @param initial the state before the log's first entry
+   * @param initial the state before the log's first entry, as far as this node has it
    */
   static NodeServices begin(
       NodeStatus.Self self,
@@ -49,7 +49,12 @@ record NodeServices(
     peers.serve(new PeerGreeting(self.group(), self.member()), driver);
     clients.serve(driver);
     ReplicatedCoordinator replica =
-        new ReplicatedCoordinator(initial, stateConfig(self.group().settings()), loop, driver);
+        new ReplicatedCoordinator(
+            initial,
+            self.identity().get().admission(),
+            stateConfig(self.group().settings()),
+            loop,
+            driver);
     return new NodeServices(loop, clients, peers, driver, status, replica);
   }
 
@@ -65,7 +70,7 @@ record NodeServices(
         HostLimits.defaults());
   }
 
-  private static HostEvent members(FormedCluster group) {
+  static HostEvent members(FormedCluster group) {
     return new HostEvent.Members(
         group.members().stream()
             .map(m -> new HostEvent.Member(m.node().toString(), m.front().toString()))

@@ -3,12 +3,17 @@ package dev.incumbent.cluster.node;
 import dev.incumbent.cluster.engine.Engine;
 import dev.incumbent.cluster.engine.EngineStatus;
 import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.core.node.HostConfig.HostPorts;
 import dev.incumbent.session.NodeView;
 import dev.incumbent.spi.Counters;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * What the node says of itself, as far as it is not the session host's to say.
@@ -16,8 +21,22 @@ import java.util.OptionalLong;
  * <p>Threads: safe for use by any thread.
  */
 final class NodeStatus implements HostPorts.Status {
-  /** What does not change. */
-  record Self(FormedCluster group, FormedCluster.Member member, boolean insecure) {}
+  /**
+   * The node.
+   *
+   * @param identity changes with the members
+   * @param gauges adds the values that are computed on demand
+   */
+  record Self(
+      Supplier<NodeIdentity> identity, boolean insecure, Consumer<Map<String, Long>> gauges) {
+    FormedCluster group() {
+      return identity.get().group().orElseThrow();
+    }
+
+    FormedCluster.Member member() {
+      return identity.get().self();
+    }
+  }
 
   private static final EngineStatus.Log NO_LOG = new EngineStatus.Log(-1, -1, -1, -1, -1);
 
@@ -39,6 +58,10 @@ final class NodeStatus implements HostPorts.Status {
     quorum = seen;
   }
 
+  Self self() {
+    return self;
+  }
+
   Counters counters() {
     return counters;
   }
@@ -47,11 +70,16 @@ final class NodeStatus implements HostPorts.Status {
   public NodeView view() {
     Optional<EngineStatus> status = engine.map(Engine::status);
     EngineStatus.Log log = status.map(EngineStatus::log).orElse(NO_LOG);
+    SortedMap<String, Long> values = counters.snapshot();
+    self.gauges().accept(values);
     return new NodeView(
         self.group().cluster().toString(),
         self.member().node().toString(),
         self.member().front().toString(),
-        status.map(s -> role(s.role())).orElse(NodeView.Role.FORMING),
+        status
+            .filter(s -> self.identity().get().isMember())
+            .map(s -> role(s.role()))
+            .orElse(NodeView.Role.FORMING),
         status.filter(s -> s.role() == EngineStatus.Role.LEADER_READY).isPresent(),
         quorum,
         status.map(EngineStatus::term).orElse(0L),
@@ -64,7 +92,7 @@ final class NodeStatus implements HostPorts.Status {
         self.group().members().stream()
             .map(m -> new NodeView.Voter(m.node().toString(), m.front().toString()))
             .toList(),
-        counters.snapshot());
+        values);
   }
 
   private Optional<String> frontOf(String node) {

@@ -33,8 +33,7 @@ record PeerGreeting(FormedCluster group, FormedCluster.Member self) {
         hello.cluster().equals(group.cluster().toString())
             && hello.formation().equals(formation())
             && hello.addressee().equals(me)
-            && !hello.node().equals(me)
-            && group.members().stream().anyMatch(m -> m.node().toString().equals(hello.node()));
+            && !hello.node().equals(me);
     return peer
         ? Optional.empty()
         : Optional.of(

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.node;
 
 import dev.incumbent.cluster.engine.ReplicatedMachine;
+import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.core.codec.LogEntryCodec;
 import dev.incumbent.core.machine.ApplyResult;
 import dev.incumbent.core.machine.CoordinatorState;
@@ -11,6 +12,7 @@ import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.LogEntry;
 import java.io.IOException;
 import java.io.InputStream;
+import java.util.Optional;
 import java.util.concurrent.Semaphore;
 
 /**
@@ -38,22 +40,32 @@ final class ReplicatedCoordinator implements ReplicatedMachine {
   private final Semaphore untold = new Semaphore(MAX_UNTOLD);
 
   private final long before;
+  private boolean needsSnapshot;
 
   /**
    * @param initial the state before the log's first entry
+   * @param admission present if the node joined later, and so lacks that state
    */
   ReplicatedCoordinator(
-      CoordinatorState initial, StateConfig config, NodeLoop loop, HostDriver host) {
+      CoordinatorState initial,
+      Optional<NodeIdentity.Admission> admission,
+      StateConfig config,
+      NodeLoop loop,
+      HostDriver host) {
     this.config = config;
     this.machine = new CoordinatorStateMachine(config);
     this.machine.restore(initial);
-    this.before = initial.index();
+    this.before = admission.map(NodeIdentity.Admission::baseIndex).orElse(initial.index());
+    this.needsSnapshot = admission.isPresent();
     this.loop = loop;
     this.host = host;
   }
 
   @Override
   public void apply(long term, long index, byte[] entry) {
+    if (needsSnapshot) {
+      throw new IllegalStateException("a node that joined later must start from a snapshot");
+    }
     LogEntry decoded = LogEntryCodec.decode(entry);
     ApplyResult applied = machine.apply(term, before + index, decoded);
     tell(new HostEvent.EntryApplied(applied, machine.state()));
@@ -68,7 +80,13 @@ final class ReplicatedCoordinator implements ReplicatedMachine {
   @Override
   public void restore(InputStream snapshot, long term, long index) throws IOException {
     machine.restore(SnapshotCodec.read(snapshot, config));
+    needsSnapshot = false;
     tell(new HostEvent.StateInstalled(machine.state()));
+  }
+
+  /** The state's index before the log's first entry. */
+  long baseIndex() {
+    return before;
   }
 
   private void tell(HostEvent event) {

@@ -149,7 +149,7 @@ public final class Restore {
   static CoordinatorState initial(DataFolder folder, StateConfig config) {
     Optional<FormedCluster.Copy> expected =
         folder.identity().group().flatMap(group -> group.settings().copy());
-    if (expected.isEmpty()) {
+    if (expected.isEmpty() || folder.identity().admission().isPresent()) {
       return CoordinatorState.empty(config);
     }
     Path copy = folder.copy();

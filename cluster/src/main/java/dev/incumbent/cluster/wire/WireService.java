@@ -14,7 +14,10 @@ public enum WireService {
   PEER(2, 2, 2),
 
   /** The formation of a group: one question, one answer. */
-  FORM(3, 2, 2);
+  FORM(3, 2, 2),
+
+  /** Member lists and membership changes: one question, one answer. */
+  MEMBERS(4, 1, 1);
 
   private final byte number;
 
@@ -42,6 +45,6 @@ public enum WireService {
         return service;
       }
     }
-    throw new IOException("unknown service " + number + ": expected 1 to " + FORM.number);
+    throw new IOException("unknown service " + number + ": expected 1 to " + MEMBERS.number);
   }
 }

@@ -66,7 +66,8 @@ class ClientConnectionsTest {
     FrontServer server =
         FrontServer.start(
             new Address("127.0.0.1", port),
-            new FrontServer.Services(sending, sending, CompletableFuture::completedFuture));
+            new FrontServer.Services(
+                sending, sending, sending, CompletableFuture::completedFuture));
     try {
       connections.connect(1, "127.0.0.1:" + port);
       List<ServerMessage> received = new ArrayList<>();

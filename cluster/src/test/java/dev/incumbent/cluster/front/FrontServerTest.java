@@ -92,7 +92,7 @@ class FrontServerTest {
 
   private FrontServer start(int at, Keepalive keepalive) {
     FrontServer.Services services =
-        new FrontServer.Services(sessions, new Told(), FrontServerTest::form);
+        new FrontServer.Services(sessions, new Told(), new Told(), FrontServerTest::form);
     return FrontServer.start(new Address("127.0.0.1", at), services, keepalive);
   }
 
@@ -371,7 +371,7 @@ class FrontServerTest {
   @ValueSource(strings = {"192.0.2.1", "no-such-host.invalid"})
   void saysThatAnAddressIsNotOfThisMachine(String host) {
     FrontServer.Services services =
-        new FrontServer.Services(sessions, sessions, FrontServerTest::form);
+        new FrontServer.Services(sessions, sessions, sessions, FrontServerTest::form);
     assertThatThrownBy(() -> FrontServer.start(new Address(host, port), services))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining(host + ":" + port);

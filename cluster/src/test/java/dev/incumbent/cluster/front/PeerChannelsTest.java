@@ -39,7 +39,8 @@ class PeerChannelsTest {
   private static FrontServer start(int at) {
     StreamListener none = new FrontServerTest.Told();
     return FrontServer.start(
-        new Address("127.0.0.1", at), new FrontServer.Services(none, none, FrontServerTest::form));
+        new Address("127.0.0.1", at),
+        new FrontServer.Services(none, none, none, FrontServerTest::form));
   }
 
   @Test

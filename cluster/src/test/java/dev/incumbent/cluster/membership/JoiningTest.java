@@ -15,7 +15,7 @@ class JoiningTest {
   private static final FormReply STRANGER = new FormReply.CannotVouch(true, "X is of cluster Y");
 
   private static Joining joining(int size) {
-    return new Joining(Nodes.group(5, size), Nodes.member(0).node(), () -> 42);
+    return new Joining(Nodes.group(5, size), Nodes.member(0), () -> 42);
   }
 
   private static Action.Show look(int peer) {

@@ -69,7 +69,8 @@ class NodeBoundsTest {
   void listen() {
     server =
         FrontServer.start(
-            address, new FrontServer.Services(clients, peers, CompletableFuture::completedFuture));
+            address,
+            new FrontServer.Services(clients, peers, peers, CompletableFuture::completedFuture));
   }
 
   @AfterEach

@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.session.SessionId;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Objects;
@@ -21,6 +22,7 @@ import java.util.Optional;
  *           cluster; any other message     -         Refused, end
  * greeted   Hello; another session's       -         Refused, end
  * greeted   who leads changes              same      Leader
+ * greeted   the members change             same      Welcome, Leader
  * any       Stopping                       -         Moving, end
  * </pre>
  */
@@ -116,13 +118,44 @@ final class ClientStreamTable {
       return Optional.of(Failure.rejected("cluster", hello.cluster().get(), config.cluster()));
     }
     stream.greeted = true;
-    List<String> addresses = situation.members().stream().map(HostEvent.Member::address).toList();
-    outbox.send(
-        stream.id,
-        new ServerMessage.Welcome(
-            config.formatVersion(), config.cluster(), config.node(), addresses));
+    outbox.send(stream.id, welcome());
     tellLeader(stream);
     return Optional.empty();
+  }
+
+  private ServerMessage.Welcome welcome() {
+    HostConfig config = situation.config();
+    List<String> addresses = situation.members().stream().map(HostEvent.Member::address).toList();
+    return new ServerMessage.Welcome(
+        config.formatVersion(), config.cluster(), config.node(), addresses);
+  }
+
+  /**
+   * Sends every client the new member list. Older clients ignore a second Welcome, but connect to
+   * any address in a Leader message. So each new address is also sent that way, followed by the
+   * true Leader message; neither changes which node a client takes for the ready leader.
+   */
+  void changeMembers(List<HostEvent.Member> members) {
+    List<HostEvent.Member> before = situation.members();
+    if (before.equals(members)) {
+      return;
+    }
+    situation.members(members);
+    ServerMessage.Leader leader = situation.leaderMessage();
+    List<ServerMessage> news = new ArrayList<>(List.of(welcome()));
+    members.stream()
+        .filter(member -> !before.contains(member))
+        .forEach(
+            it ->
+                news.add(
+                    new ServerMessage.Leader(
+                        leader.term(), leader.ready(), Optional.of(it.address()))));
+    news.add(leader);
+    for (Stream stream : streams.values()) {
+      if (stream.greeted()) {
+        news.forEach(message -> outbox.send(stream.id, message));
+      }
+    }
   }
 
   void refuse(Stream stream, Failure failure) {

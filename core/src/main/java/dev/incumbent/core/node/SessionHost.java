@@ -86,7 +86,7 @@ public final class SessionHost {
 
     @Override
     public void members(HostEvent.Members event) {
-      roles.situation.members(event.members());
+      roles.streams.changeMembers(event.members());
     }
 
     @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.core.session;
 
+import java.util.List;
 import java.util.Optional;
 
 /**
@@ -33,6 +34,7 @@ final class NodeLink {
   private long upSinceNanos;
   private long heardAtNanos;
   private int silences;
+  private List<String> members = List.of();
   private boolean turnedDown;
   private Optional<String> refusal = Optional.empty();
   private String lastError = "not connected yet";
@@ -130,5 +132,14 @@ final class NodeLink {
       backoff.reset();
     }
     return wasUpForLong;
+  }
+
+  /** The members' addresses as this node last listed them. */
+  List<String> members() {
+    return members;
+  }
+
+  void members(List<String> addresses) {
+    members = addresses;
   }
 }

@@ -50,6 +50,7 @@ final class NodeLinks {
   private final TreeMap<Long, NodeLink> byConnection = new TreeMap<>();
   private Optional<String> cluster = Optional.empty();
   private long lastConnection;
+  private long links;
   private boolean closed;
 
   NodeLinks(ClientStep step, Listener listener, Supplier<OptionalLong> deadlineNanos) {
@@ -127,14 +128,19 @@ final class NodeLinks {
     if (!closed
         && byAddress.size() < ClientSettings.MAX_ADDRESSES
         && !byAddress.containsKey(address)) {
-      NodeLink link =
-          new NodeLink(address, byAddress.size(), new Backoff(step.random(), BASE_NANOS));
+      NodeLink link = new NodeLink(address, links++, new Backoff(step.random(), BASE_NANOS));
       byAddress.put(address, link);
       connect(link);
     }
   }
 
   boolean welcome(NodeLink link, ServerMessage.Welcome message) {
+    if (link.isUp() && cluster.equals(Optional.of(message.cluster()))) {
+      // The members have changed.
+      link.members(message.addresses());
+      message.addresses().forEach(this::learn);
+      return true;
+    }
     if (!link.isGreeting()) {
       return false;
     }
@@ -145,6 +151,7 @@ final class NodeLinks {
     cluster = Optional.of(message.cluster());
     step.timers().cancel(link.timer());
     link.up(step.nanos());
+    link.members(message.addresses());
     message.addresses().forEach(this::learn);
     listener.up(link);
     return true;
@@ -227,6 +234,16 @@ final class NodeLinks {
     byConnection.clear();
   }
 
+  /** A learned address is forgotten once the leader no longer lists it. Configured ones stay. */
+  private void reconnect(NodeLink link) {
+    if (main().filter(it -> !it.members().contains(link.address())).isPresent()
+        && !step.settings().addresses().contains(link.address())) {
+      byAddress.remove(link.address());
+    } else {
+      connect(link);
+    }
+  }
+
   private void connect(NodeLink link) {
     lastConnection++;
     byConnection.put(lastConnection, link);
@@ -244,7 +261,7 @@ final class NodeLinks {
     gone(link, why);
     if (longest) {
       long half = capNanos() / 2;
-      step.after(link.timer(), half + step.random().nextLong(half), () -> connect(link));
+      step.after(link.timer(), half + step.random().nextLong(half), () -> reconnect(link));
     }
   }
 
@@ -257,7 +274,7 @@ final class NodeLinks {
     step.after(
         link.timer(),
         wasUpForLong ? 0 : link.backoff().nextNanos(backoffCapNanos()),
-        () -> connect(link));
+        () -> reconnect(link));
     if (wasUp) {
       boolean wasMain = leader.gone(link, allUp().isEmpty());
       listener.down(link);

@@ -1,0 +1,170 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.cluster.client.ClusterUri;
+import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.spi.CoordinatorUri;
+import dev.incumbent.spi.ThisHost;
+import java.net.URI;
+import java.net.URISyntaxException;
+import java.time.Duration;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * Lists and changes the members of a built-in cluster while it serves clients.
+ *
+ * <pre>{@code
+ * ClusterMembers members = ClusterMembers.of("incumbent://a:7480,b:7480,c:7480");
+ * members.replace("c:7480", "d:7480"); // d was started with NodeConfig.join
+ * }</pre>
+ *
+ * <p>Guarantees: S-12. The cluster makes one change at a time; a second one waits for the first.
+ * The first change raises the format level, which rules out a rollback to a release without
+ * membership changes.
+ *
+ * <p>Threads: immutable. Each method connects, blocks until it has an answer, and disconnects.
+ *
+ * <p>Errors: {@link dev.incumbent.error.RejectedException} if a change is not safe, with the
+ * reason; {@link dev.incumbent.error.UnavailableException} if there is no leader or the new node
+ * does not answer; {@link dev.incumbent.error.OutcomeUnknownException} if the change may have taken
+ * effect wholly or in part. Every change can be repeated.
+ */
+public final class ClusterMembers {
+  /** How long a change may take unless {@link #withTimeout} says otherwise. */
+  public static final Duration DEFAULT_TIMEOUT = Duration.ofMinutes(3);
+
+  private static final Duration LEADER_TIMEOUT = Duration.ofSeconds(10);
+  private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
+  private static final long RETRY_MILLIS = 100;
+
+  private final List<Address> seeds;
+  private final String label;
+  private final Duration timeout;
+  private final boolean force;
+
+  private ClusterMembers(List<Address> seeds, String label, Duration timeout, boolean force) {
+    this.seeds = seeds;
+    this.label = label;
+    this.timeout = timeout;
+    this.force = force;
+  }
+
+  /**
+   * The members of the cluster at an {@code incumbent://} URI. One reachable node is enough.
+   *
+   * @throws IllegalArgumentException if the URI is malformed or names another kind of coordinator
+   */
+  public static ClusterMembers of(String uri) {
+    CoordinatorUri printable = CoordinatorUri.of(uri);
+    if (!printable.scheme().equals("incumbent")) {
+      throw new IllegalArgumentException(
+          "coordinator '" + printable + "' has no members to manage: expected an incumbent:// URI");
+    }
+    try {
+      List<Address> seeds =
+          ClusterUri.addresses(new URI(printable.text())).stream().map(Address::parse).toList();
+      return new ClusterMembers(seeds, ThisHost.process(), DEFAULT_TIMEOUT, false);
+    } catch (URISyntaxException e) {
+      throw new IllegalArgumentException(
+          "coordinator '" + printable + "' is malformed: " + e.getReason());
+    }
+  }
+
+  /** Names the caller in the audit log; by default the host and the process id. */
+  public ClusterMembers withLabel(String value) {
+    return new ClusterMembers(seeds, Objects.requireNonNull(value, "label"), timeout, force);
+  }
+
+  /** Bounds each call. A change continues in the cluster when the caller stops waiting. */
+  public ClusterMembers withTimeout(Duration value) {
+    if (value.isNegative() || value.isZero() || value.compareTo(MAX_TIMEOUT) > 0) {
+      throw new IllegalArgumentException(
+          "timeout " + value + ": expected more than 0 and at most 365 days");
+    }
+    return new ClusterMembers(seeds, label, value, force);
+  }
+
+  /**
+   * Allows a change while a member that stays is down. That member cannot vote for a node that was
+   * added without it until it has caught up. A change that would lose the quorum is still rejected.
+   */
+  public ClusterMembers forced() {
+    return new ClusterMembers(seeds, label, timeout, true);
+  }
+
+  /** The current members. */
+  public MemberList list() throws InterruptedException {
+    return request(Optional.empty(), Optional.empty());
+  }
+
+  /**
+   * Adds the node that waits at {@code address}, and returns when it votes. Does nothing if the
+   * node is a member.
+   */
+  public MemberList add(String address) throws InterruptedException {
+    return request(Optional.empty(), Optional.of(Address.parse(address)));
+  }
+
+  /**
+   * Removes a member, which stops if it is running.
+   *
+   * @throws IncumbentException with {@link FailureCode#NOT_FOUND} if no member has that address
+   */
+  public MemberList remove(String address) throws InterruptedException {
+    return request(Optional.of(Address.parse(address)), Optional.empty());
+  }
+
+  /**
+   * Replaces a member by the node that waits at {@code newAddress}, which may be the same address.
+   *
+   * @throws IncumbentException with {@link FailureCode#NOT_FOUND} if no member has the old address
+   */
+  public MemberList replace(String oldAddress, String newAddress) throws InterruptedException {
+    return request(Optional.of(Address.parse(oldAddress)), Optional.of(Address.parse(newAddress)));
+  }
+
+  private MemberList request(Optional<Address> leaving, Optional<Address> joining)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
+    boolean repeated = false;
+    try (MemberCalls calls = new MemberCalls()) {
+      LeaderSearch search = new LeaderSearch(calls, seeds);
+      while (true) {
+        MemberMessage.Change change =
+            new MemberMessage.Change(leaving, joining, force, repeated, label);
+        Optional<Address> leader =
+            search.find(Math.min(deadline - System.nanoTime(), LEADER_TIMEOUT.toNanos()));
+        MemberMessage reply =
+            leader.isEmpty()
+                ? new MemberMessage.Failed(search.failure(), false)
+                : calls.call(leader.get(), change, Duration.ofNanos(deadline - System.nanoTime()));
+        if (reply instanceof MemberMessage.Members members) {
+          return members.list();
+        }
+        MemberMessage.Failed failed = (MemberMessage.Failed) reply;
+        repeated |= failed.failure().code() == FailureCode.OUTCOME_UNKNOWN && !change.onlyLists();
+        if (!failed.retry() || System.nanoTime() - deadline >= 0) {
+          throw outcome(failed.failure(), repeated).toException();
+        }
+        Thread.sleep(RETRY_MILLIS);
+      }
+    }
+  }
+
+  /** After an attempt of unknown outcome, no later failure proves that nothing happened. */
+  private static Failure outcome(Failure last, boolean uncertain) {
+    if (uncertain) {
+      return Failure.of(
+          FailureCode.OUTCOME_UNKNOWN,
+          "the change may be incomplete: "
+              + last.message()
+              + ". List the members, and repeat the change if necessary");
+    }
+    return last.code() == FailureCode.OUTCOME_UNKNOWN
+        ? Failure.of(FailureCode.UNAVAILABLE, last.message())
+        : last;
+  }
+}

@@ -1,0 +1,73 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.cluster.engine.MemberState;
+import dev.incumbent.cluster.folder.DataFolder;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.RandomId;
+import java.io.IOException;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * The newest committed member list that this node knows of, from its own log or from a peer.
+ *
+ * <p>It decides whom the node asks at a start, which addresses clients get, and whether the node
+ * was removed. Who votes is decided by the Raft log.
+ *
+ * <p>Threads: any; learning a newer list blocks on the disk.
+ */
+final class KnownMembers {
+  private final DataFolder folder;
+  private final MemberHost host;
+
+  KnownMembers(DataFolder folder, MemberHost host) {
+    this.folder = folder;
+    this.host = host;
+  }
+
+  Optional<FormedCluster> group() {
+    return folder.identity().group();
+  }
+
+  /** Ignores a list of another cluster. */
+  void learn(FormedCluster told) {
+    if (group().filter(it -> it.formation().equals(told.formation())).isPresent()) {
+      update(told.revision(), told.members());
+    }
+  }
+
+  void learn(MemberState applied) {
+    update(
+        new FormedCluster.Revision(applied.level(), applied.version()),
+        applied.voters().stream().map(EnginePeers::member).toList());
+  }
+
+  private void update(FormedCluster.Revision revision, List<FormedCluster.Member> members) {
+    FormedCluster known = group().orElseThrow();
+    if (known.updated(revision, members).equals(known)) {
+      return;
+    }
+    try {
+      if (folder.update(revision, members)) {
+        host.removed();
+      } else {
+        host.membersChanged();
+      }
+    } catch (IOException e) {
+      host.fail(e);
+    }
+  }
+
+  /** The last start mark that this node knows of each member, itself included. */
+  Map<RandomId, RandomId> marks() {
+    Map<RandomId, RandomId> marks = new TreeMap<>();
+    for (FormedCluster.Member member : group().orElseThrow().members()) {
+      folder.lastStartOf(member.node()).ifPresent(mark -> marks.put(member.node(), mark));
+    }
+    List<RandomId> own = folder.starts();
+    marks.put(folder.identity().node(), own.get(own.size() - 1));
+    return marks;
+  }
+}

@@ -1,0 +1,76 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.stream.Collectors;
+
+/** Finds a cluster's leader from any of its nodes. Threads: for use by one. */
+final class LeaderSearch {
+  private static final long PAUSE_MILLIS = 100;
+
+  private final MemberCalls calls;
+  private final Set<Address> known;
+  private final Map<Address, String> problems = new TreeMap<>();
+  private Optional<FormedCluster> cluster = Optional.empty();
+
+  LeaderSearch(MemberCalls calls, List<Address> seeds) {
+    this.calls = calls;
+    this.known = new LinkedHashSet<>(seeds);
+  }
+
+  Optional<Address> find(long patienceNanos) throws InterruptedException {
+    long deadline = System.nanoTime() + patienceNanos;
+    Optional<Address> leader = round();
+    while (leader.isEmpty() && System.nanoTime() - deadline < 0) {
+      Thread.sleep(PAUSE_MILLIS);
+      leader = round();
+    }
+    return leader;
+  }
+
+  private Optional<Address> round() throws InterruptedException {
+    for (Map.Entry<Address, MemberMessage> reply :
+        calls.probe(List.copyOf(known), Optional.empty()).entrySet()) {
+      Address address = reply.getKey();
+      if (!(reply.getValue() instanceof MemberMessage.Identity node)) {
+        problems.put(address, MemberCalls.problem(reply.getValue()));
+      } else if (node.group().filter(this::isThisCluster).isEmpty()) {
+        problems.put(address, "it is not in this cluster");
+      } else {
+        known.addAll(node.group().orElseThrow().fronts());
+        if (node.leads()) {
+          return Optional.of(address);
+        }
+        problems.put(address, "it is not the leader");
+      }
+    }
+    return Optional.empty();
+  }
+
+  /** The first cluster that answers is the one: an old member's address may serve another now. */
+  private boolean isThisCluster(FormedCluster group) {
+    cluster = cluster.or(() -> Optional.of(group));
+    return cluster.orElseThrow().formation().equals(group.formation());
+  }
+
+  /** Why the last search found none. */
+  Failure failure() {
+    String details =
+        problems.entrySet().stream()
+            .map(it -> it.getKey() + ": " + it.getValue())
+            .collect(Collectors.joining("; "));
+    return Failure.of(
+        cluster.isPresent() ? FailureCode.NO_QUORUM : FailureCode.UNAVAILABLE,
+        "no leader answers membership requests ("
+            + details
+            + "). Start a majority of the nodes, on a release that has 'incumbent member'");
+  }
+}

@@ -1,0 +1,95 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.RandomId;
+import dev.incumbent.error.Failure;
+import java.util.Map;
+import java.util.Optional;
+
+/** The requests and replies of {@link dev.incumbent.cluster.wire.WireService#MEMBERS}. */
+sealed interface MemberMessage {
+  /** Asks who listens, and passes on the caller's member list; answered with {@link Identity}. */
+  record Probe(Optional<FormedCluster> group) implements MemberMessage {}
+
+  /**
+   * Who a node is.
+   *
+   * @param level the highest format level that it supports
+   * @param joins it was started with {@code join}
+   * @param bootstrapsAlone with an empty directory it would form a cluster of its own
+   * @param runsRaft its engine has started
+   */
+  record Identity(
+      FormedCluster.Member self,
+      int level,
+      boolean joins,
+      boolean bootstrapsAlone,
+      boolean runsRaft,
+      boolean leads,
+      Optional<FormedCluster> group)
+      implements MemberMessage {
+
+    /** Whether the node waits to be added to that cluster. */
+    boolean waitsFor(FormedCluster cluster) {
+      return cluster.member(self.node()).isEmpty()
+          && group
+              .map(
+                  it ->
+                      it.formation().equals(cluster.formation())
+                          && it.member(self.node()).isEmpty())
+              .orElse(joins);
+    }
+  }
+
+  /**
+   * Binds a waiting node to the leader's cluster; answered with {@link Identity} or {@link Failed}.
+   *
+   * @param dryRun only check that the node would accept
+   * @param marks the last start mark that the leader knows of each member
+   */
+  record Invite(
+      RandomId to,
+      boolean dryRun,
+      long baseIndex,
+      Map<RandomId, RandomId> marks,
+      FormedCluster group)
+      implements MemberMessage {}
+
+  /**
+   * Asks the leader to remove a member, add one, both or neither; answered with {@link Members} or
+   * {@link Failed}.
+   *
+   * @param force accept that a member which stays is down
+   * @param repeated an earlier attempt may have taken effect
+   */
+  record Change(
+      Optional<Address> leaving,
+      Optional<Address> joining,
+      boolean force,
+      boolean repeated,
+      String client)
+      implements MemberMessage {
+
+    String action() {
+      if (leaving.isPresent()) {
+        return joining.isPresent() ? "member-replace" : "member-remove";
+      }
+      return "member-add";
+    }
+
+    boolean onlyLists() {
+      return leaving.isEmpty() && joining.isEmpty();
+    }
+  }
+
+  /** The members after the request. */
+  record Members(MemberList list) implements MemberMessage {}
+
+  /**
+   * The request was not completed.
+   *
+   * @param retry it can be sent again immediately, to whichever node leads
+   */
+  record Failed(Failure failure, boolean retry) implements MemberMessage {}
+}

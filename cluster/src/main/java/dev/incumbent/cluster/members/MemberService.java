@@ -1,0 +1,282 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.client.Daemon;
+import dev.incumbent.cluster.engine.Engine;
+import dev.incumbent.cluster.engine.EngineStatus;
+import dev.incumbent.cluster.engine.MemberState;
+import dev.incumbent.cluster.folder.DataFolder;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.membership.Membership;
+import dev.incumbent.cluster.wire.StreamListener;
+import dev.incumbent.cluster.wire.WireStream;
+import dev.incumbent.core.codec.CodecException;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.lang.System.Logger.Level;
+import java.nio.file.Files;
+import java.util.LinkedHashMap;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.RejectedExecutionException;
+import java.util.concurrent.SynchronousQueue;
+import java.util.concurrent.ThreadPoolExecutor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
+import java.util.concurrent.locks.ReentrantLock;
+
+/**
+ * A node's part in membership changes: it answers {@link MemberMessage}s, makes one change at a
+ * time while it leads, and runs the {@link MemberWatch}.
+ *
+ * <p>Bounds: {@link #MAX_REQUESTS} requests at a time; more are refused.
+ *
+ * <p>Threads: any. It has one thread for the watch, and one for each request in progress.
+ */
+public final class MemberService implements StreamListener, AutoCloseable {
+  static final int MAX_REQUESTS = 32;
+
+  private static final System.Logger LOG = System.getLogger("dev.incumbent.node");
+  private static final long WATCH_MILLIS = 1_000;
+  private static final long IDLE_SECONDS = 10;
+  private static final long ADMIT_SECONDS = 20;
+
+  private final MemberHost host;
+  private final Membership membership;
+  private final DataFolder folder;
+  private final KnownMembers known;
+  private final MemberCalls calls = new MemberCalls();
+  private final ReentrantLock changing = new ReentrantLock();
+  private final Thread watcher = Daemon.thread("incumbent-members-watch", this::watch);
+  private final ThreadPoolExecutor requests =
+      new ThreadPoolExecutor(
+          0,
+          MAX_REQUESTS,
+          IDLE_SECONDS,
+          TimeUnit.SECONDS,
+          new SynchronousQueue<>(),
+          task -> Daemon.thread("incumbent-members-request", task));
+
+  /** A service that answers from now on. */
+  public MemberService(MemberHost host, Membership membership, DataFolder folder) {
+    this.host = host;
+    this.membership = membership;
+    this.folder = folder;
+    this.known = new KnownMembers(folder, host);
+  }
+
+  /** Starts the watch. */
+  public void start() {
+    watcher.start();
+  }
+
+  /** Stores what the engine has applied; blocks on the disk. */
+  public void applied(MemberState members) {
+    known.learn(members);
+  }
+
+  /** How many more members may fail, by Raft's replies alone; empty unless this node leads. */
+  public OptionalLong failuresTolerated() {
+    Optional<Engine> engine = leadingEngine();
+    if (engine.isEmpty()) {
+      return OptionalLong.empty();
+    }
+    MemberSurvey survey = new MemberSurvey(host, calls);
+    FormedCluster group = known.group().orElseThrow();
+    long up =
+        group.members().stream()
+            .filter(
+                it ->
+                    survey.has(engine.get(), it, 0)
+                        && !survey.isSilent(engine.get(), it, survey.silenceLimit()))
+            .count();
+    return OptionalLong.of(Math.max(0, up - group.majority()));
+  }
+
+  private Optional<Engine> leadingEngine() {
+    return host.engine().filter(it -> it.status().role() == EngineStatus.Role.LEADER_READY);
+  }
+
+  private void watch() {
+    MemberWatch watch = new MemberWatch(host, known, calls);
+    String lastOutcome = "";
+    while (!requests.isShutdown()) {
+      try {
+        Thread.sleep(WATCH_MILLIS);
+        lastOutcome = look(watch, lastOutcome);
+      } catch (InterruptedException e) {
+        return;
+      } catch (RuntimeException | Error e) {
+        Daemon.report(LOG, "checking the members failed", e);
+      }
+    }
+  }
+
+  /** Returns the failure of the change that was due; one that repeats is logged only once. */
+  private String look(MemberWatch watch, String lastFailure) throws InterruptedException {
+    Optional<FormedCluster> before = known.group();
+    Optional<MemberState> state = host.engine().map(it -> it.voters().state());
+    Optional<MemberMessage.Change> due = changing.isLocked() ? Optional.empty() : watch.look();
+    if (due.isEmpty() || !changing.tryLock()) {
+      return "";
+    }
+    try {
+      // An operator's change may have come in between.
+      Optional<Engine> engine =
+          leadingEngine().filter(it -> state.equals(Optional.of(it.voters().state())));
+      if (engine.isEmpty() || !before.equals(known.group())) {
+        return lastFailure;
+      }
+      MemberMessage reply = new MemberChange(engine.get(), host, known, calls).run(due.get());
+      String failure =
+          reply instanceof MemberMessage.Failed failed ? failed.failure().message() : "";
+      if (failure.isEmpty() || !failure.equals(lastFailure)) {
+        audit(due.get(), host.self().front().toString(), reply);
+      }
+      return failure;
+    } finally {
+      changing.unlock();
+    }
+  }
+
+  @Override
+  public void received(WireStream stream, byte[] message) {
+    try {
+      requests.execute(() -> serve(stream, message));
+    } catch (RejectedExecutionException e) {
+      stream.refuse("the node is stopping, or has too many membership requests");
+    }
+  }
+
+  private void serve(WireStream stream, byte[] message) {
+    try {
+      stream.send(MemberCodec.encode(answer(MemberCodec.decode(message), stream.peer())));
+      stream.close();
+    } catch (CodecException e) {
+      stream.refuse(String.valueOf(e.getMessage()));
+    } catch (InterruptedException e) {
+      stream.refuse("the node is stopping");
+    } catch (RuntimeException e) {
+      LOG.log(Level.WARNING, "a membership request failed", e);
+      stream.refuse("internal error: " + e);
+    }
+  }
+
+  private MemberMessage answer(MemberMessage request, String peer) throws InterruptedException {
+    if (request instanceof MemberMessage.Probe probe) {
+      probe.group().ifPresent(known::learn);
+      return identity();
+    } else if (request instanceof MemberMessage.Invite invite) {
+      return accept(invite);
+    } else if (request instanceof MemberMessage.Change change) {
+      return change(change, peer);
+    }
+    return failed(FailureCode.REJECTED, "a reply was sent as a request", false);
+  }
+
+  private MemberMessage.Identity identity() {
+    return new MemberMessage.Identity(
+        host.self(),
+        MemberState.MEMBERS_LEVEL,
+        host.joins(),
+        host.bootstrapsAlone(),
+        host.engine().isPresent(),
+        leadingEngine().isPresent(),
+        known.group());
+  }
+
+  private MemberMessage accept(MemberMessage.Invite invite) throws InterruptedException {
+    Optional<String> obstacle = obstacle(invite);
+    if (obstacle.isPresent()) {
+      return failed(FailureCode.REJECTED, obstacle.get(), false);
+    }
+    if (!invite.dryRun() && known.group().isEmpty()) {
+      try {
+        var unused =
+            membership
+                .admit(invite.group(), invite.baseIndex(), invite.marks())
+                .toCompletableFuture()
+                .get(ADMIT_SECONDS, TimeUnit.SECONDS);
+      } catch (ExecutionException | TimeoutException e) {
+        return failed(
+            FailureCode.UNAVAILABLE, "it cannot write to its data directory (" + e + ")", false);
+      }
+    }
+    known.learn(invite.group());
+    // Another cluster may have been faster.
+    return obstacle(invite)
+        .map(it -> failed(FailureCode.REJECTED, it, false))
+        .orElseGet(this::identity);
+  }
+
+  private Optional<String> obstacle(MemberMessage.Invite invite) {
+    if (!invite.to().equals(host.self().node()) || !identity().waitsFor(invite.group())) {
+      return Optional.of("it is not waiting to join this cluster");
+    }
+    return Files.exists(folder.copy())
+        ? Optional.of("its data directory holds a restored backup. Give it an empty one")
+        : host.conflictWith(invite.group());
+  }
+
+  private MemberMessage change(MemberMessage.Change request, String peer)
+      throws InterruptedException {
+    Optional<Engine> engine = leadingEngine();
+    if (engine.isEmpty()) {
+      return failed(FailureCode.NOT_LEADER, "the node is not the leader", true);
+    }
+    MemberChange change = new MemberChange(engine.get(), host, known, calls);
+    if (request.onlyLists()) {
+      return change.run(request);
+    }
+    if (!changing.tryLock()) {
+      return failed(FailureCode.UNAVAILABLE, "another membership change is in progress", true);
+    }
+    MemberMessage reply = failed(FailureCode.OUTCOME_UNKNOWN, "the node stopped or failed", true);
+    try {
+      reply = change.run(request);
+      return reply;
+    } finally {
+      changing.unlock();
+      audit(request, peer, reply);
+    }
+  }
+
+  /** An attempt that did nothing, and that the client repeats elsewhere, is not logged. */
+  private void audit(MemberMessage.Change request, String peer, MemberMessage reply) {
+    String outcome = "done";
+    if (reply instanceof MemberMessage.Failed failed) {
+      boolean unknown = failed.failure().code() == FailureCode.OUTCOME_UNKNOWN;
+      if (failed.retry() && !unknown) {
+        return;
+      }
+      outcome = (unknown ? "unknown: " : "rejected: ") + failed.failure().message();
+    }
+    Map<String, String> fields = new LinkedHashMap<>();
+    request.leaving().ifPresent(it -> fields.put("old", it.toString()));
+    request.joining().ifPresent(it -> fields.put("new", it.toString()));
+    fields.put("forced", Boolean.toString(request.force()));
+    host.audit(request.action(), request.client(), peer, fields, outcome);
+  }
+
+  private static MemberMessage failed(FailureCode code, String message, boolean retry) {
+    return new MemberMessage.Failed(Failure.of(code, message), retry);
+  }
+
+  @Override
+  public void opened(WireStream stream) {}
+
+  @Override
+  public void congested(WireStream stream, boolean congested) {}
+
+  @Override
+  public void closed(WireStream stream, boolean byOtherSide) {}
+
+  /** Interrupts the watch and every request. Idempotent. */
+  @Override
+  public void close() {
+    requests.shutdownNow();
+    watcher.interrupt();
+    calls.close();
+  }
+}

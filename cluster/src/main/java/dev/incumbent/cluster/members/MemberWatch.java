@@ -1,0 +1,123 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.cluster.engine.Engine;
+import dev.incumbent.cluster.engine.EngineStatus;
+import dev.incumbent.cluster.engine.MemberState;
+import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.FormedCluster.Member;
+import dev.incumbent.cluster.folder.RandomId;
+import java.time.Duration;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a node does about members without being asked, about once a second.
+ *
+ * <pre>
+ * node       finds                                          does
+ * no leader  -                                              exchanges lists with the peers it knows
+ * leader     a silent member                                sends it the list
+ * leader     a waiting node at the address of a member      replaces that member
+ *            that has been silent for 10 s
+ * leader     a replacement of which one step was done       does the other, and starts no new one
+ * </pre>
+ *
+ * <p>So the cluster never grows by itself, and shrinks by one member at most.
+ *
+ * <p>Threads: one; {@link #look} blocks.
+ */
+final class MemberWatch {
+  private static final Duration LOST_AFTER = Duration.ofSeconds(10);
+
+  private final MemberHost host;
+  private final KnownMembers known;
+  private final MemberCalls calls;
+  private final MemberSurvey survey;
+  private long contactNanos = System.nanoTime();
+
+  MemberWatch(MemberHost host, KnownMembers known, MemberCalls calls) {
+    this.host = host;
+    this.known = known;
+    this.calls = calls;
+    this.survey = new MemberSurvey(host, calls);
+  }
+
+  /** Returns the change that is due, if any. */
+  Optional<MemberMessage.Change> look() throws InterruptedException {
+    Optional<FormedCluster> group = known.group();
+    if (group.isEmpty()) {
+      return Optional.empty();
+    }
+    Optional<EngineStatus> status = host.engine().map(Engine::status);
+    long limitNanos = survey.silenceLimit().toNanos();
+    if (group.get().members().contains(host.self())
+        && status
+            .filter(it -> it.contact().ageNanos().orElse(Long.MAX_VALUE) < limitNanos)
+            .isPresent()) {
+      contactNanos = System.nanoTime();
+    } else if (System.nanoTime() - contactNanos >= limitNanos) {
+      exchangeLists(group.get());
+      return Optional.empty();
+    }
+    Optional<Engine> leading =
+        host.engine().filter(it -> it.status().role() == EngineStatus.Role.LEADER_READY);
+    return leading.isPresent() ? lookAsLeader(leading.get()) : Optional.empty();
+  }
+
+  private void exchangeLists(FormedCluster group) throws InterruptedException {
+    List<Address> peers =
+        Stream.concat(group.fronts().stream(), host.configuredPeers().stream())
+            .filter(it -> !it.equals(host.self().front()))
+            .toList();
+    for (MemberMessage reply : calls.probe(peers, Optional.of(group)).values()) {
+      if (reply instanceof MemberMessage.Identity node) {
+        node.group().ifPresent(known::learn);
+      }
+    }
+  }
+
+  private Optional<MemberMessage.Change> lookAsLeader(Engine engine) throws InterruptedException {
+    MemberChange change = new MemberChange(engine, host, known, calls);
+    FormedCluster group = change.group();
+    List<Member> silent =
+        group.members().stream()
+            .filter(it -> survey.isSilent(engine, it, survey.silenceLimit()))
+            .toList();
+    Map<Address, MemberMessage> replies =
+        calls.probe(silent.stream().map(Member::front).toList(), Optional.of(group));
+    Optional<MemberState.Replacement> pending =
+        engine.voters().state().pending().filter(change::isHalfDone);
+    if (pending.isPresent()) {
+      return complete(pending.get(), group);
+    }
+    Duration lostAfter = Collections.max(List.of(LOST_AFTER, survey.silenceLimit()));
+    return silent.stream()
+        .filter(it -> survey.isSilent(engine, it, lostAfter))
+        .map(Member::front)
+        .filter(it -> waits(replies.get(it), group))
+        .findFirst()
+        .map(it -> automatic(Optional.of(it), it));
+  }
+
+  private Optional<MemberMessage.Change> complete(
+      MemberState.Replacement pending, FormedCluster group) throws InterruptedException {
+    Address successor = Address.parse(pending.successor());
+    Optional<Address> leaving = group.member(RandomId.parse(pending.leaving())).map(Member::front);
+    return leaving.isPresent() || waits(calls.probe(successor, group), group)
+        ? Optional.of(automatic(leaving, successor))
+        : Optional.empty();
+  }
+
+  private static boolean waits(@Nullable MemberMessage reply, FormedCluster group) {
+    return reply instanceof MemberMessage.Identity node && node.waitsFor(group);
+  }
+
+  private static MemberMessage.Change automatic(Optional<Address> leaving, Address joining) {
+    return new MemberMessage.Change(leaving, Optional.of(joining), false, false, "automatic");
+  }
+}

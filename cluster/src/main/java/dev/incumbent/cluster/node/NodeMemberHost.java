@@ -1,0 +1,135 @@
+package dev.incumbent.cluster.node;
+
+import dev.incumbent.cluster.engine.Engine;
+import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.RandomId;
+import dev.incumbent.cluster.members.MemberHost;
+import dev.incumbent.cluster.membership.EntryMode;
+import dev.incumbent.session.NodeView;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Consumer;
+
+/** Connects the {@link MemberService} to its node. Threads: any. */
+final class NodeMemberHost implements MemberHost {
+  private static final String VERSION =
+      Objects.requireNonNullElse(Node.class.getPackage().getImplementationVersion(), "unpackaged");
+
+  private final NodeConfig config;
+  private final FormedCluster.Member self;
+  private final EngineSlot engine;
+  private final Runnable onRemoved;
+  private final Consumer<Throwable> onFailure;
+  private volatile Runnable onChange = () -> {};
+  private volatile long baseIndex;
+
+  NodeMemberHost(
+      NodeConfig config,
+      RandomId node,
+      EngineSlot engine,
+      Runnable onRemoved,
+      Consumer<Throwable> onFailure) {
+    this.config = config;
+    this.self = new FormedCluster.Member(node, config.listen(), config.raft());
+    this.engine = engine;
+    this.onRemoved = onRemoved;
+    this.onFailure = onFailure;
+  }
+
+  static EntryMode entryMode(NodeConfig config) {
+    if (!config.join()) {
+      return EntryMode.BOOTSTRAP;
+    }
+    return config.bootstrap() ? EntryMode.BOOTSTRAP_OR_JOIN : EntryMode.JOIN;
+  }
+
+  /** To be called before the engine starts. */
+  void attach(EngineBridge bridge, ReplicatedCoordinator replica) {
+    baseIndex = replica.baseIndex();
+    onChange = bridge::membersChanged;
+    bridge.membersChanged();
+  }
+
+  /** The status message has a fixed form, so these travel among the counters. */
+  void addGauges(Map<String, Long> values, FormedCluster group, OptionalLong failuresTolerated) {
+    values.put(NodeView.VERSION_PREFIX + VERSION, 1L);
+    values.put("format.level", (long) group.revision().level());
+    values.put("bootstrap.alone", bootstrapsAlone() && group.members().size() > 1 ? 1L : 0L);
+    failuresTolerated.ifPresent(count -> values.put("failures.tolerated", count));
+  }
+
+  @Override
+  public FormedCluster.Member self() {
+    return self;
+  }
+
+  @Override
+  public boolean joins() {
+    return config.join();
+  }
+
+  @Override
+  public boolean bootstrapsAlone() {
+    return config.bootstrap() && config.peers().size() <= 1;
+  }
+
+  @Override
+  public List<Address> configuredPeers() {
+    return config.peers();
+  }
+
+  @Override
+  public Duration electionTimeout() {
+    return config.timings().electionTimeoutMax();
+  }
+
+  @Override
+  public Optional<Engine> engine() {
+    return engine.engine();
+  }
+
+  @Override
+  public long baseIndex() {
+    return baseIndex;
+  }
+
+  @Override
+  public Optional<String> conflictWith(FormedCluster group) {
+    FormedCluster.Settings actual = group.settings();
+    return FolderCheck.settings(config.settings(), actual).equals(actual)
+        ? Optional.empty()
+        : Optional.of(
+            "its settings differ from the cluster's max-ttl of %d ms and history of %d. Start it without them"
+                .formatted(actual.maxTtlMillis(), actual.historyKept()));
+  }
+
+  @Override
+  public void membersChanged() {
+    onChange.run();
+  }
+
+  @Override
+  public void removed() {
+    onRemoved.run();
+  }
+
+  @Override
+  public void fail(Throwable why) {
+    onFailure.accept(why);
+  }
+
+  @Override
+  public void audit(
+      String action, String client, String peer, Map<String, String> fields, String outcome) {
+    AuditLog line = AuditLog.of(action, client, peer);
+    for (Map.Entry<String, String> field : fields.entrySet()) {
+      line = line.with(field.getKey(), field.getValue());
+    }
+    line.log(outcome);
+  }
+}
