@@ -18,15 +18,17 @@ final class LeaderDisk {
   /** Far longer than a slow disk takes. */
   private static final int BOUND_REQUESTS = 5;
 
-  private final long boundNanos;
-  private long flushed = RaftLog.INVALID_LOG_INDEX;
-  private long sinceNanos;
+  private final long requestNanos;
+  private boolean waiting;
+  private long flushed;
+  private long checkedNanos;
+  private long waitedNanos;
 
   /**
    * @param requestTimeout how long a peer may take to answer
    */
   LeaderDisk(Duration requestTimeout) {
-    this.boundNanos = requestTimeout.multipliedBy(BOUND_REQUESTS).toNanos();
+    this.requestNanos = requestTimeout.toNanos();
   }
 
   /** Whether entries have waited too long for it; true once, and then after another such time. */
@@ -35,14 +37,22 @@ final class LeaderDisk {
     TermIndex last = log.getLastEntryTermIndex();
     long index = log.getFlushIndex();
     boolean waits = node.getInfo().isLeader() && last != null && last.getIndex() > index;
-    if (!waits || index != flushed) {
-      flushed = index;
-      sinceNanos = nowNanos;
-      return false;
-    }
-    boolean tooLong = nowNanos - sinceNanos > boundNanos;
+    return hangs(waits, index, nowNanos);
+  }
+
+  /**
+   * Counts only the time between two checks that both saw the same wait. A long gap between them is
+   * a pause of this process, which the disk is not to blame for.
+   */
+  boolean hangs(boolean waits, long flushIndex, long nowNanos) {
+    boolean same = waiting && waits && flushIndex == flushed;
+    waitedNanos = same ? waitedNanos + Math.min(nowNanos - checkedNanos, requestNanos) : 0;
+    waiting = waits;
+    flushed = flushIndex;
+    checkedNanos = nowNanos;
+    boolean tooLong = waitedNanos > BOUND_REQUESTS * requestNanos;
     if (tooLong) {
-      sinceNanos = nowNanos;
+      waitedNanos = 0;
     }
     return tooLong;
   }
