@@ -122,10 +122,6 @@ class EarlyAnswerTest {
       cluster.reachedBy("n3", cluster.raftPort("n3"));
       cluster.startAll(List.of("n2", "n3"));
       cluster.write("a");
-      // A vote from a node that has no entry at all elects nobody: its disk may have been replaced.
-      for (Node node : cluster.nodes()) {
-        Await.until(node.id() + " has an entry", () -> node.machine().texts().contains("a"));
-      }
       // Without answers to entries it may lose its office before it has written them.
       Await.until(
           "n1 has entries that nobody else has, the last on its way to the disk",

@@ -53,8 +53,13 @@ final class PeerRequests {
     return request.toBuilder().setLeaderCommit(Math.min(request.getLeaderCommit(), last)).build();
   }
 
+  /**
+   * The library ignores the vote of a node whose log is empty, in case it has lost its disk. Here
+   * such a node has a new id or does not start (S-11), so an empty log is one that never had an
+   * entry, and its vote must count (L-2). The library counts a reply that names no last entry.
+   */
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return server.requestVote(request);
+    return server.requestVote(request).toBuilder().clearLastEntry().build();
   }
 
   StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
