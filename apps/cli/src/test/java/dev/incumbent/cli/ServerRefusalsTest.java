@@ -149,6 +149,9 @@ class ServerRefusalsTest {
     Path log = newestLog();
     byte[] bytes = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(bytes, end(bytes) - 3));
+    refused(server(0, 1, "data"), "had committed entry");
+    // An entry that a power loss tears is not recorded as committed.
+    Files.delete(folder.resolve("data/raft.committed"));
     CommandProcesses.Running torn = started(server(0, 1, "data"));
     assertThat(
             commands

@@ -29,6 +29,7 @@ import java.util.stream.Stream;
  * FOLDER/GROUP/current/log_N-M              older parts
  * FOLDER/GROUP/sm/snapshot.TERM_INDEX[.md5] snapshots
  * FOLDER/GROUP/tmp/                         a snapshot that the leader is sending
+ * FOLDER.committed                          how far these had got, see {@link CommitFile}
  * </pre>
  *
  * <p>Threads: any.
@@ -97,6 +98,8 @@ final class GroupFolder implements AutoCloseable {
    * @throws IOException naming the file, and for a log the offset, that cannot be trusted
    */
   void check(int maxEntryBytes) throws IOException {
+    LogCheck checked =
+        new StoredLog(folder, group.getFileName().toString(), maxEntryBytes).inspect();
     if (!Files.isDirectory(group)) {
       return;
     }
@@ -106,13 +109,7 @@ final class GroupFolder implements AutoCloseable {
     }
     dropEmptyConfiguration();
     Files.createDirectories(snapshotFolder());
-    SnapshotFiles snapshots = snapshots();
-    Optional<SnapshotFiles.Snapshot> newest = snapshots.newest();
-    if (newest.isPresent()) {
-      snapshots.verify(newest.get());
-    }
-    long index = newest.map(SnapshotFiles.Snapshot::index).orElse(-1L);
-    new LogCheck(log(), index, maxEntryBytes).run();
+    checked.repair();
     forceLog();
     if (Files.exists(voteFile())) {
       // Else the first heartbeat would wait for it.
@@ -198,6 +195,16 @@ final class GroupFolder implements AutoCloseable {
   void syncVote() throws IOException {
     syncPath();
     names.ensureReplaced(voteFile());
+  }
+
+  /** Term, vote, and the directory of a snapshot that was installed. */
+  void syncVoteAndSnapshot() throws IOException {
+    syncVote();
+    names.ensure(group);
+  }
+
+  CommitFile commitFile() {
+    return new CommitFile(folder);
   }
 
   private Path voteFile() {

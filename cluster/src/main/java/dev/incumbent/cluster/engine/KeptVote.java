@@ -7,6 +7,9 @@ import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * Keeps term and vote from being lost when the disk is full: the library then puts an empty file in
@@ -20,6 +23,8 @@ import java.nio.file.StandardCopyOption;
  */
 final class KeptVote {
   private static final System.Logger LOG = System.getLogger(KeptVote.class.getName());
+
+  private static final Pattern TERM = Pattern.compile("(?m)^term=(\\d{1,18})$");
 
   private KeptVote() {}
 
@@ -71,6 +76,17 @@ final class KeptVote {
     LOG.log(
         Level.INFO, "{0} was truncated by a full disk; continuing from its previous version", file);
     return true;
+  }
+
+  /** Returns the term that a node would start with, or 0 if it has none. Changes no file. */
+  static long term(Path file) throws IOException {
+    for (Path candidate : List.of(file, sibling(file, ".kept"))) {
+      if (Files.exists(candidate) && isWhole(candidate)) {
+        Matcher term = TERM.matcher(Files.readString(candidate, StandardCharsets.ISO_8859_1));
+        return term.find() ? Long.parseLong(term.group(1)) : 0;
+      }
+    }
+    return 0;
   }
 
   private static boolean isWhole(Path file) throws IOException {

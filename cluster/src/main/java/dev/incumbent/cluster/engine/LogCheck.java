@@ -13,6 +13,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Consumer;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.zip.CRC32C;
@@ -20,14 +21,14 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
- * Judges a log before the node starts: it may have lost its torn end, and nothing else.
+ * Checks the files of a log: it may have lost a torn last entry, and nothing else. {@link #scan}
+ * only reads; {@link #repair} then cleans up what a crash has left behind.
  *
- * <p>A torn last entry is what a power cut leaves behind; it was never acknowledged, is cut off and
- * told in one line. So is what follows the last entry that a closed file's name promises: entries
- * that a new leader had this node take back are cut off before the file gets that name, and a power
- * cut can undo the cut alone. Anything else that is missing or damaged may have been acknowledged:
- * then the node refuses to start and names the file and the offset. Whole entries missing from the
- * very end cannot be seen.
+ * <p>A power loss can leave a torn last entry. It was never acknowledged, so it is truncated and
+ * logged. So is data after the last entry in a closed file's name: entries that a new leader has
+ * replaced are truncated before the file is renamed, and a power loss can undo the truncation
+ * alone. Anything else that is missing or damaged may have been acknowledged, and is an error that
+ * names the file and the offset. {@link StoredLog} detects entries that are missing from the end.
  */
 final class LogCheck {
 
@@ -40,13 +41,17 @@ final class LogCheck {
   private final Path folder;
   private final long snapshotIndex;
   private final int maxEntryBytes;
+  private final Consumer<LogEntryProto> entries;
+  private final List<Repair> repairs = new ArrayList<>();
 
   /**
    * @param folder of the log
    * @param snapshotIndex the last entry in the newest snapshot, or -1
    * @param maxEntryBytes as stored
+   * @param entries receives each intact entry after the snapshot, in order
    */
-  LogCheck(Path folder, long snapshotIndex, int maxEntryBytes) {
+  LogCheck(Path folder, long snapshotIndex, int maxEntryBytes, Consumer<LogEntryProto> entries) {
+    this.entries = entries;
     this.folder = folder;
     this.snapshotIndex = snapshotIndex;
     this.maxEntryBytes = maxEntryBytes;
@@ -55,15 +60,15 @@ final class LogCheck {
   /** One file: the indexes that its name promises. */
   private record Segment(Path file, long first, OptionalLong last) {}
 
-  void run() throws IOException {
+  private interface Repair {
+    void run() throws IOException;
+  }
+
+  /** Returns the index of the last entry in the log or the snapshot, or -1. */
+  long scan() throws IOException {
     List<Segment> segments = withoutCovered(segments());
     if (segments.isEmpty()) {
-      return;
-    }
-    if (!Files.exists(folder.resolve(VOTE_FILE))) {
-      throw new IOException(
-          "Directory %s has a log but no %s: this node's term and vote are lost"
-              .formatted(folder, VOTE_FILE));
+      return snapshotIndex;
     }
     long expected = Math.min(segments.get(0).first(), snapshotIndex + 1);
     for (int i = 0; i < segments.size(); i++) {
@@ -77,7 +82,14 @@ final class LogCheck {
     }
     if (expected <= snapshotIndex) {
       // Only the newest file names no last entry. The library would go on behind a gap.
-      deleteCovered(segments.get(segments.size() - 1));
+      repairs.add(() -> deleteCovered(segments.get(segments.size() - 1)));
+    }
+    return Math.max(expected - 1, snapshotIndex);
+  }
+
+  void repair() throws IOException {
+    for (Repair repair : repairs) {
+      repair.run();
     }
   }
 
@@ -103,11 +115,11 @@ final class LogCheck {
   }
 
   /** A crash while a snapshot was installed can leave files that the snapshot replaces. */
-  private List<Segment> withoutCovered(List<Segment> segments) throws IOException {
+  private List<Segment> withoutCovered(List<Segment> segments) {
     List<Segment> kept = new ArrayList<>();
     for (Segment segment : segments) {
       if (segment.last().isPresent() && segment.last().getAsLong() <= snapshotIndex) {
-        deleteCovered(segment);
+        repairs.add(() -> deleteCovered(segment));
       } else {
         kept.add(segment);
       }
@@ -128,18 +140,24 @@ final class LogCheck {
   private long check(Segment segment, boolean newest) throws IOException {
     SegmentScan.Result found =
         SegmentScan.read(
-            segment.file(), segment.first(), segment.last().orElse(Long.MAX_VALUE), maxEntryBytes);
+            segment,
+            maxEntryBytes,
+            entry -> {
+              if (entry.getIndex() > snapshotIndex) {
+                entries.accept(entry);
+              }
+            });
     boolean mayBeTorn = newest && segment.last().isEmpty() && found.completeEntryAfter().isEmpty();
     if (found.damagedAt().isPresent()) {
       if (!mayBeTorn) {
         throw damaged(segment, found);
       }
       String torn = "the last entry (" + (found.lastIndex() + 1) + ") is incomplete";
-      cut(segment, found.damagedAt().getAsLong(), torn);
+      repairs.add(() -> cut(segment, found.damagedAt().getAsLong(), torn));
     }
     if (found.surplusAt().isPresent()) {
       String replaced = "the data after the last entry (" + found.lastIndex() + ") was rolled back";
-      cut(segment, found.surplusAt().getAsLong(), replaced);
+      repairs.add(() -> cut(segment, found.surplusAt().getAsLong(), replaced));
     }
     long promised = segment.last().orElse(found.lastIndex());
     if (found.lastIndex() != promised || (!newest && segment.last().isEmpty())) {
@@ -227,16 +245,14 @@ final class LogCheck {
         OptionalLong completeEntryAfter,
         OptionalLong surplusAt) {}
 
-    /**
-     * @param promised the last entry by the file's name; {@link Long#MAX_VALUE} if it names none
-     */
-    static Result read(Path file, long firstIndex, long promised, int maxEntryBytes)
+    static Result read(Segment segment, int maxEntryBytes, Consumer<LogEntryProto> entries)
         throws IOException {
-      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(file));
-      return new SegmentScan(bytes, firstIndex, promised, maxEntryBytes).read();
+      ByteBuffer bytes = ByteBuffer.wrap(Files.readAllBytes(segment.file()));
+      long promised = segment.last().orElse(Long.MAX_VALUE);
+      return new SegmentScan(bytes, segment.first(), promised, maxEntryBytes).read(entries);
     }
 
-    private Result read() {
+    private Result read(Consumer<LogEntryProto> entries) {
       int intact = intactHeaderBytes();
       offset = intact;
       if (intact < HEADER.length) {
@@ -254,6 +270,7 @@ final class LogCheck {
         if (entry.isEmpty() || entry.get().index() != nextIndex) {
           return damaged();
         }
+        entries.accept(entry.get().body());
         offset = entry.get().end();
         nextIndex++;
       }
@@ -299,7 +316,11 @@ final class LogCheck {
       return OptionalLong.empty();
     }
 
-    private record Entry(long index, int end) {}
+    private record Entry(LogEntryProto body, int end) {
+      long index() {
+        return body.getIndex();
+      }
+    }
 
     private Optional<Entry> entryAt(int at) {
       ByteBuffer in = bytes.duplicate().position(at);
@@ -318,12 +339,12 @@ final class LogCheck {
       if ((int) checksum.getValue() != bytes.getInt(bodyAt + length)) {
         return Optional.empty();
       }
-      return index(body).map(index -> new Entry(index, bodyAt + length + Integer.BYTES));
+      return parse(body).map(parsed -> new Entry(parsed, bodyAt + length + Integer.BYTES));
     }
 
-    private static Optional<Long> index(ByteBuffer body) {
+    private static Optional<LogEntryProto> parse(ByteBuffer body) {
       try {
-        return Optional.of(LogEntryProto.parseFrom(body).getIndex());
+        return Optional.of(LogEntryProto.parseFrom(body));
       } catch (InvalidProtocolBufferException e) {
         return Optional.empty();
       }

@@ -69,6 +69,7 @@ public final class RaftEngine implements Engine {
       RaftServer.Division node,
       StatusReader status,
       ControlRequests control,
+      CommitRecorder commits,
       LeaderProcessWatch line) {}
 
   private RaftEngine(EngineConfig config, EngineListener listener, DirectorySync sync) {
@@ -125,6 +126,7 @@ public final class RaftEngine implements Engine {
     Running parts = running.orElseThrow();
     submitter.start(parts.node());
     parts.line().start();
+    parts.commits().start();
     LeaderClasses.loadInBackground(nodeId());
     long tickMillis = config.timings().electionTimeoutMin().toMillis() / 2;
     var unused =
@@ -168,6 +170,7 @@ public final class RaftEngine implements Engine {
         node,
         new StatusReader(node, snapshots, contact),
         new ControlRequests(server, node, snapshots),
+        new CommitRecorder(folder, node, stopped::get),
         new LeaderProcessWatch(nodeId(), new QuickElection(server, node, turnMillis)));
   }
 
@@ -296,6 +299,7 @@ public final class RaftEngine implements Engine {
   @Override
   public void close() {
     if (stopped.compareAndSet(false, true)) {
+      running.map(Running::commits).ifPresent(CommitRecorder::recordLast);
       shutDown();
     }
     if (!EngineThreads.isInside()) {
@@ -306,6 +310,7 @@ public final class RaftEngine implements Engine {
   private void shutDown() {
     submitter.close();
     running.map(Running::line).ifPresent(LeaderProcessWatch::close);
+    running.map(Running::commits).ifPresent(CommitRecorder::close);
     control.shutdownNow();
     CompletableFuture<Boolean> ended = closeServer();
     try {

@@ -3,6 +3,7 @@ package dev.incumbent.cluster.folder;
 import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.FileVisitOption;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -24,9 +25,11 @@ import java.util.stream.Stream;
  *
  * <p>Files: {@code node} (identity), {@code starts}, {@code peers} (last starts shown), {@code
  * refused} (why it may never start again), {@code copy} (the backup that its cluster goes on from,
- * if it does), {@code lock}, {@code raft/}, and {@code voter} once that has something in it.
+ * if it does), {@code lock}, {@code raft/} and {@code raft.committed} (the engine's), and {@code
+ * voter} once the engine has started.
  *
- * <p>Threads: safe for use by any thread; methods block on the disk.
+ * <p>Threads: safe for use by any thread; methods block on the disk, except {@link #identity} and
+ * those that return a path.
  *
  * <p>Errors: {@link dev.incumbent.error.RejectedException} says why the folder cannot be used and
  * what to do; {@link IOException} is the disk's.
@@ -43,7 +46,8 @@ public final class DataFolder implements AutoCloseable {
   private final IdentityFile identityFile;
   private final StartsFile starts;
   private final PeersFile peers;
-  private NodeIdentity identity;
+  private volatile NodeIdentity identity;
+  private Optional<RandomId> unsavedStart = Optional.empty();
   private boolean closed;
 
   private DataFolder(Path path, DurableFiles files, FolderLock lock, NodeIdentity identity)
@@ -85,8 +89,8 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /**
-   * Takes hold of the folder and notes one more start in it; makes it, and in it a new random node
-   * id, if it is missing or empty.
+   * Locks the directory and draws the mark of this start, which a member writes only with {@link
+   * #saveStart}. Creates the directory, and a random node id, if it is missing or empty.
    */
   public static DataFolder open(Path path, RandomSource random) throws IOException {
     return open(path, random, DirectorySync.system());
@@ -103,7 +107,10 @@ public final class DataFolder implements AutoCloseable {
       DataFolder data = new DataFolder(folder, files, lock, identity(folder, files, random));
       data.requireNotRefused();
       data.requireVotes();
-      data.starts.append(RandomId.draw(random));
+      data.unsavedStart = Optional.of(RandomId.draw(random));
+      if (data.identity.group().isEmpty()) {
+        data.saveStart();
+      }
       files.makeDirectories(data.raft());
       opened = true;
       return data;
@@ -166,12 +173,20 @@ public final class DataFolder implements AutoCloseable {
   }
 
   private void requireVotes() throws IOException {
-    boolean kept = Files.isDirectory(raft()) && !entries(raft()).isEmpty();
-    if (Files.exists(path.resolve(VOTER)) && !kept) {
+    if (Files.exists(path.resolve(VOTER)) && !hasData(raft())) {
       throw StartRefusals.folder(
           path,
           "has lost the node's votes, because '" + RAFT + "' is missing or empty",
           "add the node as a new member with a new, empty data directory");
+    }
+  }
+
+  private static boolean hasData(Path directory) throws IOException {
+    if (!Files.isDirectory(directory)) {
+      return false;
+    }
+    try (Stream<Path> all = Files.walk(directory, FileVisitOption.FOLLOW_LINKS)) {
+      return all.anyMatch(it -> Files.isRegularFile(it) && !it.toString().endsWith("lock"));
     }
   }
 
@@ -185,8 +200,8 @@ public final class DataFolder implements AutoCloseable {
     return path.resolve(RAFT);
   }
 
-  /** Who the node is. */
-  public synchronized NodeIdentity identity() {
+  /** Who the node is. Never waits for the disk. */
+  public NodeIdentity identity() {
     return identity;
   }
 
@@ -204,14 +219,31 @@ public final class DataFolder implements AutoCloseable {
     identity = joined;
   }
 
-  /** The newest mark of each start of this node, oldest first; the last is the one under way. */
+  /** The newest mark of each saved start, oldest first. Peers may remember these. */
   public synchronized List<RandomId> starts() {
     return starts.starts();
   }
 
+  /** The same, ending with this start even if it is not saved. No peer may remember that one. */
+  public synchronized List<RandomId> startsIncludingUnsaved() {
+    return Stream.concat(starts().stream(), unsavedStart.stream()).toList();
+  }
+
+  /**
+   * Writes the mark of this start, unless it is written. A start that fails earlier leaves no mark,
+   * so a restart loop does not push the marks that peers remember out of the list.
+   */
+  public synchronized void saveStart() throws IOException {
+    requireOpen();
+    if (unsavedStart.isPresent()) {
+      starts.append(unsavedStart.get());
+      unsavedStart = Optional.empty();
+    }
+  }
+
   /** Counts the mark of the start under way on: a copy made before lacks the new one. */
   public synchronized void moveMark() throws IOException {
-    requireOpen();
+    saveStart();
     starts.moveOn();
   }
 

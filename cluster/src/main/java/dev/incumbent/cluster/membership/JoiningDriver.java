@@ -3,6 +3,7 @@ package dev.incumbent.cluster.membership;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.time.RandomSource;
@@ -52,15 +53,32 @@ final class JoiningDriver implements Joining.Action.Cases {
 
   @Override
   public void show(Address peer, boolean store) {
+    if (store && !saveStart()) {
+      return;
+    }
     asking.ask(
         peer,
         new FormRequest.Show(
             FormRequest.Header.of(group, group.memberAt(peer).orElseThrow()),
             folder.identity().node(),
             store,
-            folder.starts()),
+            folder.startsIncludingUnsaved()),
         reply -> answered(peer, reply),
         () -> obey(joining.failed(peer)));
+  }
+
+  private boolean saveStart() {
+    try {
+      folder.saveStart();
+      return true;
+    } catch (IOException e) {
+      entered.completeExceptionally(
+          StartRefusals.refusal(
+              "cannot record this start in data directory " + folder.path() + " (" + e + ")",
+              folder.path().toString(),
+              "fix the cause, then restart the node with the same data directory"));
+      return false;
+    }
   }
 
   private void answered(Address peer, FormReply reply) {
@@ -71,7 +89,9 @@ final class JoiningDriver implements Joining.Action.Cases {
 
   @Override
   public void enter() {
-    entered.complete(group);
+    if (saveStart()) {
+      entered.complete(group);
+    }
   }
 
   @Override

@@ -24,15 +24,15 @@ import java.util.concurrent.CompletionStage;
  * each period                           count on, show all peers
  * a peer starts                         show it, so that who was away can tell, too
  * a peer leaves (StartRegister)         count on, answer with the starts
- * this node leaves                      ask all peers, remember what they answer
+ * this node leaves                      count on, show all peers; ask them, remember the answers
  * a peer remembers what is not here     the folder is a copy: refuse, for good
  * </pre>
  *
  * <p>A mark is on this node's disk before any peer sees it, so no crash, and no power loss, makes
  * an honest folder look old.
  *
- * <p>NOT guaranteed: that a copy is found out which was made in the last period before a peer
- * crashed, and is put back while nobody else answers.
+ * <p>NOT guaranteed: that a copy is detected which was made in the last period before its node
+ * crashed; or before a peer crashed, if it is put back while no other peer answers.
  *
  * <p>Threads: the membership's.
  */
@@ -82,14 +82,20 @@ final class StartMarks {
 
   private void countOn(Duration period) {
     start(period);
+    if (moveMark()) {
+      peers().forEach(this::show);
+    }
+  }
+
+  private boolean moveMark() {
     try {
       folder.moveMark();
       written = true;
-      peers().forEach(this::show);
     } catch (IOException e) {
       LOG.log(written ? Level.WARNING : Level.DEBUG, "cannot advance the start marker", e);
       written = false;
     }
+    return written;
   }
 
   private List<FormedCluster.Member> peers() {
@@ -103,18 +109,21 @@ final class StartMarks {
   }
 
   private void show(FormedCluster.Member peer) {
-    Address front = peer.front();
-    if (waiting.add(front)) {
-      asking.ask(
-          front,
-          new FormRequest.Show(
-              FormRequest.Header.of(group, peer), folder.identity().node(), true, folder.starts()),
-          reply -> {
-            waiting.remove(front);
-            lacked(folder, reply).ifPresent(mark -> refused.isCopy(front, mark));
-          },
-          () -> waiting.remove(front));
+    if (waiting.add(peer.front())) {
+      show(peer, () -> waiting.remove(peer.front()));
     }
+  }
+
+  private void show(FormedCluster.Member peer, Runnable done) {
+    asking.ask(
+        peer.front(),
+        new FormRequest.Show(
+            FormRequest.Header.of(group, peer), folder.identity().node(), true, folder.starts()),
+        reply -> {
+          lacked(folder, reply).ifPresent(mark -> refused.isCopy(peer.front(), mark));
+          done.run();
+        },
+        done);
   }
 
   /**
@@ -129,12 +138,20 @@ final class StartMarks {
   }
 
   /**
-   * Asks every peer how far it is, and remembers that: what peers do without this node is later.
+   * Shows every peer a last mark, which no copy made until now has. Also asks each how far it is,
+   * and remembers that: what peers do without this node is later.
    *
    * @return completes when all have answered or failed
    */
   CompletionStage<Void> leave() {
     List<CompletableFuture<Void>> answers = new ArrayList<>();
+    if (!peers().isEmpty() && moveMark()) {
+      for (FormedCluster.Member peer : peers()) {
+        CompletableFuture<Void> shown = new CompletableFuture<>();
+        answers.add(shown);
+        show(peer, () -> shown.complete(null));
+      }
+    }
     for (FormedCluster.Member peer : peers()) {
       CompletableFuture<Void> answered = new CompletableFuture<>();
       answers.add(answered);

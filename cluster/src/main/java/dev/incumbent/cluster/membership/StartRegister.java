@@ -86,7 +86,7 @@ final class StartRegister {
 
   /** The caller says that it is this node: it is, or it runs on a copy of this folder. */
   private FormReply self(RandomId newest) {
-    List<RandomId> starts = folder.starts();
+    List<RandomId> starts = folder.startsIncludingUnsaved();
     RandomId own = starts.get(starts.size() - 1);
     return DataFolder.hasMark(List.of(own), newest)
         ? new FormReply.CannotVouch(

@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.node;
 
+import dev.incumbent.cluster.engine.StoredLog;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
@@ -9,6 +10,7 @@ import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -65,6 +67,26 @@ final class FolderCheck {
       identity.ifPresent(it -> requireFits(config, it));
     } catch (IOException e) {
       throw unusable(config, e.toString());
+    }
+  }
+
+  /**
+   * Reads the whole log, which can take a second.
+   *
+   * @throws dev.incumbent.error.RejectedException if it is damaged or has lost entries (S-11)
+   */
+  static void requireIntactLog(DataFolder folder) {
+    Optional<FormedCluster> group = folder.identity().group();
+    try {
+      if (group.isPresent()) {
+        new StoredLog(folder.raft(), group.get().formation().toUuid()).check();
+      }
+    } catch (IOException e) {
+      throw StartRefusals.refusal(
+          e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()),
+          folder.path().toString(),
+          "put the original files back, or add the node as a new member with a new, empty data"
+              + " directory");
     }
   }
 

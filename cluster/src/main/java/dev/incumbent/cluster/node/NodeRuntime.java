@@ -138,9 +138,19 @@ final class NodeRuntime {
                   }
                 });
     stopOnceRefused();
-    membership.start();
+    inBackground("check", this::checkLogAndJoin);
     if (!insecure && config.peers().size() > 1) {
       inBackground("names", this::warnIfUnreachable);
+    }
+  }
+
+  /** In this order, so that a start that fails on its log leaves no mark here or at a peer. */
+  private void checkLogAndJoin() {
+    try {
+      FolderCheck.requireIntactLog(folder);
+      membership.start();
+    } catch (RuntimeException | Error e) {
+      fail(e);
     }
   }
 

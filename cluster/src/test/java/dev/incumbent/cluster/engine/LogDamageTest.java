@@ -31,7 +31,7 @@ class LogDamageTest {
 
   @Test
   void cutsOffALastEntryThatTheFileEndsIn() throws IOException {
-    Path file = writtenLog();
+    Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
     int last = entries.get(entries.size() - 1);
@@ -41,7 +41,7 @@ class LogDamageTest {
 
   @Test
   void cutsOffALastEntryWhoseSecondHalfWasNeverWritten() throws IOException {
-    Path file = writtenLog();
+    Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
     Arrays.fill(bytes, entries.get(entries.size() - 1) + 7, bytes.length, (byte) 0);
@@ -51,7 +51,7 @@ class LogDamageTest {
 
   @Test
   void goesOnWritingWhereTheTornEntryWas() throws IOException {
-    Path file = writtenLog();
+    Path file = logWithUncommittedLastEntry();
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
     Files.write(file, Arrays.copyOf(bytes, entries.get(entries.size() - 1) + 1));
@@ -59,6 +59,18 @@ class LogDamageTest {
       cluster.write("f");
     }
     assertThat(restartedLines()).containsExactly("a", "b", "c", "d", "f");
+  }
+
+  @Test
+  void s11_refusesATornLastEntryThatWasCommittedAndLeavesTheFileAlone() throws IOException {
+    Path file = writtenLog();
+    byte[] bytes = Files.readAllBytes(file);
+    List<Integer> entries = entries(bytes);
+    byte[] torn = Arrays.copyOf(bytes, entries.get(entries.size() - 1) + 7);
+    Files.write(file, torn);
+
+    assertThatThrownBy(restart()).hasMessageContaining("had committed entry 5");
+    assertThat(file).hasBinaryContent(torn);
   }
 
   @Test
@@ -170,6 +182,14 @@ class LogDamageTest {
       assertThatThrownBy(restart()).hasMessageContaining("is in use");
       assertThat(node.submit("a")).isInstanceOf(SubmitOutcome.Applied.class);
     }
+  }
+
+  /** As a power loss during the write of the last entry leaves it. */
+  private Path logWithUncommittedLastEntry() throws IOException {
+    Path file = writtenLog();
+    CommitFile commits = new CommitFile(folder.resolve("n1"));
+    commits.write(new CommitFile.Progress(commits.read().term(), commits.read().index() - 1), true);
+    return file;
   }
 
   private Path writtenLog() throws IOException {

@@ -72,6 +72,22 @@ class DataFolderTest {
   }
 
   @Test
+  void aMemberNotesAStartOnlyWhenItIsSaved() throws IOException {
+    try (DataFolder folder = open()) {
+      folder.join(group(folder.identity().node()));
+    }
+    open().close();
+
+    try (DataFolder folder = open()) {
+      assertThat(folder.starts()).hasSize(1);
+      List<RandomId> shown = folder.startsIncludingUnsaved();
+      folder.saveStart();
+      folder.saveStart();
+      assertThat(folder.starts()).hasSize(2).isEqualTo(shown);
+    }
+  }
+
+  @Test
   void joinsAGroupOnceAndForGood() throws IOException {
     FormedCluster group;
     try (DataFolder folder = open()) {

@@ -286,6 +286,31 @@ class MembershipTest {
     assertThatThrownBy(() -> start(0)).hasMessageContaining("rejected earlier");
   }
 
+  /** No periodic mark comes between the copy and the stop. */
+  @Test
+  void s11_refusesACopyMadeJustBeforeItsNodeStopped() throws Exception {
+    formAll();
+    copy(path(0), temporary.resolve("copy"));
+    leave(0);
+    putBack(0, "copy");
+
+    assertCopy(start(0));
+  }
+
+  @Test
+  void aStartThatReachesNoMajorityLeavesNoMark() throws Exception {
+    formAll();
+    stopAll();
+    String marks = Files.readString(path(0).resolve("starts"));
+    ledAstray.put(Nodes.front(1), Nodes.front(2));
+
+    assertThat(start(0)).isNotDone();
+    awaitAstray(2);
+    stop(0);
+
+    assertThat(path(0).resolve("starts")).hasContent(marks);
+  }
+
   private static byte[] lookingOnly(byte[] request) {
     return FormCodec.encode(
         FormCodec.decodeRequest(request)
@@ -306,7 +331,7 @@ class MembershipTest {
             header(twin.identity().group().orElseThrow(), 1),
             twin.identity().node(),
             false,
-            twin.starts());
+            twin.startsIncludingUnsaved());
     twin.close();
     byte[] reply =
         at(2).answer(FormCodec.encode(show)).toCompletableFuture().get(20, TimeUnit.SECONDS);

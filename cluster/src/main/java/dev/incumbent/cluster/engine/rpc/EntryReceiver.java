@@ -138,6 +138,10 @@ final class EntryReceiver {
     }
   }
 
+  boolean isReplacing() {
+    return underWay.stream().anyMatch(Batch::replaces);
+  }
+
   /**
    * Returns once no entry waits to be replaced: until then the library could count this node, were
    * it leader, for entries that its disk does not have.

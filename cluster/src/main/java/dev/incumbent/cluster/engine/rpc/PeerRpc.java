@@ -102,6 +102,10 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
     return PeerTransport.TYPE;
   }
 
+  boolean isReplacingEntries() {
+    return entries.isReplacing();
+  }
+
   synchronized FollowerProgress followersOf(LeaderState asked) {
     if (leadership.filter(it -> it == asked).isEmpty()) {
       leadership = Optional.of(asked);

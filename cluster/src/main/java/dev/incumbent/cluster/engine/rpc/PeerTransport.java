@@ -69,6 +69,11 @@ public final class PeerTransport implements RpcType {
     return parameters;
   }
 
+  /** Returns whether a leader's entries are replacing others in this server's log right now. */
+  public static boolean isReplacingEntries(RaftServer server) {
+    return ((PeerRpc) server.getServerRpc()).isReplacingEntries();
+  }
+
   @Override
   public String name() {
     return PeerTransport.class.getName();
