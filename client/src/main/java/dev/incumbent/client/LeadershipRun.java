@@ -23,13 +23,14 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership, in its candidacy's turn: is promoted, leads, and is told the end.
+ * Runs one leadership of a candidacy: the promotion, the work, and the notification of its end.
  *
- * <p>Guarantees: S-4 (the {@link Promotion} comes first, and validity is looked at once more after
- * that), C-1 (each {@code lead} that was called is followed by one {@code ended}), C-4 (nobody is
+ * <p>Guarantees: S-4 (the {@link Promotion} comes first, and validity is checked again after it),
+ * C-1 (each call of {@code lead} is followed by one call of {@code ended}), C-4 (no thread is
  * interrupted).
  *
- * <p>Threads: its methods on the protocol thread; all user code on threads of the candidacy.
+ * <p>Threading: its methods run on the protocol thread, and all user code on the candidacy's
+ * threads.
  */
 final class LeadershipRun {
   private static final Logger LOG = System.getLogger("dev.incumbent.client");
@@ -161,7 +162,7 @@ final class LeadershipRun {
     try {
       return Objects.requireNonNull(
           CurrentLeadership.call(leadership, () -> task.begin(leadership)),
-          "the stage of the work");
+          "the work's CompletionStage");
     } catch (Throwable t) {
       return CompletableFuture.failedStage(t);
     }
@@ -193,7 +194,10 @@ final class LeadershipRun {
 
   private void threw(Throwable failure) {
     boolean byItself = !leadership.wasStopped();
-    LOG.log(byItself ? Level.ERROR : Level.INFO, "the work of " + leadership + " threw", failure);
+    LOG.log(
+        byItself ? Level.ERROR : Level.INFO,
+        "the work of " + leadership + " threw an exception",
+        failure);
     if (byItself) {
       thrown = Optional.of(failure);
     }
@@ -220,9 +224,9 @@ final class LeadershipRun {
             return now;
           });
     } catch (LeadershipLostException e) {
-      LOG.log(Level.DEBUG, method + " of " + leadership + " comes too late");
+      LOG.log(Level.DEBUG, method + " of " + leadership + " was skipped because it came too late");
     } catch (Throwable t) {
-      LOG.log(Level.ERROR, method + " of " + leadership + " threw", t);
+      LOG.log(Level.ERROR, method + " of " + leadership + " threw an exception", t);
     } finally {
       candidacy.slow.end(running);
     }
@@ -233,7 +237,7 @@ final class LeadershipRun {
     try {
       candidacy.task.ended(leadership, reason);
     } catch (Throwable t) {
-      LOG.log(Level.ERROR, "ended() of " + leadership + " threw", t);
+      LOG.log(Level.ERROR, "ended() of " + leadership + " threw an exception", t);
     } finally {
       candidacy.slow.end(running);
     }

@@ -8,14 +8,14 @@ import java.util.zip.CRC32C;
 import java.util.zip.CheckedInputStream;
 
 /**
- * Reads the frame that {@link SnapshotOutput} wrote, and refuses what is not whole and unchanged.
+ * Reads the framing that {@link SnapshotOutput} wrote, and rejects incomplete or modified input.
  *
- * <p>What the records said counts only once {@link #next} has returned empty: before that a change
- * may not have been found out.
+ * <p>Trust the records only after {@link #next} has returned empty, because corruption may not be
+ * detected until then.
  *
- * <p>Threads: for one at a time. Errors: {@link CodecException} for what is not a snapshot, is of
- * an unknown format, truncated, changed, or followed by anything; {@link IOException} as the stream
- * throws it.
+ * <p>Not thread-safe. It throws {@link CodecException} if the input is not a snapshot, has an
+ * unknown format, is truncated or modified, or has trailing bytes. An {@link IOException} from the
+ * stream is passed on.
  */
 public final class SnapshotInput {
   private final CRC32C sum = new CRC32C();
@@ -28,7 +28,7 @@ public final class SnapshotInput {
     this.in = in;
     this.checked = new CheckedInputStream(in, sum);
     if (!Arrays.equals(checked.readNBytes(SnapshotOutput.MAGIC.length), SnapshotOutput.MAGIC)) {
-      throw new CodecException(0, "a snapshot, which begins with INCS");
+      throw new CodecException(0, "a snapshot, which starts with INCS");
     }
     position = SnapshotOutput.MAGIC.length;
     int found = one();
@@ -56,7 +56,7 @@ public final class SnapshotInput {
   private void checkTrailer() throws IOException {
     long length = position;
     if (new ByteReader(some(Long.BYTES)).fixed64() != length) {
-      throw new CodecException(length, "a snapshot's own length, " + length);
+      throw new CodecException(length, "the snapshot's actual length, " + length);
     }
     long crc = sum.getValue();
     long stated = 0;
@@ -65,7 +65,7 @@ public final class SnapshotInput {
     }
     if (stated != crc) {
       throw new CodecException(
-          position, String.format("checksum %08x of what was read, not %08x", crc, stated));
+          position, String.format("the computed checksum %08x, not %08x", crc, stated));
     }
     if (in.read() >= 0) {
       throw new CodecException(position, "the end of the snapshot");
