@@ -20,9 +20,9 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
- * Turns answers of the protocol into what callers asked for.
+ * Converts protocol replies into the results that callers expect.
  *
- * <p>An answer of another kind than the question's is a fault of the node, told as such.
+ * <p>A reply whose type does not match the request is reported as a fault of the node.
  */
 final class ReplyMapping {
   private ReplyMapping() {}
@@ -96,6 +96,6 @@ final class ReplyMapping {
     return new IncumbentException(
         Failure.of(
             FailureCode.OUTCOME_UNKNOWN,
-            "the node answered with " + answer.getClass().getSimpleName() + ", out of place"));
+            "the node sent an unexpected reply: " + answer.getClass().getSimpleName()));
   }
 }

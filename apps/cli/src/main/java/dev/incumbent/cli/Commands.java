@@ -7,6 +7,7 @@ import dev.incumbent.cli.command.DeleteCommand;
 import dev.incumbent.cli.command.DeleteElectionCommand;
 import dev.incumbent.cli.command.DevCommand;
 import dev.incumbent.cli.command.FenceCommand;
+import dev.incumbent.cli.command.GamedayCommand;
 import dev.incumbent.cli.command.GetCommand;
 import dev.incumbent.cli.command.HandoverCommand;
 import dev.incumbent.cli.command.ListCommand;
@@ -23,12 +24,12 @@ import dev.incumbent.cli.command.ShowCommand;
 import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
 import dev.incumbent.cli.doctor.DoctorCommand;
-import dev.incumbent.cli.gameday.GamedayCommand;
 import dev.incumbent.cli.monitor.ExporterCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.ServiceLoader;
 import picocli.CommandLine.Command;
 
@@ -65,9 +66,24 @@ final class Commands {
           CompletionCommand.class,
           GamedayCommand.class);
 
+  /** The commands that the lab adds, which the distribution does not include. */
+  private static final List<String> LAB = List.of("demo", "simulate", "faults", "bench");
+
   private Commands() {}
 
-  /** Ours, and what other jars add. */
+  /** Explains the arguments that the top level did not recognize, if they start a lab command. */
+  static Optional<String> explainUnmatched(List<String> unmatched) {
+    return unmatched.stream()
+        .limit(1)
+        .filter(LAB::contains)
+        .findFirst()
+        .map(
+            name ->
+                "command '%s' is available only in a source checkout: run ./incumbent %s there"
+                    .formatted(name, name));
+  }
+
+  /** The built-in commands, and those that other jars add. */
   static List<Class<?>> all() {
     List<Class<?>> all = new ArrayList<>(OWN);
     for (CommandSource source : ServiceLoader.load(CommandSource.class)) {
@@ -77,9 +93,8 @@ final class Commands {
   }
 
   /**
-   * Those of which the parser has to know the options to understand these arguments. To learn all
-   * of them takes it longer than most commands run: it is spared that where the first word is a
-   * command's name.
+   * The commands that the parser needs for these arguments. Loading all of them takes longer than
+   * most commands run, so only one is loaded if the first argument names it.
    */
   static List<Class<?>> neededFor(String... args) {
     for (Class<?> command : OWN) {

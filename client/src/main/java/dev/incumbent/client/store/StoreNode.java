@@ -23,13 +23,14 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * A client's private node: the turns in which its {@link RecordCoordinator} decides, and the
- * client's connection to it, which nothing can cut.
+ * A client's private, in-process node: the event loop of its {@link RecordCoordinator}, and the
+ * client's connection to it, which cannot break.
  *
- * <p>Its inbox holds at most what the client's protocol has under way, and one answer for each call
- * of the store.
+ * <p>Its inbox holds at most the client protocol's outstanding messages, plus one result per store
+ * call.
  *
- * <p>Threads: the methods of {@link Transport} by the client's protocol thread; none blocks.
+ * <p>Threading: the client's protocol thread calls the {@link Transport} methods, none of which
+ * blocks.
  */
 final class StoreNode implements Transport {
   private static final Logger LOG = System.getLogger("dev.incumbent.client.store");
@@ -107,7 +108,7 @@ final class StoreNode implements Transport {
   @Override
   public void awaitClosed() throws InterruptedException {
     if (!letGo.await(CLOSE_MILLIS, TimeUnit.MILLISECONDS)) {
-      LOG.log(Level.WARNING, "{0} is closed, but a call of it has not returned", setup.label());
+      LOG.log(Level.WARNING, "{0} is closed, but a call to it has not returned", setup.label());
     }
   }
 
@@ -131,7 +132,7 @@ final class StoreNode implements Transport {
       try {
         action.match(this);
       } catch (RuntimeException | Error e) {
-        Daemon.report(LOG, "the store's node failed to do a " + action.getClass().getName(), e);
+        Daemon.report(LOG, "the store client failed to perform " + action.getClass().getName(), e);
       }
     }
 
@@ -165,7 +166,7 @@ final class StoreNode implements Transport {
         calls.awaitEnd();
         letGo.countDown();
       } catch (InterruptedException e) {
-        LOG.log(Level.DEBUG, "the node's thread was interrupted and ends", e);
+        LOG.log(Level.DEBUG, "the store client's thread was interrupted and is exiting", e);
       }
     }
 

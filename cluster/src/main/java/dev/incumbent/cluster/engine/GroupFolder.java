@@ -30,6 +30,7 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  * FOLDER/GROUP/current/log_N-M              older parts
  * FOLDER/GROUP/sm/snapshot.TERM_INDEX[.md5] snapshots
  * FOLDER/GROUP/tmp/                         a snapshot that the leader is sending
+ * FOLDER.committed                          how far these had got, see {@link CommitFile}
  * </pre>
  *
  * <p>Threads: any.
@@ -98,6 +99,8 @@ final class GroupFolder implements AutoCloseable {
    * @throws IOException naming the file, and for a log the offset, that cannot be trusted
    */
   void check(int maxEntryBytes) throws IOException {
+    LogCheck checked =
+        new StoredLog(folder, group.getFileName().toString(), maxEntryBytes).inspect();
     if (!Files.isDirectory(group)) {
       return;
     }
@@ -105,16 +108,9 @@ final class GroupFolder implements AutoCloseable {
     if (KeptVote.restore(voteFile())) {
       port.sync(log());
     }
-
     Files.createDirectories(snapshotFolder());
-    SnapshotFiles snapshots = snapshots();
-    Optional<SnapshotFiles.Snapshot> newest = snapshots.newest();
-    if (newest.isPresent()) {
-      snapshots.verify(newest.get());
-    }
-    long index = newest.map(SnapshotFiles.Snapshot::index).orElse(-1L);
-    new LogCheck(log(), index, maxEntryBytes).run();
-    resetConfiguration(newest);
+    checked.repair();
+    resetConfiguration(snapshots().newest());
     forceLog();
     if (Files.exists(voteFile())) {
       // Else the first heartbeat would wait for it.
@@ -206,6 +202,16 @@ final class GroupFolder implements AutoCloseable {
   void syncVote() throws IOException {
     syncPath();
     names.ensureReplaced(voteFile());
+  }
+
+  /** Term, vote, and the directory of a snapshot that was installed. */
+  void syncVoteAndSnapshot() throws IOException {
+    syncVote();
+    names.ensure(group);
+  }
+
+  CommitFile commitFile() {
+    return new CommitFile(folder);
   }
 
   private Path voteFile() {

@@ -66,6 +66,7 @@ public final class RaftEngine implements Engine {
       StatusReader status,
       ControlRequests control,
       Voters voters,
+      CommitRecorder commits,
       LeaderProcessWatch line) {}
 
   private RaftEngine(EngineConfig config, EngineListener listener, DirectorySync sync) {
@@ -122,6 +123,7 @@ public final class RaftEngine implements Engine {
     Running parts = running.orElseThrow();
     submitter.start(parts.node());
     parts.line().start();
+    parts.commits().start();
     LeaderClasses.loadInBackground(nodeId());
     long tickMillis = config.timings().electionTimeoutMin().toMillis() / 2;
     var unused =
@@ -165,6 +167,7 @@ public final class RaftEngine implements Engine {
         new StatusReader(node, snapshots, contact),
         new ControlRequests(server, node, snapshots),
         new Voters(node, submitter, contact),
+        new CommitRecorder(folder, node, stopped::get),
         new LeaderProcessWatch(nodeId(), new QuickElection(server, node, turnMillis)));
   }
 
@@ -288,6 +291,7 @@ public final class RaftEngine implements Engine {
   @Override
   public void close() {
     if (stopped.compareAndSet(false, true)) {
+      running.map(Running::commits).ifPresent(CommitRecorder::recordLast);
       shutDown();
     }
     if (!EngineThreads.isInside()) {
@@ -298,6 +302,7 @@ public final class RaftEngine implements Engine {
   private void shutDown() {
     submitter.close();
     running.map(Running::line).ifPresent(LeaderProcessWatch::close);
+    running.map(Running::commits).ifPresent(CommitRecorder::close);
     control.shutdownNow();
     CompletableFuture<Boolean> ended = closeServer();
     try {

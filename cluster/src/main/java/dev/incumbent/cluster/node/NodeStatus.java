@@ -16,9 +16,9 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * What the node says of itself, as far as it is not the session host's to say.
+ * Provides the parts of a node's status that the session host does not know.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Thread-safe.
  */
 final class NodeStatus implements HostPorts.Status {
   /**

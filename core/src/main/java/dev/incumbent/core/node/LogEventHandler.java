@@ -21,10 +21,10 @@ import java.util.OptionalLong;
 import java.util.TreeSet;
 
 /**
- * What the log tells: terms begin and end, entries are applied or fail.
+ * Handles events from the log: the start and end of terms, and applied or failed entries.
  *
- * <p>What follows an applied entry goes out in this order, which lease rule 5 needs: answers,
- * events, ends of sessions, acknowledgements.
+ * <p>The output for an applied entry is sent in the order that lease rule 5 requires: replies,
+ * events, session ends, acknowledgements.
  */
 final class LogEventHandler {
   private final HostRoles roles;
@@ -51,12 +51,12 @@ final class LogEventHandler {
     roles.withdrawals.begin();
     roles.delays.begin();
     roles.closings.begin();
-    roles.outbox.note("leads term " + term);
+    roles.outbox.note("became the Raft leader in term " + term);
   }
 
   /** The term has ended for this node: nothing of it is acknowledged any more (rule 1). */
   void lost() {
-    roles.outbox.note("leads term " + roles.situation.term() + " no more");
+    roles.outbox.note("stopped being the Raft leader of term " + roles.situation.term());
     roles.situation.deposed();
     refuseQueued(NodeReads.notLeader());
     roles.proposals.clear();
@@ -248,7 +248,7 @@ final class LogEventHandler {
       return NodeReads.noQuorum();
     }
     return current
-        ? Failure.of(FailureCode.UNAVAILABLE, "the log takes nothing at the moment")
+        ? Failure.of(FailureCode.UNAVAILABLE, "the Raft log is not accepting entries at the moment")
         : NodeReads.notLeader();
   }
 

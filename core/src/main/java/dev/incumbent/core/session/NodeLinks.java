@@ -15,13 +15,13 @@ import java.util.function.Supplier;
 import java.util.stream.Collectors;
 
 /**
- * The streams to all nodes, and who of them leads. Not for use by several threads.
+ * Manages the streams to all nodes, and tracks which node is the leader. Not thread-safe.
  *
- * <p>Each lost stream is opened again: at once if it had been up for a second, then after 20 ms
- * doubling to 1 s with full jitter, at most a quarter of the TTL and of the time left to the
- * lease's deadline (L-5). A node that others name as the leader has as long as a greeting to say so
- * itself; then a stream on which it says nothing is replaced: it may have been cut without a word
- * (L-2).
+ * <p>A lost stream is reopened immediately if it had been up for a second. Otherwise the backoff
+ * doubles from 20 ms to 1 s with full jitter, capped at a quarter of the TTL and of the time left
+ * until the lease's deadline (L-5). A node that others report as the leader has one handshake
+ * timeout to confirm it. If it stays silent, its stream is replaced, because it may have been cut
+ * without notice (L-2).
  */
 final class NodeLinks {
   /** What the roles above are told. */
@@ -121,7 +121,10 @@ final class NodeLinks {
 
   private String storeTrouble() {
     NodeLink store = byAddress.values().iterator().next();
-    return store.refusal().filter(it -> !store.isUp()).orElse(store.address() + " does not answer");
+    return store
+        .refusal()
+        .filter(it -> !store.isUp())
+        .orElse(store.address() + " is not responding");
   }
 
   void learn(String address) {
@@ -194,7 +197,8 @@ final class NodeLinks {
         .unconfirmed()
         .flatMap(this::at)
         .filter(link -> link.isUp() && step.nanos() - link.heardAtNanos() >= greetingNanos())
-        .ifPresent(link -> drop(link, "others say that it leads, and it says nothing"));
+        .ifPresent(
+            link -> drop(link, "other nodes report it as the Raft leader, but it is silent"));
     awaitLeadersConfirmation();
   }
 
@@ -250,7 +254,7 @@ final class NodeLinks {
     link.greeting(lastConnection, step.nanos());
     step.act(new ClientAction.Connect(lastConnection, link.address()));
     step.send(link, new ClientMessage.Hello(WireFormat.VERSION, cluster));
-    step.after(link.timer(), greetingNanos(), () -> lose(link, "no answer", false));
+    step.after(link.timer(), greetingNanos(), () -> lose(link, "no response", false));
   }
 
   private void lose(NodeLink link, String why, boolean longest) {
@@ -411,9 +415,10 @@ final class NodeLinks {
       if (links.stream().anyMatch(NodeLink::isUp)) {
         String known = address.map(a -> "; the last known leader is " + a).orElse("");
         String down = troubles.isEmpty() ? "" : "; " + troubles;
-        return Failure.of(FailureCode.NO_QUORUM, "no node of the coordinator leads" + known + down);
+        return Failure.of(
+            FailureCode.NO_QUORUM, "the coordinator has no leader node" + known + down);
       }
-      return Failure.of(FailureCode.UNAVAILABLE, "no node of the coordinator answers: " + troubles);
+      return Failure.of(FailureCode.UNAVAILABLE, "no coordinator node is responding: " + troubles);
     }
   }
 }
