@@ -12,15 +12,15 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
 /**
- * The store's own connections, so that no other work can keep them. As many are open as there are
- * callers at once, up to a bound; at most {@value #MAX_IDLE} wait for the next. A spare one that no
- * caller has needed for a minute is closed.
+ * The store's dedicated connections, which other work cannot occupy. One is open per concurrent
+ * caller, up to a limit, and at most {@value #MAX_IDLE} are kept idle. A spare connection is closed
+ * after a minute without use.
  *
- * <p>Those that come from the application's pool are kept as well: a renewal never waits until the
- * application gives one back, unless all of them were lost. So one that merely refused a statement
- * is used again, and one that the pool gave too late for its caller serves the next.
+ * <p>Connections from the application's pool are kept as well, so a renewal waits for that pool
+ * only if all of them were lost. For the same reason, a connection is reused after a rejected
+ * statement, and one that arrives too late for its caller serves the next.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class ConnectionPool {
   /** As many as a client has threads for calls: a burst of calls must not open new ones. */
@@ -45,8 +45,10 @@ final class ConnectionPool {
   private boolean closed;
 
   /**
-   * @param most that are open at once
-   * @param borrowed whether they are the application's
+   * Creates an empty pool.
+   *
+   * @param most the maximum number of open connections
+   * @param borrowed whether they come from the application's pool
    */
   ConnectionPool(
       Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
@@ -60,7 +62,7 @@ final class ConnectionPool {
   /** One that waited, or a new one; the taker gives it back or throws it away. */
   PooledConnection take() throws SQLException {
     if (!awaitFree()) {
-      throw new SQLException("all connections that it may have are in use", "08001");
+      throw new SQLException("all of the coordinator's connections are in use", "08001");
     }
     try {
       return takeFree();
@@ -93,7 +95,9 @@ final class ConnectionPool {
     Duration took = Duration.ofNanos(nanos.getAsLong() - begun);
     if (took.compareTo(timeouts.call()) > 0) {
       makeIdle(made);
-      throw new SQLException("a connection was had only after " + took.toMillis() + " ms", "08001");
+      throw new SQLException(
+          "obtaining a connection took " + took.toMillis() + " ms, which exceeds the timeout",
+          "08001");
     }
     return made;
   }
@@ -177,8 +181,8 @@ final class ConnectionPool {
   }
 
   /**
-   * Without waiting for the server where the driver can. One of the application's pool goes back
-   * broken then, and is replaced there: nobody has the settings that were made for elections.
+   * Aborts a connection, without waiting for the server if the driver allows that. The
+   * application's pool then replaces it, so the election's session settings reach no other user.
    */
   static void end(Connection connection) {
     quietly(() -> connection.abort(Runnable::run));
@@ -186,9 +190,9 @@ final class ConnectionPool {
   }
 
   /**
-   * Ends one that another thread uses, which ends it again as soon as it notices. One of the
-   * application's pool that thread alone gives back: of two that do it at once, the second may take
-   * it from whoever has been given it meanwhile.
+   * Aborts a connection that another thread is using, which aborts it again when it notices. Only
+   * that thread returns it to the application's pool: a second return could take it from its next
+   * borrower.
    */
   static void endUsed(Connection connection, boolean borrowed) {
     if (borrowed) {
