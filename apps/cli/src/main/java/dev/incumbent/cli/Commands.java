@@ -25,6 +25,7 @@ import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
 import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.monitor.ExporterCommand;
+import dev.incumbent.cli.server.MemberCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
 import java.util.ArrayList;
@@ -42,6 +43,7 @@ final class Commands {
           ServerCommand.class,
           DevCommand.class,
           StatusCommand.class,
+          MemberCommand.class,
           DoctorCommand.class,
           ListCommand.class,
           ShowCommand.class,

@@ -27,7 +27,7 @@ import org.apache.ratis.proto.RaftProtos.RaftPeerProto;
  * <p>An announcement is a log entry that raises the level and names the pending replacement. Its
  * first byte, like the header's, makes older releases stop with an unknown format.
  *
- * @param configuration the newest one applied, from the first joint configuration on
+ * @param configuration the newest one applied; empty before the first announcement
  */
 record AppliedMembers(
     int level,
@@ -43,10 +43,18 @@ record AppliedMembers(
   private static final byte[] MAGIC = "\2MEMBERS".getBytes(StandardCharsets.US_ASCII);
   private static final int MAX_CONFIGURATION_BYTES = 64 << 10;
 
-  static byte[] announcement(Optional<MemberState.Replacement> replacement) {
+  /**
+   * @param founders the voters of the formation; used only if they never changed. A new node must
+   *     know them from its first snapshot, or it would deny them its vote
+   */
+  static byte[] announcement(
+      List<EnginePeer> founders, Optional<MemberState.Replacement> replacement) {
+    RaftConfigurationProto.Builder configuration = RaftConfigurationProto.newBuilder();
+    RatisPeers.of(founders).forEach(peer -> configuration.addPeers(peer.getRaftPeerProto()));
     ByteArrayOutputStream bytes = new ByteArrayOutputStream();
     try {
-      new AppliedMembers(MemberState.MEMBERS_LEVEL, 0, Optional.empty(), replacement)
+      new AppliedMembers(
+              MemberState.MEMBERS_LEVEL, 0, Optional.of(configuration.build()), replacement)
           .writeHeader(bytes);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -62,7 +70,10 @@ record AppliedMembers(
     try {
       AppliedMembers announced = readHeader(wrap(new ByteArrayInputStream(entry)));
       return new AppliedMembers(
-          Math.max(level, announced.level), version, configuration, announced.pending);
+          Math.max(level, announced.level),
+          version,
+          configuration.or(announced::configuration),
+          announced.pending);
     } catch (IOException e) {
       throw new UncheckedIOException(e.getMessage(), e);
     }

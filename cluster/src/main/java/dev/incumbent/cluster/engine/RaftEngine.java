@@ -9,6 +9,7 @@ import java.lang.Thread.UncaughtExceptionHandler;
 import java.net.InetSocketAddress;
 import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -166,7 +167,7 @@ public final class RaftEngine implements Engine {
         node,
         new StatusReader(node, snapshots, contact),
         new ControlRequests(server, node, snapshots),
-        new Voters(node, submitter, contact),
+        new Voters(node, submitter, contact, config.group().peers()),
         new CommitRecorder(folder, node, stopped::get),
         new LeaderProcessWatch(nodeId(), new QuickElection(server, node, turnMillis)));
   }
@@ -180,7 +181,10 @@ public final class RaftEngine implements Engine {
   }
 
   private RaftGroup group() {
-    return RaftGroup.valueOf(groupId(), RatisPeers.of(config.group().peers()));
+    // Ratis requires a node that joins to start without peers.
+    EngineGroup group = config.group();
+    return RaftGroup.valueOf(
+        groupId(), group.peers().contains(group.self()) ? RatisPeers.of(group.peers()) : List.of());
   }
 
   private String nodeId() {

@@ -113,7 +113,7 @@ final class SnapshotFiles {
     return members;
   }
 
-  /** The Raft configuration of a verified snapshot; empty if the members never changed. */
+  /** The Raft configuration of a verified snapshot; empty at the first format level. */
   static Optional<LogEntryProto> configuration(Path file, long index) throws IOException {
     try (PushbackInputStream in = AppliedMembers.wrap(Files.newInputStream(file))) {
       return AppliedMembers.readHeader(in).entryAt(index);

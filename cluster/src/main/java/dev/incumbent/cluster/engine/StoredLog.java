@@ -10,6 +10,7 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
+import org.apache.ratis.thirdparty.com.google.protobuf.InvalidProtocolBufferException;
 
 /**
  * Reads the snapshot and the log of an engine that is not running. It changes no file.
@@ -79,7 +80,9 @@ public final class StoredLog {
             entry -> {
               if (entry.hasStateMachineLogEntry()) {
                 byte[] data = entry.getStateMachineLogEntry().getLogData().toByteArray();
-                machine.apply(entry.getTerm(), entry.getIndex(), data);
+                if (!AppliedMembers.isAnnouncement(data)) {
+                  machine.apply(entry.getTerm(), entry.getIndex(), data);
+                }
               }
               end[0] = new End(entry.getTerm(), entry.getIndex());
             });
@@ -123,10 +126,23 @@ public final class StoredLog {
     }
     // Earlier releases wrote no commit file. The library writes this one when it applies an entry.
     Path configuration = log.resolve("raft-meta.conf");
-    if (lastIndex < 0 && recorded.equals(Progress.NONE) && Files.exists(configuration)) {
+    if (lastIndex < 0 && recorded.equals(Progress.NONE) && isOfAppliedEntry(configuration)) {
       throw new IOException(
           "The Raft log in %s is empty, but %s shows that it had entries, so files were deleted"
               .formatted(group, configuration));
+    }
+  }
+
+  /** The configuration of a received snapshot is written before the snapshot is in place. */
+  private static boolean isOfAppliedEntry(Path configuration) throws IOException {
+    if (!Files.exists(configuration)) {
+      return false;
+    }
+    try {
+      LogEntryProto entry = LogEntryProto.parseFrom(Files.readAllBytes(configuration));
+      return !entry.hasConfigurationEntry() || entry.getTerm() != AppliedMembers.NO_TERM;
+    } catch (InvalidProtocolBufferException e) {
+      return true;
     }
   }
 

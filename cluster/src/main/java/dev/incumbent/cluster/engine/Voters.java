@@ -47,10 +47,16 @@ public final class Voters {
   private final MachineAdapter machine;
   private final Submitter submitter;
   private final ContactWatch contact;
+  private final List<EnginePeer> initial;
   private final ClientId clientId = ClientId.randomId();
   private final AtomicLong calls = new AtomicLong();
 
-  Voters(RaftServer.Division node, Submitter submitter, ContactWatch contact) {
+  Voters(
+      RaftServer.Division node,
+      Submitter submitter,
+      ContactWatch contact,
+      List<EnginePeer> initial) {
+    this.initial = initial;
     this.server = node.getRaftServer();
     this.node = node;
     this.machine = (MachineAdapter) node.getStateMachine();
@@ -70,7 +76,7 @@ public final class Voters {
 
   /** Logs that a change follows: raises the format level, and sets the pending replacement. */
   public CompletionStage<SubmitOutcome> announce(Optional<MemberState.Replacement> replacement) {
-    return submitter.submit(AppliedMembers.announcement(replacement));
+    return submitter.submit(AppliedMembers.announcement(initial, replacement));
   }
 
   /**

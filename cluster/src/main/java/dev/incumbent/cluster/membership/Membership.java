@@ -74,8 +74,11 @@ public final class Membership implements AutoCloseable {
 
   /** Begins to become a member, and, once a member, to enter. */
   public void start() {
-    var unused = formation.formed().whenComplete(this::join);
-    thread.execute(formation::start);
+    thread.execute(
+        () -> {
+          var unused = formation.formed().whenComplete(this::join);
+          formation.start();
+        });
   }
 
   /**

@@ -37,6 +37,7 @@ final class EngineCluster implements AutoCloseable {
   private final Map<String, Integer> proxies = new ConcurrentHashMap<>();
   private EngineLimits limits = EngineLimits.defaults();
   private EngineTimings timings = TIMINGS;
+  private int founders = Integer.MAX_VALUE;
 
   /** A running node with its machine and listener. */
   record Node(String id, Engine engine, LineMachine machine, RecordingListener listener) {
@@ -64,6 +65,20 @@ final class EngineCluster implements AutoCloseable {
               new EnginePeer.HostPort("127.0.0.1", ports.get(i - 1)),
               new EnginePeer.HostPort("127.0.0.1", 1000 + i)));
     }
+  }
+
+  /** Only the first nodes form the group; the others wait to be added. */
+  EngineCluster formedBy(int count) {
+    founders = count;
+    return this;
+  }
+
+  /** These nodes as the others reach them. */
+  List<EnginePeer> peers(String... ids) {
+    return peers.stream()
+        .filter(it -> List.of(ids).contains(it.nodeId()))
+        .map(it -> seenBy("", it))
+        .toList();
   }
 
   EngineCluster steady() {
@@ -124,7 +139,10 @@ final class EngineCluster implements AutoCloseable {
 
   EngineConfig config(String id) {
     List<EnginePeer> seen = peers.stream().map(peer -> seenBy(id, peer)).toList();
-    return new EngineConfig(new EngineGroup(id, groupId, seen), folder(id), timings, limits);
+    EngineGroup group =
+        new EngineGroup(
+            seen.get(ids().indexOf(id)), groupId, seen.stream().limit(founders).toList());
+    return new EngineConfig(group, folder(id), timings, limits);
   }
 
   private EnginePeer seenBy(String id, EnginePeer peer) {

@@ -45,6 +45,14 @@ final class MessageProxy implements AutoCloseable {
           && parse(AppendEntriesRequestProto::parseFrom, request).getEntriesCount() > 0;
     }
 
+    /** Whether it carries a configuration with so many new and old voters. */
+    boolean hasConfiguration(int voters, int oldVoters) {
+      return kind == 3
+          && parse(AppendEntriesRequestProto::parseFrom, request).getEntriesList().stream()
+              .map(entry -> entry.getConfigurationEntry())
+              .anyMatch(it -> it.getPeersCount() == voters && it.getOldPeersCount() == oldVoters);
+    }
+
     boolean isHeartbeat() {
       return kind == 3 && !hasEntries();
     }

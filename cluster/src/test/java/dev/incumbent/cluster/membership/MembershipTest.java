@@ -450,6 +450,7 @@ class MembershipTest {
             new Membership(
                 folder,
                 Nodes.empty(0, 3),
+                EntryMode.BOOTSTRAP,
                 () -> 3,
                 (peer, request, answer) -> {
                   busy.countDown();

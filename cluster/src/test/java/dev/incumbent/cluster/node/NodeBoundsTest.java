@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.cluster.front.FrontServer;
 import dev.incumbent.cluster.front.PeerChannels;
@@ -23,6 +24,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.hosts.Ports;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -62,7 +64,13 @@ class NodeBoundsTest {
       new PeerLinks(new LeaderLink.LinkParts(loop, channels, sources.random()));
   private final NodeServices parts =
       NodeServices.begin(
-          new NodeStatus.Self(group, self, false), EMPTY, sources, loop, clients, peers);
+          new NodeStatus.Self(
+              () -> new NodeIdentity(self.node(), Optional.of(group)), false, gauges -> {}),
+          EMPTY,
+          sources,
+          loop,
+          clients,
+          peers);
   private FrontServer server;
 
   @BeforeEach
@@ -136,7 +144,8 @@ class NodeBoundsTest {
   @Test
   void letsTheLogGetNoFurtherAheadOfTheLoopThanItsBound() throws Exception {
     ReplicatedCoordinator replica =
-        new ReplicatedCoordinator(EMPTY, StateConfig.defaults(), loop, parts.host());
+        new ReplicatedCoordinator(
+            EMPTY, Optional.empty(), StateConfig.defaults(), loop, parts.host());
     AtomicInteger applied = new AtomicInteger();
     Thread applier =
         new Thread(

@@ -36,7 +36,7 @@ class SettingsTest {
 
   @Test
   void badValuesAreNamedWithWhatIsAllowed() {
-    refuses("incumbent.ttl=10ms", "incumbent.ttl: ttl 10 ms is out of range: allowed 500 ms to");
+    refuses("incumbent.ttl=10ms", "incumbent.ttl: ttl 10 ms is out of range: expected 500 ms to");
     refuses("incumbent.coordinator=database", "incumbent.coordinator is 'database': expected");
     refuses("incumbent.candidate=a\nb", "incumbent.candidate: candidate name");
     refuses(

@@ -6,6 +6,7 @@ import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
+import dev.incumbent.cli.output.ClusterSummary;
 import dev.incumbent.cli.output.ConditionsText;
 import dev.incumbent.cli.output.Json;
 import dev.incumbent.cli.output.NodeText;
@@ -99,9 +100,11 @@ public final class StatusCommand implements Callable<Integer> {
 
   private void print(List<NodeReport> reports, List<Elections.Listed> notable, boolean store) {
     Output output = options.output();
+    Optional<ClusterSummary> cluster = store ? Optional.empty() : ClusterSummary.of(reports);
     output.answer(
         () -> store ? storeText(reports, notable) : text(reports, notable),
-        () -> object(reports, notable));
+        () -> object(reports, notable, cluster));
+    cluster.ifPresent(it -> it.warnings().forEach(warning -> output.warn("warning: " + warning)));
     for (NodeReport report : reports) {
       if (report.view().map(NodeView::insecure).orElse(false)) {
         output.warn(
@@ -139,6 +142,7 @@ public final class StatusCommand implements Callable<Integer> {
     tokensLeft(reports)
         .filter(left -> left < FencingToken.FEW)
         .ifPresent(left -> text.append(TokensLeft.warning(left)).append('\n'));
+    ClusterSummary.of(reports).ifPresent(it -> text.append(it.line()).append('\n'));
     return text + summary(reports);
   }
 
@@ -168,11 +172,15 @@ public final class StatusCommand implements Callable<Integer> {
     return (hasQuorum(reports) ? "quorum" : "NO QUORUM") + ", " + leader + degraded;
   }
 
-  private static JsonObject object(List<NodeReport> reports, List<Elections.Listed> notable) {
+  private static JsonObject object(
+      List<NodeReport> reports, List<Elections.Listed> notable, Optional<ClusterSummary> cluster) {
     JsonObject object = new JsonObject();
     object.addProperty("quorum", hasQuorum(reports));
     object.addProperty("leader", readyLeader(reports).map(NodeView::address).orElse(null));
     object.addProperty("degraded", reports.stream().anyMatch(r -> r.view().isEmpty()));
+    object.addProperty(
+        "failuresTolerated", cluster.map(ClusterSummary::failuresTolerated).orElse(null));
+    object.addProperty("formatLevel", cluster.map(ClusterSummary::formatLevel).orElse(null));
     JsonArray nodes = new JsonArray();
     reports.forEach(r -> nodes.add(Json.node(r)));
     object.add("nodes", nodes);

@@ -41,6 +41,8 @@ public final class NodeText {
         + (view.quorum() ? "quorum" : "NO QUORUM")
         + (view.insecure() ? "  INSECURE NETWORK" : "")
         + disk(view)
+        + "  version "
+        + view.version().orElse("unknown")
         + "  node "
         + view.node();
   }

@@ -23,7 +23,7 @@ import picocli.CommandLine.Option;
 @Command(
     name = "server",
     description = {
-      "Runs one node of the built-in cluster, which has 1, 3, 5 or 7 nodes.",
+      "Runs one node of the built-in cluster, which is formed with 1, 3, 5 or 7 nodes.",
       "Prints one line on stdout when it is ready. On SIGTERM it hands over Raft "
           + "leadership, redirects its clients, and exits with 0 within 5 s."
     })
@@ -61,6 +61,13 @@ public final class ServerCommand implements Runnable {
 
   @Option(names = "--bootstrap", description = "Form a new cluster if the data directory is empty.")
   private boolean bootstrap;
+
+  @Option(
+      names = "--join",
+      description =
+          "If the data directory is empty, wait to be admitted to a running cluster: automatically"
+              + " at the address of a member that lost its disk, otherwise by 'member add'.")
+  private boolean join;
 
   @Option(
       names = "--insecure-network",
@@ -153,7 +160,7 @@ public final class ServerCommand implements Runnable {
       node.rehearse();
       var unused = node.stopped().toCompletableFuture().join();
     } catch (IllegalStateException e) {
-      if (!stop.isAsked()) {
+      if (!stop.isAsked() && !node.isRemoved()) {
         throw e;
       }
       var unused = node.stopped().toCompletableFuture().join();
@@ -171,6 +178,7 @@ public final class ServerCommand implements Runnable {
             ServerSettings.splitPeers(peers),
             Optional.ofNullable(data),
             given(bootstrap),
+            given(join),
             given(insecureNetwork),
             new ServerSettings.Tuning(
                 Optional.ofNullable(maxTtl), Optional.empty(), Optional.empty(), Optional.empty()),

@@ -35,6 +35,7 @@ final class ServerFile {
           "raft-port",
           "peers",
           "bootstrap",
+          "join",
           "insecure-network",
           "max-ttl",
           "history",
@@ -73,6 +74,7 @@ final class ServerFile {
         peers(),
         data(),
         yes("bootstrap"),
+        yes("join"),
         yes("insecure-network"),
         new ServerSettings.Tuning(
             duration("max-ttl"),

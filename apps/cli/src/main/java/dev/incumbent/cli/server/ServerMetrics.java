@@ -47,6 +47,12 @@ final class ServerMetrics {
         "Observers that fell behind and were resynchronized."),
     SNAPSHOTS_FAILED(
         "snapshots.failed", "snapshots_failed_total", "Snapshots that could not be written."),
+    FAILURES_TOLERATED(
+        "failures.tolerated",
+        "failures_tolerated",
+        "How many more members may fail. Only the Raft leader reports it."),
+    FORMAT_LEVEL(
+        "format.level", "format_level", "The format level: 1 until the first membership change."),
     SESSIONS("sessions", "sessions", "Sessions in the cluster."),
     STREAMS("streams", "streams", "Open streams on this node."),
     CLIENTS("streams.clients", "client_streams", "Open client connections."),
@@ -122,6 +128,12 @@ final class ServerMetrics {
     text.gauge(
         NODE + "leading", "1 if the node is the Raft leader and is ready.", view.ready() ? 1 : 0);
     text.gauge(NODE + "voters", "Voting nodes in the cluster.", view.voters().size());
+    text.gauge(
+        NODE + "version_info",
+        "Always 1. The label is the release version.",
+        1,
+        "version",
+        view.version().orElse(""));
     text.gauge(NODE + "term", "The current Raft term.", view.term());
     text.gauge(NODE + "applied_index", "Index of the last applied log entry.", view.lastApplied());
     text.gauge(

@@ -20,6 +20,7 @@ record ServerSettings(
     List<String> peers,
     Optional<Path> data,
     Optional<Boolean> bootstrap,
+    Optional<Boolean> join,
     Optional<Boolean> insecureNetwork,
     Tuning tuning,
     Service service) {
@@ -69,6 +70,7 @@ record ServerSettings(
         peers.isEmpty() ? other.peers : peers,
         data.or(other::data),
         bootstrap.or(other::bootstrap),
+        join.or(other::join),
         insecureNetwork.or(other::insecureNetwork),
         tuning.orElse(other.tuning),
         service.orElse(other.service));
@@ -78,6 +80,7 @@ record ServerSettings(
     NodeConfig.Builder builder =
         NodeConfig.of(require(listen, "listen"), require(data, "data"))
             .bootstrap(bootstrap.orElse(false))
+            .join(join.orElse(false))
             .insecureNetwork(insecureNetwork.orElse(false));
     if (!peers.isEmpty()) {
       builder.peers(peers);

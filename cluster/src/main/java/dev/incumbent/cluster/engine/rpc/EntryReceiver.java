@@ -165,7 +165,7 @@ final class EntryReceiver {
    * would keep them where more of them follow, and this node send them to others as leader.
    *
    * @param lastPiece the last request that the library has accepted, without its data
-   * @param configuration the snapshot's; empty if the members never changed
+   * @param configuration the snapshot's; empty at the first format level
    */
   InstallSnapshotReplyProto replaceLog(
       InstallSnapshotRequestProto lastPiece, Optional<LogEntryProto> configuration)

@@ -66,7 +66,9 @@ final class PeerRequests {
    * entry, and its vote must count (L-2). The library counts a reply that names no last entry.
    */
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return voting.requestVote(request).toBuilder().clearLastEntry().build();
+    RequestVoteReplyProto reply = voting.requestVote(request);
+    // Any other last entry stays: the survivors of a leader's crash compare theirs.
+    return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();
   }
 
   StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)

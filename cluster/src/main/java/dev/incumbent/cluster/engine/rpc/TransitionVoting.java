@@ -3,6 +3,7 @@ package dev.incumbent.cluster.engine.rpc;
 import java.io.IOException;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcReplyProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
@@ -34,9 +35,12 @@ import org.apache.ratis.util.LifeCycle;
  * <p>Threads: any.
  */
 final class TransitionVoting {
+  private static final System.Logger LOG = System.getLogger(TransitionVoting.class.getName());
+
   private final RaftServer server;
   private final RaftGroupId group;
   private final ClientId clientId = ClientId.randomId();
+  private final AtomicBoolean joint = new AtomicBoolean();
   private volatile boolean paused;
 
   TransitionVoting(RaftServer server, RaftGroupId group) {
@@ -47,6 +51,14 @@ final class TransitionVoting {
   /** Called after each request that may have changed the configuration or started the timer. */
   void review() throws IOException {
     RaftServer.Division node = server.getDivision(group);
+    boolean isJoint = !node.getRaftConf().getPreviousPeers().isEmpty();
+    if (joint.compareAndSet(!isJoint, isJoint)) {
+      LOG.log(
+          System.Logger.Level.INFO,
+          isJoint
+              ? "entered the joint configuration of a membership change"
+              : "left the joint configuration");
+    }
     if (paused == isVoter(node, node.getId())) {
       pauseUnlessVoter(node);
     }
