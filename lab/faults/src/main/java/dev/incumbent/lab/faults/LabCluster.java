@@ -44,6 +44,7 @@ public final class LabCluster {
   private final Path folder;
   private long leaseNanos;
   private boolean excused;
+  private List<String> commandLine = List.of();
   private Optional<LabProcess> witness = Optional.empty();
   private Optional<RunCandidates> commands = Optional.empty();
 
@@ -61,6 +62,7 @@ public final class LabCluster {
             : Optional.empty();
     ChildArguments calls = new ChildArguments(config, database);
     String uri = "incumbent://" + openNodes(lab, calls, programs);
+    commandLine = programs.sound().command(List.of("dev.incumbent.cli.Main", "--coordinator", uri));
     openWitness(lab, programs, calls.witness(uri, names("c", CANDIDATES), names("r", RUNNERS)));
     for (int i = 1; i <= CANDIDATES; i++) {
       Host host = lab.host("c" + i);
@@ -158,6 +160,13 @@ public final class LabCluster {
     List<LabProcess> all = new ArrayList<>(nodes);
     all.addAll(clients());
     return all;
+  }
+
+  /** Starts {@code incumbent member ACTION ADDRESS} for a node, on the witness's host. */
+  public ChildProcess startMemberCommand(String action, LabProcess node) {
+    List<String> command = new ArrayList<>(commandLine);
+    command.addAll(List.of("member", action, node.host().address() + ":" + ChildArguments.PORT));
+    return startBeside(witness().host(), command);
   }
 
   public LabProcess witness() {

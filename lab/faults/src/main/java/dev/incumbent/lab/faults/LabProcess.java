@@ -11,11 +11,13 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * A process with a place of its own in the lab, which is started again after each crash; each start
@@ -34,6 +36,7 @@ public final class LabProcess {
   private final Function<String, List<String>> command;
   private final RunRecorder chronicle;
   private final Map<String, String> environment = new TreeMap<>();
+  private final List<String> options = new ArrayList<>();
   private final Optional<SystemCallShim> bend;
   private int incarnation;
   private ChildProcess process;
@@ -72,7 +75,11 @@ public final class LabProcess {
     chronicle.add(new HistoryEvent.Started(name, System.nanoTime()));
     ChildProcess[] self = new ChildProcess[1];
     ChildProcess started =
-        host.start(command.apply(name), environment, log, line -> said(name, line, self));
+        host.start(
+            Stream.concat(command.apply(name).stream(), options.stream()).toList(),
+            environment,
+            log,
+            line -> said(name, line, self));
     synchronized (self) {
       self[0] = started;
       self.notifyAll();
@@ -97,6 +104,11 @@ public final class LabProcess {
       }
     }
     self[0].say("ok");
+  }
+
+  /** Further arguments for its next starts. */
+  public List<String> options() {
+    return options;
   }
 
   public Host host() {
@@ -178,7 +190,7 @@ public final class LabProcess {
   }
 
   /** What it has said on its stderr since it was started. */
-  private String said() {
+  public String said() {
     try {
       byte[] all = Files.readAllBytes(log);
       int from = (int) Math.min(saidBefore, all.length);

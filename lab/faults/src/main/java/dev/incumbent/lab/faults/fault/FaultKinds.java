@@ -4,6 +4,7 @@ import dev.incumbent.lab.faults.machine.LabRequirement;
 import java.util.Collection;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
@@ -17,6 +18,7 @@ public final class FaultKinds {
     disks();
     clocks();
     networks();
+    members();
   }
 
   private FaultKinds() {}
@@ -48,6 +50,16 @@ public final class FaultKinds {
     ALL.put("slow-disk-raft-leader", new SlowDiskFault(FaultTargets.RAFT_LEADER));
     ALL.put("slow-disk-follower", new SlowDiskFault(FaultTargets.FOLLOWER));
     ALL.put("power-loss", new PowerLossFault());
+  }
+
+  private static void members() {
+    for (MemberChangeFault.Strike strike : MemberChangeFault.Strike.values()) {
+      for (MemberChangeFault.Moment moment : MemberChangeFault.Moment.values()) {
+        String name = "member-" + strike + "-" + moment;
+        ALL.put(
+            name.toLowerCase(Locale.ROOT).replace('_', '-'), new MemberChangeFault(strike, moment));
+      }
+    }
   }
 
   private static void clocks() {

@@ -19,6 +19,15 @@ record PowerLossFault() implements DiskFault {
 
   @Override
   public Injected inject(LabCluster stage, Random random) throws InterruptedException {
+    Powered powered = follow(stage);
+    for (LabProcess node : stage.nodes()) {
+      node.awaitReady();
+    }
+    return powered;
+  }
+
+  /** Restarts every node so that its syncs are followed; does not wait until they are ready. */
+  static Powered follow(LabCluster stage) throws InterruptedException {
     Map<LabProcess, Followed> followed = new LinkedHashMap<>();
     for (LabProcess node : stage.nodes()) {
       node.crash();
@@ -27,9 +36,6 @@ record PowerLossFault() implements DiskFault {
       node.preload(shadow.library(), shadow.environment());
       node.restart();
       followed.put(node, new Followed(shadow, before));
-    }
-    for (LabProcess node : stage.nodes()) {
-      node.awaitReady();
     }
     return new Powered(followed);
   }
@@ -54,7 +60,7 @@ record PowerLossFault() implements DiskFault {
     return happened ? "killed with " + codes + "; " + String.join(", ", told) : "";
   }
 
-  private record Powered(Map<LabProcess, Followed> followed) implements Injected {
+  record Powered(Map<LabProcess, Followed> followed) implements Injected {
     @Override
     public String target() {
       return "all nodes";
@@ -62,6 +68,16 @@ record PowerLossFault() implements DiskFault {
 
     @Override
     public String heal() throws InterruptedException {
+      String evidence = cut();
+      followed.keySet().forEach(LabProcess::restart);
+      for (LabProcess node : followed.keySet()) {
+        node.awaitReady();
+      }
+      return evidence;
+    }
+
+    /** Kills every node, and takes away what it had not synced. */
+    String cut() throws InterruptedException {
       followed.keySet().forEach(n -> n.process().signal("KILL"));
       List<Integer> codes = new ArrayList<>();
       Map<String, SyncedFiles.Loss> losses = new TreeMap<>();
@@ -73,10 +89,6 @@ record PowerLossFault() implements DiskFault {
         losses.put(node.toString(), entry.getValue().shadow().lose());
         node.environment().clear();
         node.environment().putAll(entry.getValue().environmentBefore());
-        node.restart();
-      }
-      for (LabProcess node : followed.keySet()) {
-        node.awaitReady();
       }
       return shown(codes, losses);
     }

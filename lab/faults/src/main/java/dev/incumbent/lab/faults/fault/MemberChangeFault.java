@@ -1,0 +1,223 @@
+package dev.incumbent.lab.faults.fault;
+
+import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.hosts.Host;
+import dev.incumbent.lab.faults.LabCluster;
+import dev.incumbent.lab.faults.LabProcess;
+import dev.incumbent.lab.faults.machine.Folders;
+import dev.incumbent.lab.faults.machine.HostTraffic;
+import java.time.Duration;
+import java.util.List;
+import java.util.Locale;
+import java.util.Optional;
+import java.util.Random;
+import java.util.function.BooleanSupplier;
+
+/**
+ * Strikes while a node is removed and added again with an empty directory (S-12). Either an
+ * operator does both, or the node loses its disk and the leader replaces it. Afterwards the change
+ * must complete: by itself in the second case, by repeating the command in the first.
+ *
+ * <p>Syncs are slowed down until the strike, so that each phase lasts long enough to be hit.
+ */
+record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
+  private static final String ENTERED = "entered the joint configuration";
+  private static final String LEFT = "left the joint configuration";
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final int SYNC_MILLIS = 200;
+  private static final int NOT_A_MEMBER = 1;
+
+  /** What happens. */
+  enum Strike {
+    CRASH,
+    PARTITION,
+    POWER_LOSS
+  }
+
+  /** When it happens. */
+  enum Moment {
+    /** The new node was admitted, and does not vote yet. */
+    CATCH_UP,
+
+    /** A follower has received a joint configuration. */
+    JOINT
+  }
+
+  private enum Change {
+    ADD,
+    LOST_DISK,
+    REMOVE
+  }
+
+  /** Undoes a strike; returns the evidence of it. */
+  private interface Undo {
+    String run() throws InterruptedException;
+  }
+
+  @Override
+  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
+    Change change = Change.values()[random.nextInt(moment == Moment.JOINT ? 3 : 2)];
+    LabProcess subject = stage.nodes().get(random.nextInt(stage.nodes().size()));
+    if (change == Change.ADD) {
+      remove(stage, subject);
+    }
+    if (change != Change.REMOVE) {
+      restartEmpty(stage, subject);
+    }
+    Optional<PowerLossFault.Powered> power = Optional.empty();
+    if (strike == Strike.POWER_LOSS) {
+      power = Optional.of(PowerLossFault.follow(stage));
+      for (LabProcess node : PartitionFault.others(stage.nodes(), List.of(subject))) {
+        node.awaitReady();
+      }
+    }
+    stage.awaitWrite(PATIENCE);
+    LabProcess victim =
+        random.nextBoolean()
+            ? stage.raftLeader()
+            : stage.nodes().get(random.nextInt(stage.nodes().size()));
+    long jointBefore = count(stage.nodes(), ENTERED);
+    stage.nodes().forEach(node -> node.bend().delaySyncs(SYNC_MILLIS));
+    Optional<ChildProcess> command =
+        change == Change.LOST_DISK
+            ? Optional.empty()
+            : Optional.of(
+                stage.startMemberCommand(change == Change.ADD ? "add" : "remove", subject));
+    boolean reached =
+        await(
+            () ->
+                moment == Moment.JOINT
+                    ? count(stage.nodes(), ENTERED) > jointBefore
+                    : subject.said().contains("admitted to cluster"));
+    Thread.sleep(random.nextInt(moment == Moment.JOINT ? SYNC_MILLIS : 10 * SYNC_MILLIS));
+    Undo undo = power.isPresent() ? cutPower(stage, power.get()) : strikeOne(stage, victim);
+    long joint = count(stage.nodes(), ENTERED) - count(stage.nodes(), LEFT);
+    stage.nodes().forEach(node -> node.bend().delaySyncs(0));
+    String target =
+        "%s, during %s of %s"
+            .formatted(
+                power.isPresent() ? "all nodes" : victim,
+                change.name().toLowerCase(Locale.ROOT).replace('_', ' '),
+                subject);
+    return new Struck(
+        stage,
+        subject,
+        change,
+        command,
+        undo,
+        target,
+        reached ? joint + " nodes were in the joint state" : "");
+  }
+
+  private Undo strikeOne(LabCluster stage, LabProcess victim) throws InterruptedException {
+    if (strike == Strike.CRASH) {
+      int code = victim.crash();
+      return () -> {
+        victim.restart();
+        return "ended with " + code;
+      };
+    }
+    List<Host> others =
+        PartitionFault.others(stage.nodes(), List.of(victim)).stream()
+            .map(LabProcess::host)
+            .toList();
+    others.forEach(other -> HostTraffic.deafTo(victim.host(), other));
+    others.forEach(other -> HostTraffic.deafTo(other, victim.host()));
+    return new FilteredHosts("", stage.nodes().stream().map(LabProcess::host).toList(), "dropped")
+        ::heal;
+  }
+
+  private static Undo cutPower(LabCluster stage, PowerLossFault.Powered power)
+      throws InterruptedException {
+    String evidence = power.cut();
+    return () -> {
+      stage.nodes().forEach(LabProcess::restart);
+      return evidence;
+    };
+  }
+
+  private static long count(List<LabProcess> nodes, String text) {
+    return nodes.stream()
+        .flatMap(node -> node.said().lines())
+        .filter(line -> line.contains(text))
+        .count();
+  }
+
+  private static boolean await(BooleanSupplier condition) throws InterruptedException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (!condition.getAsBoolean()) {
+      if (System.nanoTime() - deadline >= 0) {
+        return false;
+      }
+      Thread.sleep(10);
+    }
+    return true;
+  }
+
+  private static void remove(LabCluster stage, LabProcess node) throws InterruptedException {
+    repeat(stage, "remove", node);
+    if (node.findEnding(PATIENCE).isEmpty()) {
+      throw new IllegalStateException(node + " was removed, but did not stop");
+    }
+  }
+
+  private static void restartEmpty(LabCluster stage, LabProcess node) throws InterruptedException {
+    if (node.process().isAlive()) {
+      node.crash();
+    }
+    Folders.delete(stage.dataFolder(node.host()));
+    Folders.make(stage.dataFolder(node.host()));
+    node.options().add("--join");
+    node.restart();
+    if (!await(() -> node.said().contains("waiting to join"))) {
+      throw new IllegalStateException(node + " does not wait to join: " + node.said());
+    }
+  }
+
+  /** Runs the command until the change is done, as an operator would. */
+  private static void repeat(LabCluster stage, String action, LabProcess node)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    while (System.nanoTime() - deadline < 0) {
+      ChildProcess command = stage.startMemberCommand(action, node);
+      if (command.awaitEnd(PATIENCE)
+          && (command.exitCode() == 0
+              || (action.equals("remove") && command.exitCode() == NOT_A_MEMBER))) {
+        return;
+      }
+    }
+    throw new IllegalStateException("'member " + action + "' of " + node + " does not succeed");
+  }
+
+  private record Struck(
+      LabCluster stage,
+      LabProcess subject,
+      Change change,
+      Optional<ChildProcess> command,
+      Undo undo,
+      String target,
+      String timing)
+      implements Injected {
+    @Override
+    public String heal() throws InterruptedException {
+      String evidence = undo.run();
+      if (command.isPresent() && !command.get().awaitEnd(PATIENCE)) {
+        throw new IllegalStateException("'member' did not end: " + target);
+      }
+      if (change == Change.REMOVE) {
+        remove(stage, subject);
+        restartEmpty(stage, subject);
+      }
+      if (change != Change.LOST_DISK) {
+        repeat(stage, "add", subject);
+      }
+      for (LabProcess node : stage.nodes()) {
+        node.awaitReady();
+      }
+      subject.options().clear();
+      return evidence.isEmpty() || timing.isEmpty()
+          ? ""
+          : evidence + "; " + timing + "; the change completed";
+    }
+  }
+}
