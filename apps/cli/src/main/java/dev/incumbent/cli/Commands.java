@@ -1,6 +1,5 @@
 package dev.incumbent.cli;
 
-import dev.incumbent.cli.command.BackupCommand;
 import dev.incumbent.cli.command.CompletionCommand;
 import dev.incumbent.cli.command.ConfirmDeadCommand;
 import dev.incumbent.cli.command.DeleteCommand;
@@ -25,6 +24,7 @@ import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
 import dev.incumbent.cli.doctor.DoctorCommand;
 import dev.incumbent.cli.monitor.ExporterCommand;
+import dev.incumbent.cli.server.BackupCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
 import java.util.ArrayList;

@@ -168,6 +168,20 @@ class ServerRefusalsTest {
     refused(server(0, 1, "data"), damaged.getFileName() + " is damaged at byte " + HEADER_BYTES);
   }
 
+  @Test
+  void backsUpTheDirectoryOfAKilledNodeButNotOfARunningOne() throws Exception {
+    CommandProcesses.Running node = started(server(0, 1, "data", "--bootstrap"));
+    assertThat(commands.run("run", "orders", "--", "true").exitCode()).isZero();
+    String file = folder.resolve("backup").toString();
+    String[] backup = {"backup", file, "--data=" + folder.resolve("data"), "--json"};
+    refused(backup, "is in use by process");
+    stop(node, "KILL");
+
+    assertThat(commands.run(backup).out()).contains("\"term\":", "\"index\":");
+    assertThat(commands.run("restore", file, "--data=" + folder.resolve("new")).out())
+        .contains("1 elections, last token 1");
+  }
+
   /** Killed within a write, the node would leave a torn entry of its own. */
   private void awaitQuiet() throws Exception {
     int before = 0;

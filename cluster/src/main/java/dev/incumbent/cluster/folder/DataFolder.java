@@ -197,7 +197,12 @@ public final class DataFolder implements AutoCloseable {
 
   /** Where the engine keeps its log, its vote and its snapshots. */
   public Path raft() {
-    return path.resolve(RAFT);
+    return raftIn(path);
+  }
+
+  /** The same for a data directory that is not open. */
+  public static Path raftIn(Path folder) {
+    return folder.resolve(RAFT);
   }
 
   /** Who the node is. Never waits for the disk. */
@@ -291,7 +296,12 @@ public final class DataFolder implements AutoCloseable {
 
   /** The backup from which the node's cluster goes on, if it does: a file of this folder. */
   public Path copy() {
-    return path.resolve(COPY);
+    return copyIn(path);
+  }
+
+  /** The same for a data directory that is not open. */
+  public static Path copyIn(Path folder) {
+    return folder.resolve(COPY);
   }
 
   /**

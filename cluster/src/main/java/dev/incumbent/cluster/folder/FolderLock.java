@@ -8,8 +8,10 @@ import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 
 /**
  * One process's, and in it one node's, hold on a data folder; the operating system ends it with the
@@ -25,9 +27,10 @@ public final class FolderLock implements AutoCloseable {
   private static final Set<Path> HELD = ConcurrentHashMap.newKeySet();
 
   private final Path key;
-  private final FileChannel channel;
+  private final Optional<FileChannel> channel;
+  private final AtomicBoolean closed = new AtomicBoolean();
 
-  private FolderLock(Path key, FileChannel channel) {
+  private FolderLock(Path key, Optional<FileChannel> channel) {
     this.key = key;
     this.channel = channel;
   }
@@ -38,13 +41,26 @@ public final class FolderLock implements AutoCloseable {
    * @throws dev.incumbent.error.RejectedException if another node has it, naming the process
    */
   public static FolderLock take(Path folder) throws IOException {
+    return take(folder, false);
+  }
+
+  /**
+   * Keeps nodes out of a directory without creating or changing a file in it.
+   *
+   * @throws dev.incumbent.error.RejectedException if a node has it, naming the process
+   */
+  public static FolderLock takeForReading(Path folder) throws IOException {
+    return take(folder, true);
+  }
+
+  private static FolderLock take(Path folder, boolean forReading) throws IOException {
     Path key = folder.toRealPath();
     if (!HELD.add(key)) {
       throw inUse(folder, "by another node in this process");
     }
     boolean taken = false;
     try {
-      FolderLock lock = new FolderLock(key, lock(folder));
+      FolderLock lock = new FolderLock(key, forReading ? share(folder) : Optional.of(lock(folder)));
       taken = true;
       return lock;
     } finally {
@@ -76,6 +92,27 @@ public final class FolderLock implements AutoCloseable {
     }
   }
 
+  /** Empty if there is no lock file, which every running node has. */
+  private static Optional<FileChannel> share(Path folder) throws IOException {
+    Path file = folder.resolve("lock");
+    if (!Files.exists(file)) {
+      return Optional.empty();
+    }
+    FileChannel channel = FileChannel.open(file, StandardOpenOption.READ);
+    boolean locked = false;
+    try {
+      locked = channel.tryLock(0, Long.MAX_VALUE, true) != null;
+      if (!locked) {
+        throw StartRefusals.folder(folder, "is in use by " + holder(file), "stop that node first");
+      }
+      return Optional.of(channel);
+    } finally {
+      if (!locked) {
+        channel.close();
+      }
+    }
+  }
+
   private static String holder(Path file) throws IOException {
     String text = Files.readString(file, StandardCharsets.ISO_8859_1).strip();
     return text.matches("process [0-9]{1,19}") ? text : "another process";
@@ -90,8 +127,10 @@ public final class FolderLock implements AutoCloseable {
 
   @Override
   public void close() throws IOException {
-    if (channel.isOpen()) {
-      channel.close();
+    if (closed.compareAndSet(false, true)) {
+      if (channel.isPresent()) {
+        channel.get().close();
+      }
       HELD.remove(key);
     }
   }

@@ -150,18 +150,19 @@ public final class Restore {
    * @throws dev.incumbent.error.RejectedException if the folder has lost the backup
    */
   static CoordinatorState initial(DataFolder folder, StateConfig config) {
-    Optional<FormedCluster.Copy> expected =
-        folder.identity().group().flatMap(group -> group.settings().copy());
+    return initial(folder.path(), folder.identity().group().orElseThrow(), config);
+  }
+
+  static CoordinatorState initial(Path data, FormedCluster group, StateConfig config) {
+    Optional<FormedCluster.Copy> expected = group.settings().copy();
     if (expected.isEmpty()) {
       return CoordinatorState.empty(config);
     }
-    Path copy = folder.copy();
+    Path copy = DataFolder.copyIn(data);
     try {
       if (!Files.exists(copy) || !digest(copy).equals(expected.get().digest())) {
         throw StartRefusals.refusal(
-            "data directory "
-                + folder.path()
-                + " is missing the backup that its cluster was restored from",
+            "data directory " + data + " is missing the backup that its cluster was restored from",
             copy.toString(),
             "copy " + expected.get() + " into that directory as '" + copy.getFileName() + "'");
       }

@@ -136,7 +136,8 @@ final class TestSession implements AutoCloseable {
   }
 
   private void request(Operation operation) {
-    main.send(new ClientMessage.Request(id, ++sequence, 0, operation));
+    sequence++;
+    main.send(new ClientMessage.Request(id, sequence, Math.max(0, sequence - 16), operation));
   }
 
   /** The election as the leader knows it, linearizable. */

@@ -1,5 +1,8 @@
-package dev.incumbent.cli.command;
+package dev.incumbent.cli.server;
 
+import dev.incumbent.cluster.node.OfflineBackup;
+import picocli.CommandLine.Option;
+import java.util.Optional;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
@@ -33,6 +36,14 @@ public final class BackupCommand implements Runnable {
       description = "The file to create, or - for stdout.")
   private Path file = Path.of("");
 
+  @Option(
+      names = "--data",
+      paramLabel = "DIR",
+      description =
+          "Read the data directory of a stopped node instead of contacting the cluster. Use this"
+              + " when a majority of the nodes is permanently lost. The directory is not changed.")
+  private Optional<Path> data = Optional.empty();
+
   private final GlobalOptions options;
 
   public BackupCommand(GlobalOptions options) {
@@ -54,25 +65,43 @@ public final class BackupCommand implements Runnable {
     if (folder == null || !Files.isDirectory(folder)) {
       throw CommandFailedException.badInput("the directory of file '" + file + "' does not exist");
     }
-    try (Coordinator coordinator = options.connect()) {
-      Bytes bytes = Waiting.on(coordinator.elections().backup());
-      write(bytes, folder, target);
-      options.output().answer(() -> file + ": " + bytes.length() + " bytes", () -> object(bytes));
-    }
+    Taken taken = take();
+    write(taken.bytes(), folder, target);
+    options.output().answer(() -> file + ": " + taken.size() + taken.end(), () -> object(taken));
   }
 
   private void toStdout() {
+    Taken taken = take();
+    options.output().raw(taken.bytes().toArray());
+    if (options.surroundings().out().checkError()) {
+      throw new CommandFailedException(
+          ExitCode.FAILED,
+          Failure.of(
+              FailureCode.UNAVAILABLE,
+              "stdout is closed or its disk is full, so the backup is incomplete"));
+    }
+    options.output().note("wrote " + taken.size() + " to stdout" + taken.end());
+  }
+
+  private record Taken(Bytes bytes, Optional<OfflineBackup> offline) {
+    String size() {
+      return bytes.length() + " bytes";
+    }
+
+    String end() {
+      return offline
+          .map(it -> " (last log entry: term " + it.term() + ", index " + it.index() + ")")
+          .orElse("");
+    }
+  }
+
+  private Taken take() {
+    if (data.isPresent()) {
+      OfflineBackup backup = OfflineBackup.read(data.get());
+      return new Taken(backup.bytes(), Optional.of(backup));
+    }
     try (Coordinator coordinator = options.connect()) {
-      Bytes bytes = Waiting.on(coordinator.elections().backup());
-      options.output().raw(bytes.toArray());
-      if (options.surroundings().out().checkError()) {
-        throw new CommandFailedException(
-            ExitCode.FAILED,
-            Failure.of(
-                FailureCode.UNAVAILABLE,
-                "stdout is closed or its disk is full, so the backup is incomplete"));
-      }
-      options.output().note("wrote " + bytes.length() + " bytes to stdout");
+      return new Taken(Waiting.on(coordinator.elections().backup()), Optional.empty());
     }
   }
 
@@ -99,10 +128,12 @@ public final class BackupCommand implements Runnable {
     }
   }
 
-  private JsonObject object(Bytes bytes) {
+  private JsonObject object(Taken taken) {
     JsonObject object = new JsonObject();
     object.addProperty("file", file.toString());
-    object.addProperty("bytes", bytes.length());
+    object.addProperty("bytes", taken.bytes().length());
+    taken.offline().ifPresent(it -> object.addProperty("term", it.term()));
+    taken.offline().ifPresent(it -> object.addProperty("index", it.index()));
     return object;
   }
 }

@@ -1,0 +1,117 @@
+package dev.incumbent.cluster.node;
+
+import dev.incumbent.cluster.engine.ReplicatedMachine;
+import dev.incumbent.cluster.engine.StoredLog;
+import dev.incumbent.cluster.folder.DataFolder;
+import dev.incumbent.cluster.folder.FolderLock;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.NodeIdentity;
+import dev.incumbent.cluster.folder.StartRefusals;
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.core.codec.CodecException;
+import dev.incumbent.core.codec.LogEntryCodec;
+import dev.incumbent.core.machine.Backup;
+import dev.incumbent.core.machine.CoordinatorState;
+import dev.incumbent.core.machine.CoordinatorStateMachine;
+import dev.incumbent.core.machine.SnapshotCodec;
+import dev.incumbent.core.machine.StateConfig;
+import java.io.ByteArrayOutputStream;
+import java.io.IOException;
+import java.io.InputStream;
+import java.nio.file.FileSystemException;
+import java.nio.file.Path;
+
+/**
+ * A backup made from the data directory of a stopped node, for a cluster that has permanently lost
+ * its majority. {@link Restore} takes it like any other backup.
+ *
+ * <p>It contains the node's snapshot and its whole log. The node cannot know which of its last
+ * entries were acknowledged, so it includes all of them.
+ *
+ * <p>Not guaranteed: that it has every acknowledged change. The other nodes may have committed
+ * entries that this one never received. Of several survivors, the one with the highest {@code term}
+ * has the most, and among those the one with the highest {@code index}.
+ *
+ * @param term the Raft term of the node's last log entry
+ * @param index the Raft index of that entry
+ */
+public record OfflineBackup(Bytes bytes, long term, long index) {
+
+  /**
+   * Reads a data directory. No file in it changes, and no node can start on it meanwhile.
+   *
+   * @throws dev.incumbent.error.RejectedException if a node is running on the directory, or if it
+   *     is damaged or has no cluster's data
+   */
+  public static OfflineBackup read(Path data) {
+    try {
+      FormedCluster group =
+          DataFolder.findIdentity(data).flatMap(NodeIdentity::group).orElseThrow(() -> empty(data));
+      FolderLock lock = FolderLock.takeForReading(data);
+      try (lock) {
+        return read(data, group);
+      }
+    } catch (IOException | CodecException e) {
+      throw StartRefusals.refusal(
+          "data directory "
+              + data
+              + " cannot be backed up: "
+              + (e instanceof FileSystemException ? e : e.getMessage()),
+          data.toString(),
+          "fix the cause, or use another node's data directory");
+    }
+  }
+
+  private static OfflineBackup read(Path data, FormedCluster group) throws IOException {
+    StateConfig config = NodeServices.stateConfig(group.settings());
+    Replay replay = new Replay(Restore.initial(data, group, config), config);
+    StoredLog.End end =
+        new StoredLog(DataFolder.raftIn(data), group.formation().toUuid()).replay(replay);
+    if (end.index() < 0) {
+      throw empty(data);
+    }
+    long nowMillis = SystemSources.ofMachine().wall().epochMillis();
+    ByteArrayOutputStream out = new ByteArrayOutputStream();
+    replay
+        .machine
+        .state()
+        .writeBackup(new Backup.Origin(group.cluster().toString(), nowMillis), out);
+    return new OfflineBackup(Bytes.copyOf(out.toByteArray()), end.term(), end.index());
+  }
+
+  private static RuntimeException empty(Path data) {
+    return StartRefusals.refusal(
+        "directory " + data + " does not exist or contains no cluster's data",
+        data.toString(),
+        "specify the data directory of a stopped node that has run in the cluster");
+  }
+
+  /** Applies entries as {@link ReplicatedCoordinator} does, without a node around it. */
+  private static final class Replay implements ReplicatedMachine {
+    private final CoordinatorStateMachine machine;
+    private final StateConfig config;
+    private final long before;
+
+    Replay(CoordinatorState initial, StateConfig config) {
+      this.machine = new CoordinatorStateMachine(config);
+      this.machine.restore(initial);
+      this.config = config;
+      this.before = initial.index();
+    }
+
+    @Override
+    public void apply(long term, long index, byte[] entry) {
+      var unused = machine.apply(term, before + index, LogEntryCodec.decode(entry));
+    }
+
+    @Override
+    public View view() {
+      return machine.state()::writeSnapshot;
+    }
+
+    @Override
+    public void restore(InputStream snapshot, long term, long index) throws IOException {
+      machine.restore(SnapshotCodec.read(snapshot, config));
+    }
+  }
+}
