@@ -47,6 +47,12 @@ public interface Engine extends AutoCloseable {
   CompletionStage<Boolean> transferLeadership(Optional<String> toNodeId, Duration timeout);
 
   /**
+   * Returns whether this node leads and is ready, or has applied what its leader had committed a
+   * moment ago. To be called at least once in each election timeout.
+   */
+  boolean isCaughtUp();
+
+  /**
    * Writes a snapshot of everything applied so far, in the background.
    *
    * @return the log index it covers, once it is safely on disk; exceptionally when it could not be

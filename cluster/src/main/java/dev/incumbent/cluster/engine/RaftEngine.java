@@ -55,6 +55,7 @@ public final class RaftEngine implements Engine {
   private final GroupFolder folder;
   private final ContactWatch contact = new ContactWatch();
   private final LeaderDisk disk;
+  private final CatchUp catchUp;
   private final Submitter submitter;
   private final ScheduledExecutorService control;
   private final ScheduledExecutorService timer;
@@ -79,6 +80,7 @@ public final class RaftEngine implements Engine {
     this.snapshots = new SnapshotWriter(nodeId, config.limits(), events);
     this.folder = new GroupFolder(config.folder(), config.group().groupId(), sync);
     this.disk = new LeaderDisk(config.timings().requestTimeout());
+    this.catchUp = new CatchUp(config.timings());
     this.submitter = new Submitter(config.limits());
     this.control =
         Executors.newSingleThreadScheduledExecutor(EngineThreads.factory(nodeId, "control"));
@@ -237,6 +239,11 @@ public final class RaftEngine implements Engine {
       return;
     }
     var unused = parts.control().transfer(target.get(), timeout).thenAccept(done::complete);
+  }
+
+  @Override
+  public boolean isCaughtUp() {
+    return !stopped.get() && catchUp.isCaughtUp(running.orElseThrow().node());
   }
 
   @Override

@@ -45,7 +45,10 @@ final class EngineBridge implements EngineListener {
     this.periodNanos = QuorumWatch.periodNanos(electionTimeoutMax);
   }
 
-  /** Completes when this node leads and is ready, or follows a leader, for the first time. */
+  /**
+   * Completes when this node leads and is ready, or has caught up with a leader, for the first
+   * time.
+   */
   CompletionStage<Void> ready() {
     return ready.minimalCompletionStage();
   }
@@ -64,7 +67,9 @@ final class EngineBridge implements EngineListener {
       host.tellNow(new HostEvent.QuorumSeen(seen));
     }
     boolean follows = status.role() == EngineStatus.Role.FOLLOWER && status.leaderId().isPresent();
-    if (seen && (follows || status.role() == EngineStatus.Role.LEADER_READY)) {
+    boolean caughtUp = engine.isCaughtUp();
+    parts.status().counters().set(Node.CAUGHT_UP, caughtUp ? 1 : 0);
+    if (seen && caughtUp && (follows || status.role() == EngineStatus.Role.LEADER_READY)) {
       ready.complete(null);
     }
     parts.count();

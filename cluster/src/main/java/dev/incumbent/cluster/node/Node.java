@@ -39,6 +39,9 @@ import java.util.concurrent.TimeoutException;
  * a peer's reply, {@link #awaitReady} and {@link #stopped} report it.
  */
 public final class Node implements CoordinatorSource, AutoCloseable {
+  /** The counter in {@link #status} that is 1 while the node has caught up with its leader. */
+  public static final String CAUGHT_UP = "log.caught.up";
+
   private final NodeConfig config;
   private final NodeRuntime runtime;
 
@@ -108,7 +111,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
   }
 
   /**
-   * Waits until the node first becomes the Raft leader or a follower of one.
+   * Waits until the node first becomes the Raft leader, or a follower that has caught up.
    *
    * @return false if the timeout elapsed first
    * @throws dev.incumbent.error.RejectedException if the node was rejected

@@ -91,7 +91,7 @@ final class ServerMetrics {
     PrometheusText text = new PrometheusText();
     text.gauge(
         NODE + "ready",
-        "1 if the node is a leader or follower and can reach a majority.",
+        "1 if the node can reach a majority, and leads or has caught up.",
         ready ? 1 : 0);
     text.gauge(
         "process_start_time_seconds",

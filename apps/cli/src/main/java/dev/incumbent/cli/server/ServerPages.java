@@ -17,8 +17,8 @@ import java.util.concurrent.TimeoutException;
  * respond within {@link #PATIENCE_MILLIS} is unhealthy.
  *
  * <p>{@code /health} returns 200 while the event loop responds, even without a quorum or a cluster,
- * because a restart would not help. {@code /ready} returns 200 while the node is a leader or
- * follower and can reach a majority. {@code /metrics} is for Prometheus.
+ * because a restart would not help. {@code /ready} returns 200 while the node can reach a majority
+ * and is the leader, or a follower that has caught up. {@code /metrics} is for Prometheus.
  *
  * <p>Thread-safe.
  */
@@ -58,7 +58,11 @@ final class ServerPages {
 
   private static boolean isReady(NodeView view) {
     boolean follows = view.role() == NodeView.Role.FOLLOWER && !view.leader().isEmpty();
-    return view.quorum() && (view.ready() || follows);
+    return view.quorum() && (view.ready() || (follows && isCaughtUp(view)));
+  }
+
+  private static boolean isCaughtUp(NodeView view) {
+    return view.counters().getOrDefault(Node.CAUGHT_UP, 0L) > 0;
   }
 
   private static String words(NodeView view) {
@@ -68,7 +72,11 @@ final class ServerPages {
     if (view.ready()) {
       return "the node is the leader";
     }
-    return view.leader().isEmpty() ? "there is no leader" : "the leader is " + view.leader();
+    if (view.leader().isEmpty()) {
+      return "there is no leader";
+    }
+    return (isCaughtUp(view) ? "the leader is " : "the node is catching up with the leader, ")
+        + view.leader();
   }
 
   private HttpPage metrics() {

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -24,6 +25,7 @@ final class PeerRequests {
   private final RaftServer server;
   private final EntryReceiver entries;
   private final SnapshotReceiver snapshots;
+  private volatile Optional<LeaderCommit> leaderCommit = Optional.empty();
 
   PeerRequests(RaftServer server, EntryReceiver entries, SnapshotReceiver snapshots) {
     this.server = server;
@@ -33,10 +35,17 @@ final class PeerRequests {
 
   CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request)
       throws IOException {
+    if (leaderCommit.filter(it -> it.term() > request.getLeaderTerm()).isEmpty()) {
+      leaderCommit = Optional.of(LeaderCommit.of(request, System.nanoTime()));
+    }
     AppendEntriesRequestProto bounded = boundCommit(request);
     return bounded.getEntriesCount() == 0
         ? server.appendEntriesAsync(bounded)
         : entries.take(bounded);
+  }
+
+  Optional<LeaderCommit> leaderCommit() {
+    return leaderCommit;
   }
 
   /**

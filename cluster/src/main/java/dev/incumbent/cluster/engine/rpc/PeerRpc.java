@@ -102,6 +102,10 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
     return PeerTransport.TYPE;
   }
 
+  Optional<LeaderCommit> leaderCommit() {
+    return requests.leaderCommit();
+  }
+
   boolean isReplacingEntries() {
     return entries.isReplacing();
   }

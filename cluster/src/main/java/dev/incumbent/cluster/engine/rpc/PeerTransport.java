@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import org.apache.ratis.conf.Parameters;
@@ -67,6 +68,11 @@ public final class PeerTransport implements RpcType {
     Parameters parameters = new Parameters();
     parameters.put(SETTINGS, settings, Settings.class);
     return parameters;
+  }
+
+  /** Returns the commit index that a leader last reported to this server. */
+  public static Optional<LeaderCommit> leaderCommit(RaftServer server) {
+    return ((PeerRpc) server.getServerRpc()).leaderCommit();
   }
 
   /** Returns whether a leader's entries are replacing others in this server's log right now. */
