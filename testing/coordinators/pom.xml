@@ -55,6 +55,13 @@
       <scope>test</scope>
     </dependency>
 
+    <!-- The client that writes during a rolling upgrade. -->
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-cluster</artifactId>
+      <scope>test</scope>
+    </dependency>
+
     <!-- The servers' starters, and what these need. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
