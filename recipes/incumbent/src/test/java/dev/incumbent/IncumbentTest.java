@@ -426,7 +426,7 @@ final class IncumbentTest {
     assertThatThrownBy(() -> replica.lead("", leadership -> {}))
         .hasMessageContaining("election name is empty");
     assertThatThrownBy(() -> LeadOptions.every(Duration.ofMillis(3)))
-        .hasMessage("period PT0.003S is out of range: allowed 1000 ms to 365 days");
+        .hasMessage("period PT0.003S is out of range: expected 1000 ms to 365 days");
     assertThatThrownBy(() -> Incumbent.connect("mongodb://db"))
         .hasMessageContaining("has no known scheme");
     assertThat(standing.finished().toCompletableFuture()).isNotDone();

@@ -115,7 +115,7 @@ final class H2FenceDialect implements FenceDialect {
     return true;
   }
 
-  /** In H2 every DDL statement commits, and a deadlock rolls back: the session then goes on. */
+  /** In H2, every DDL statement commits and a deadlock rolls back, and the session continues. */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
     return held.transaction().equals(transaction(connection));
@@ -240,8 +240,8 @@ final class H2FenceDialect implements FenceDialect {
     if (WARNED_OF_DURABILITY.compareAndSet(false, true)) {
       LOG.log(
           Level.WARNING,
-          "A claim could not be forced to H2's disk: CHECKPOINT SYNC needs ALTER USER … ADMIN"
-              + " TRUE. Until H2's own delayed write, a crash of the database can take it back.");
+          "A claim could not be flushed to disk, so a crash of H2 before its next delayed"
+              + " write can lose it. To allow CHECKPOINT SYNC, run ALTER USER … ADMIN TRUE.");
     }
     return true;
   }
@@ -271,7 +271,7 @@ final class H2FenceDialect implements FenceDialect {
         : "";
   }
 
-  /** Without the right, H2 shows a user only its own session, which looks like no blocker. */
+  /** Without the privilege, H2 shows a user only its own session, which looks like no blocker. */
   private static void requireAdmin(Connection connection) throws SQLException {
     if (!isAdmin(connection)) {
       throw new SQLException(
