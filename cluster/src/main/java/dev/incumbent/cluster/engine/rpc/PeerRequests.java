@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -25,6 +26,7 @@ final class PeerRequests {
   private final EntryReceiver entries;
   private final SnapshotReceiver snapshots;
   private final TransitionVoting voting;
+  private volatile Optional<LeaderCommit> leaderCommit = Optional.empty();
 
   PeerRequests(
       RaftServer server,
@@ -39,11 +41,18 @@ final class PeerRequests {
 
   CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request)
       throws IOException {
+    if (leaderCommit.filter(it -> it.term() > request.getLeaderTerm()).isEmpty()) {
+      leaderCommit = Optional.of(LeaderCommit.of(request, System.nanoTime()));
+    }
     AppendEntriesRequestProto bounded = boundCommit(request);
     CompletableFuture<AppendEntriesReplyProto> reply =
         bounded.getEntriesCount() == 0 ? server.appendEntriesAsync(bounded) : entries.take(bounded);
     voting.review();
     return reply;
+  }
+
+  Optional<LeaderCommit> leaderCommit() {
+    return leaderCommit;
   }
 
   /**

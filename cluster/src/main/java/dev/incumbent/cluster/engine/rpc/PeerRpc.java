@@ -107,6 +107,10 @@ final class PeerRpc extends RaftServerRpcWithProxy<PeerLines, PeerProxyMap<PeerL
     return PeerTransport.TYPE;
   }
 
+  Optional<LeaderCommit> leaderCommit() {
+    return requests.leaderCommit();
+  }
+
   boolean isReplacingEntries() {
     return entries.isReplacing();
   }
