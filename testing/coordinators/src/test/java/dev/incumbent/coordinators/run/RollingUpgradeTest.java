@@ -97,6 +97,39 @@ final class RollingUpgradeTest {
     }
   }
 
+  @Test
+  @Timeout(600)
+  void membersChangeOnlyOnceEveryNodeIsUpgradedAndThenNoneRollsBack() throws Exception {
+    Path released = ReleasedJar.path();
+    startNode(released, 0, "--bootstrap");
+    startNode(RunnableJar.JAR, 1, "--bootstrap");
+    startNode(RunnableJar.JAR, 2, "--bootstrap");
+    IntStream.range(0, NODES).forEach(this::awaitReady);
+    // A released leader answers no membership request at all.
+    assertThat(removeLastNode()).as(log("member")).isIn(2, 3);
+    assertThat(log("member")).containsAnyOf("Upgrade every node first", "on a release that has");
+    assertThat(metric(1, "format_level")).isEqualTo(1);
+    processes.get("node0").destroy();
+    processes.get("node0").waitFor();
+    startNode(RunnableJar.JAR, 0);
+    awaitReady(0);
+
+    assertThat(removeLastNode()).as(log("member")).isZero();
+
+    assertThat(processes.get("node2").waitFor()).isZero();
+    assertThat(metric(0, "format_level")).isEqualTo(2);
+    processes.get("node0").destroy();
+    processes.get("node0").waitFor();
+    startNode(released, 0);
+    assertThat(processes.get("node0").waitFor()).isEqualTo(2);
+    assertThat(log("node0")).contains("format version 3");
+  }
+
+  private int removeLastNode() throws IOException, InterruptedException {
+    start("member", RunnableJar.JAR, "member", "remove", address(NODES - 1), uri());
+    return processes.get("member").waitFor();
+  }
+
   /** The documented procedure: stop a node, start it with the other jar, wait for /ready. */
   private void roll(Path jar) throws Exception {
     for (int node = 0; node < NODES; node++) {
