@@ -145,7 +145,9 @@ final class ClientStreamTable {
     ServerMessage.Leader leader = situation.leaderMessage();
     List<ServerMessage> news = new ArrayList<>(List.of(welcome()));
     members.stream()
-        .filter(member -> !before.contains(member))
+        // A node that knows no leader may be in an old term, which clients would take for a
+        // restore.
+        .filter(member -> leader.leader().isPresent() && !before.contains(member))
         .forEach(
             it ->
                 news.add(
