@@ -1,13 +1,11 @@
 package dev.incumbent.cli.server;
 
-import dev.incumbent.cluster.node.OfflineBackup;
-import picocli.CommandLine.Option;
-import java.util.Optional;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
+import dev.incumbent.cluster.node.OfflineBackup;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.Failure;
@@ -20,7 +18,9 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.nio.file.StandardOpenOption;
+import java.util.Optional;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
 /** {@code backup}: writes the coordinator's whole state to a file. */

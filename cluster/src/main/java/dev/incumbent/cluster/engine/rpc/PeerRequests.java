@@ -68,7 +68,9 @@ final class PeerRequests {
    * entry, and its vote must count (L-2). The library counts a reply that names no last entry.
    */
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return server.requestVote(request).toBuilder().clearLastEntry().build();
+    RequestVoteReplyProto reply = server.requestVote(request);
+    // Early elections compare the last entries of all other logs, so those must stay.
+    return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();
   }
 
   StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
