@@ -76,7 +76,7 @@ final class PeerRequests {
    */
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RequestVoteReplyProto reply = voting.requestVote(request);
-    // Any other last entry stays: the survivors of a leader's crash compare theirs.
+    // Early elections compare the last entries of all other logs, so those must stay.
     return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();
   }
 
