@@ -37,6 +37,9 @@ public interface Engine extends AutoCloseable {
   /** What this node knows right now; cheap enough for every request. */
   EngineStatus status();
 
+  /** The voters of the group. */
+  Voters voters();
+
   /**
    * Hands leadership to another node, at the latest within {@code timeout}.
    *
@@ -45,6 +48,12 @@ public interface Engine extends AutoCloseable {
    *     the time was up (it may then still lead, or nobody may)
    */
   CompletionStage<Boolean> transferLeadership(Optional<String> toNodeId, Duration timeout);
+
+  /**
+   * Returns whether this node leads and is ready, or has applied what its leader had committed a
+   * moment ago. To be called at least once in each election timeout.
+   */
+  boolean isCaughtUp();
 
   /**
    * Writes a snapshot of everything applied so far, in the background.

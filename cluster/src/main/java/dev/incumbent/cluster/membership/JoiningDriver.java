@@ -3,6 +3,7 @@ package dev.incumbent.cluster.membership;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.time.RandomSource;
@@ -17,11 +18,13 @@ final class JoiningDriver implements Joining.Action.Cases {
   private static final System.Logger LOG = System.getLogger(JoiningDriver.class.getName());
 
   private final DataFolder folder;
-  private final FormedCluster group;
+  private final RandomSource random;
   private final MembershipThread thread;
   private final PeerAsking asking;
-  private final Joining joining;
+
   private final CompletableFuture<FormedCluster> entered = new CompletableFuture<>();
+  private FormedCluster group;
+  private Joining joining;
 
   JoiningDriver(
       DataFolder folder,
@@ -33,7 +36,8 @@ final class JoiningDriver implements Joining.Action.Cases {
     this.group = group;
     this.thread = thread;
     this.asking = asking;
-    this.joining = new Joining(group, folder.identity().node(), random);
+    this.random = random;
+    this.joining = new Joining(group, folder.identity().self(), random);
   }
 
   /** Begins; completes with the group once the node may take part in Raft, or with why not. */
@@ -52,15 +56,32 @@ final class JoiningDriver implements Joining.Action.Cases {
 
   @Override
   public void show(Address peer, boolean store) {
+    if (store && !saveStart()) {
+      return;
+    }
     asking.ask(
         peer,
         new FormRequest.Show(
             FormRequest.Header.of(group, group.memberAt(peer).orElseThrow()),
             folder.identity().node(),
             store,
-            folder.starts()),
+            folder.startsIncludingUnsaved()),
         reply -> answered(peer, reply),
         () -> obey(joining.failed(peer)));
+  }
+
+  private boolean saveStart() {
+    try {
+      folder.saveStart();
+      return true;
+    } catch (IOException e) {
+      entered.completeExceptionally(
+          StartRefusals.refusal(
+              "cannot record this start in data directory " + folder.path() + " (" + e + ")",
+              folder.path().toString(),
+              "fix the cause, then restart the node with the same data directory"));
+      return false;
+    }
   }
 
   private void answered(Address peer, FormReply reply) {
@@ -71,7 +92,9 @@ final class JoiningDriver implements Joining.Action.Cases {
 
   @Override
   public void enter() {
-    entered.complete(group);
+    if (saveStart()) {
+      entered.complete(group);
+    }
   }
 
   @Override
@@ -94,7 +117,17 @@ final class JoiningDriver implements Joining.Action.Cases {
 
   @Override
   public void pause(long nanos) {
-    thread.after(nanos, () -> obey(joining.start()));
+    thread.after(nanos, this::nextRound);
+  }
+
+  /** The members may have changed while this node was down; the newest known list counts. */
+  private void nextRound() {
+    FormedCluster newest = folder.identity().group().orElseThrow();
+    if (!newest.equals(group)) {
+      group = newest;
+      joining = new Joining(group, folder.identity().self(), random);
+    }
+    obey(joining.start());
   }
 
   @Override

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.node;
 
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.cluster.members.ClusterMembers;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.session.NodeView;
@@ -39,6 +40,9 @@ import java.util.concurrent.TimeoutException;
  * a peer's reply, {@link #awaitReady} and {@link #stopped} report it.
  */
 public final class Node implements CoordinatorSource, AutoCloseable {
+  /** The counter in {@link #status} that is 1 while the node has caught up with its leader. */
+  public static final String CAUGHT_UP = "log.caught.up";
+
   private final NodeConfig config;
   private final NodeRuntime runtime;
 
@@ -101,6 +105,16 @@ public final class Node implements CoordinatorSource, AutoCloseable {
     return runtime.insecure();
   }
 
+  /** Lists and changes the members of its cluster. */
+  public ClusterMembers members() {
+    return ClusterMembers.of(uri());
+  }
+
+  /** Whether it was removed from its cluster. It then stops, as after {@link #close}. */
+  public boolean isRemoved() {
+    return runtime.isRemoved();
+  }
+
   /** Connects an ordinary client to the whole cluster. Close the client before the node. */
   @Override
   public Coordinator connect(ClientConfig clientConfig) {
@@ -108,7 +122,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
   }
 
   /**
-   * Waits until the node first becomes the Raft leader or a follower of one.
+   * Waits until the node first becomes the Raft leader, or a follower that has caught up.
    *
    * @return false if the timeout elapsed first
    * @throws dev.incumbent.error.RejectedException if the node was rejected

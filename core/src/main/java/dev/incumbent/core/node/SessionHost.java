@@ -2,6 +2,7 @@ package dev.incumbent.core.node;
 
 import dev.incumbent.core.machine.StateView;
 import dev.incumbent.core.node.HostConfig.HostPorts;
+import dev.incumbent.session.SessionId;
 import java.util.List;
 import java.util.Optional;
 
@@ -46,6 +47,11 @@ public final class SessionHost {
     return roles.outbox.drain();
   }
 
+  /** Returns the label of a session's client, if this node knows the session. */
+  public Optional<String> label(SessionId session) {
+    return roles.situation.state().session(session).map(StateView.SessionView::client);
+  }
+
   private final class Dispatch implements HostEvent.Cases {
     @Override
     public void becameReady(HostEvent.BecameReady event) {
@@ -80,7 +86,7 @@ public final class SessionHost {
 
     @Override
     public void members(HostEvent.Members event) {
-      roles.situation.members(event.members());
+      roles.streams.changeMembers(event.members());
     }
 
     @Override
