@@ -30,6 +30,14 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-history</artifactId>
     </dependency>
     <dependency>
@@ -47,6 +55,11 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-faults</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>com.zaxxer</groupId>
+      <artifactId>HikariCP</artifactId>
+      <version>${hikari.version}</version>
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
@@ -86,11 +99,14 @@
               <createDependencyReducedPom>false</createDependencyReducedPom>
               <artifactSet>
                 <includes>
+                  <include>dev.incumbent:incumbent</include>
+                  <include>dev.incumbent:incumbent-shards</include>
                   <include>dev.incumbent:incumbent-history</include>
                   <include>dev.incumbent:incumbent-simulation</include>
                   <include>dev.incumbent:incumbent-harness</include>
                   <include>dev.incumbent:incumbent-faults</include>
                   <include>dev.incumbent:incumbent-hosts</include>
+                  <include>com.zaxxer:HikariCP</include>
                 </includes>
               </artifactSet>
               <filters>
@@ -99,6 +115,7 @@
                   <excludes>
                     <exclude>META-INF/MANIFEST.MF</exclude>
                     <exclude>META-INF/maven/**</exclude>
+                    <exclude>module-info.class</exclude>
                   </excludes>
                 </filter>
                 <filter>

@@ -11,7 +11,6 @@ import java.nio.channels.ServerSocketChannel;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -22,10 +21,8 @@ import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.stream.Collectors;
 import org.apache.ratis.protocol.RaftGroup;
 import org.apache.ratis.protocol.RaftGroupId;
-import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.storage.RaftStorage;
@@ -55,6 +52,7 @@ public final class RaftEngine implements Engine {
   private final GroupFolder folder;
   private final ContactWatch contact = new ContactWatch();
   private final LeaderDisk disk;
+  private final CatchUp catchUp;
   private final Submitter submitter;
   private final ScheduledExecutorService control;
   private final ScheduledExecutorService timer;
@@ -69,6 +67,8 @@ public final class RaftEngine implements Engine {
       RaftServer.Division node,
       StatusReader status,
       ControlRequests control,
+      Voters voters,
+      CommitRecorder commits,
       LeaderProcessWatch line) {}
 
   private RaftEngine(EngineConfig config, EngineListener listener, DirectorySync sync) {
@@ -78,6 +78,7 @@ public final class RaftEngine implements Engine {
     this.snapshots = new SnapshotWriter(nodeId, config.limits(), events);
     this.folder = new GroupFolder(config.folder(), config.group().groupId(), sync);
     this.disk = new LeaderDisk(config.timings().requestTimeout());
+    this.catchUp = new CatchUp(config.timings());
     this.submitter = new Submitter(config.limits());
     this.control =
         Executors.newSingleThreadScheduledExecutor(EngineThreads.factory(nodeId, "control"));
@@ -125,6 +126,7 @@ public final class RaftEngine implements Engine {
     Running parts = running.orElseThrow();
     submitter.start(parts.node());
     parts.line().start();
+    parts.commits().start();
     LeaderClasses.loadInBackground(nodeId());
     long tickMillis = config.timings().electionTimeoutMin().toMillis() / 2;
     var unused =
@@ -148,10 +150,9 @@ public final class RaftEngine implements Engine {
 
   private PeerTransport.Settings transport() {
     EngineGroup group = config.group();
-    Set<String> members =
-        group.peers().stream().map(EnginePeer::nodeId).collect(Collectors.toSet());
+
     return new PeerTransport.Settings(
-        new PeerIdentity(group.groupId(), group.nodeId(), members),
+        new PeerIdentity(group.groupId(), group.nodeId()),
         new FolderHooks(folder, contact, this::fail),
         socket.orElseThrow(),
         Math.toIntExact(config.timings().requestTimeout().toMillis()),
@@ -168,6 +169,8 @@ public final class RaftEngine implements Engine {
         node,
         new StatusReader(node, snapshots, contact),
         new ControlRequests(server, node, snapshots),
+        new Voters(node, submitter, contact, config.group().peers()),
+        new CommitRecorder(folder, node, stopped::get),
         new LeaderProcessWatch(nodeId(), new QuickElection(server, node, turnMillis)));
   }
 
@@ -180,17 +183,10 @@ public final class RaftEngine implements Engine {
   }
 
   private RaftGroup group() {
-    List<RaftPeer> peers =
-        config.group().peers().stream()
-            .map(
-                peer ->
-                    RaftPeer.newBuilder()
-                        .setId(peer.nodeId())
-                        .setAddress(peer.raftAddress().toString())
-                        .setClientAddress(peer.frontAddress().toString())
-                        .build())
-            .toList();
-    return RaftGroup.valueOf(groupId(), peers);
+    // Ratis requires a node that joins to start without peers.
+    EngineGroup group = config.group();
+    return RaftGroup.valueOf(
+        groupId(), group.peers().contains(group.self()) ? RatisPeers.of(group.peers()) : List.of());
   }
 
   private String nodeId() {
@@ -209,6 +205,11 @@ public final class RaftEngine implements Engine {
   @Override
   public EngineStatus status() {
     return running.orElseThrow().status().read(stopped.get());
+  }
+
+  @Override
+  public Voters voters() {
+    return running.orElseThrow().voters();
   }
 
   @Override
@@ -234,6 +235,11 @@ public final class RaftEngine implements Engine {
       return;
     }
     var unused = parts.control().transfer(target.get(), timeout).thenAccept(done::complete);
+  }
+
+  @Override
+  public boolean isCaughtUp() {
+    return !stopped.get() && catchUp.isCaughtUp(running.orElseThrow().node());
   }
 
   @Override
@@ -296,6 +302,7 @@ public final class RaftEngine implements Engine {
   @Override
   public void close() {
     if (stopped.compareAndSet(false, true)) {
+      running.map(Running::commits).ifPresent(CommitRecorder::recordLast);
       shutDown();
     }
     if (!EngineThreads.isInside()) {
@@ -306,6 +313,7 @@ public final class RaftEngine implements Engine {
   private void shutDown() {
     submitter.close();
     running.map(Running::line).ifPresent(LeaderProcessWatch::close);
+    running.map(Running::commits).ifPresent(CommitRecorder::close);
     control.shutdownNow();
     CompletableFuture<Boolean> ended = closeServer();
     try {

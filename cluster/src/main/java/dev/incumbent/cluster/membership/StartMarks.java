@@ -24,15 +24,15 @@ import java.util.concurrent.CompletionStage;
  * each period                           count on, show all peers
  * a peer starts                         show it, so that who was away can tell, too
  * a peer leaves (StartRegister)         count on, answer with the starts
- * this node leaves                      ask all peers, remember what they answer
+ * this node leaves                      count on, show all peers; ask them, remember the answers
  * a peer remembers what is not here     the folder is a copy: refuse, for good
  * </pre>
  *
  * <p>A mark is on this node's disk before any peer sees it, so no crash, and no power loss, makes
  * an honest folder look old.
  *
- * <p>NOT guaranteed: that a copy is found out which was made in the last period before a peer
- * crashed, and is put back while nobody else answers.
+ * <p>NOT guaranteed: that a copy is detected which was made in the last period before its node
+ * crashed; or before a peer crashed, if it is put back while no other peer answers.
  *
  * <p>Threads: the membership's.
  */
@@ -43,7 +43,7 @@ final class StartMarks {
   private static final System.Logger LOG = System.getLogger(StartMarks.class.getName());
 
   private final DataFolder folder;
-  private final FormedCluster group;
+
   private final MembershipThread thread;
   private final PeerAsking asking;
   private final StartRegister register;
@@ -59,14 +59,9 @@ final class StartMarks {
     void isCopy(Address peer, RandomId lastShown);
   }
 
-  StartMarks(
-      DataFolder folder,
-      FormedCluster group,
-      MembershipThread thread,
-      PeerAsking asking,
-      Refused refused) {
+  StartMarks(DataFolder folder, MembershipThread thread, PeerAsking asking, Refused refused) {
     this.folder = folder;
-    this.group = group;
+
     this.thread = thread;
     this.asking = asking;
     this.register = new StartRegister(folder);
@@ -75,26 +70,34 @@ final class StartMarks {
 
   /** Begins to count on. */
   void start(Duration period) {
-    if (group.members().size() > 1) {
-      thread.after(period.toNanos(), () -> countOn(period));
-    }
+    thread.after(period.toNanos(), () -> countOn(period));
   }
 
   private void countOn(Duration period) {
     start(period);
+    if (!peers().isEmpty() && moveMark()) {
+      peers().forEach(this::show);
+    }
+  }
+
+  private boolean moveMark() {
     try {
       folder.moveMark();
       written = true;
-      peers().forEach(this::show);
     } catch (IOException e) {
       LOG.log(written ? Level.WARNING : Level.DEBUG, "cannot advance the start marker", e);
       written = false;
     }
+    return written;
+  }
+
+  private FormedCluster group() {
+    return folder.identity().group().orElseThrow();
   }
 
   private List<FormedCluster.Member> peers() {
     RandomId self = folder.identity().node();
-    return group.members().stream().filter(member -> !member.node().equals(self)).toList();
+    return group().members().stream().filter(member -> !member.node().equals(self)).toList();
   }
 
   /** That member starts: it may remember more than those who let this node in. */
@@ -103,18 +106,21 @@ final class StartMarks {
   }
 
   private void show(FormedCluster.Member peer) {
-    Address front = peer.front();
-    if (waiting.add(front)) {
-      asking.ask(
-          front,
-          new FormRequest.Show(
-              FormRequest.Header.of(group, peer), folder.identity().node(), true, folder.starts()),
-          reply -> {
-            waiting.remove(front);
-            lacked(folder, reply).ifPresent(mark -> refused.isCopy(front, mark));
-          },
-          () -> waiting.remove(front));
+    if (waiting.add(peer.front())) {
+      show(peer, () -> waiting.remove(peer.front()));
     }
+  }
+
+  private void show(FormedCluster.Member peer, Runnable done) {
+    asking.ask(
+        peer.front(),
+        new FormRequest.Show(
+            FormRequest.Header.of(group(), peer), folder.identity().node(), true, folder.starts()),
+        reply -> {
+          lacked(folder, reply).ifPresent(mark -> refused.isCopy(peer.front(), mark));
+          done.run();
+        },
+        done);
   }
 
   /**
@@ -129,18 +135,26 @@ final class StartMarks {
   }
 
   /**
-   * Asks every peer how far it is, and remembers that: what peers do without this node is later.
+   * Shows every peer a last mark, which no copy made until now has. Also asks each how far it is,
+   * and remembers that: what peers do without this node is later.
    *
    * @return completes when all have answered or failed
    */
   CompletionStage<Void> leave() {
     List<CompletableFuture<Void>> answers = new ArrayList<>();
+    if (!peers().isEmpty() && moveMark()) {
+      for (FormedCluster.Member peer : peers()) {
+        CompletableFuture<Void> shown = new CompletableFuture<>();
+        answers.add(shown);
+        show(peer, () -> shown.complete(null));
+      }
+    }
     for (FormedCluster.Member peer : peers()) {
       CompletableFuture<Void> answered = new CompletableFuture<>();
       answers.add(answered);
       asking.ask(
           peer.front(),
-          new FormRequest.Leave(FormRequest.Header.of(group, peer), folder.identity().node()),
+          new FormRequest.Leave(FormRequest.Header.of(group(), peer), folder.identity().node()),
           reply -> {
             remember(peer, reply);
             answered.complete(null);

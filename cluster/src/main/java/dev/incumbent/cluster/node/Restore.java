@@ -2,6 +2,7 @@ package dev.incumbent.cluster.node;
 
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.core.codec.CodecException;
@@ -150,18 +151,20 @@ public final class Restore {
    * @throws dev.incumbent.error.RejectedException if the folder has lost the backup
    */
   static CoordinatorState initial(DataFolder folder, StateConfig config) {
-    Optional<FormedCluster.Copy> expected =
-        folder.identity().group().flatMap(group -> group.settings().copy());
-    if (expected.isEmpty()) {
+    return initial(folder.path(), folder.identity(), config);
+  }
+
+  /** Empty for a node that joined later: it starts from a snapshot, and has no backup file. */
+  static CoordinatorState initial(Path data, NodeIdentity identity, StateConfig config) {
+    Optional<FormedCluster.Copy> expected = identity.group().orElseThrow().settings().copy();
+    if (expected.isEmpty() || identity.admission().isPresent()) {
       return CoordinatorState.empty(config);
     }
-    Path copy = folder.copy();
+    Path copy = DataFolder.copyIn(data);
     try {
       if (!Files.exists(copy) || !digest(copy).equals(expected.get().digest())) {
         throw StartRefusals.refusal(
-            "data directory "
-                + folder.path()
-                + " is missing the backup that its cluster was restored from",
+            "data directory " + data + " is missing the backup that its cluster was restored from",
             copy.toString(),
             "copy " + expected.get() + " into that directory as '" + copy.getFileName() + "'");
       }

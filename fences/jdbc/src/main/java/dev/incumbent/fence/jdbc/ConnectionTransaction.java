@@ -55,6 +55,8 @@ final class ConnectionTransaction {
   /** The session has ended, and the connection was closed. */
   private boolean gone;
 
+  private volatile boolean closed;
+
   ConnectionTransaction(Connection target, ElectionRows rows) {
     this.target = target;
     this.rows = rows;
@@ -129,10 +131,10 @@ final class ConnectionTransaction {
    * fence seems to have gone back, but a fresh read finds no fault.
    */
   private static boolean isRowBehindOnlyInSnapshot(
-      Exception found, Exception explained, FencedWriter worker) {
+      Exception found, Exception explained, FencedWriter writer) {
     return found instanceof LeadershipLostException
         && explained == found
-        && worker.remaining().get().toMillis() > 0;
+        && writer.remaining().get().toMillis() > 0;
   }
 
   /** The lock, or its marker, may have been rolled back: the next use checks again. */
@@ -157,10 +159,10 @@ final class ConnectionTransaction {
    * before the commit, which would close a cursor.
    */
   @Nullable Object executeAlone(
-      FencedWriter worker, Statement statement, Method method, @Nullable Object @Nullable [] args)
+      FencedWriter writer, Statement statement, Method method, @Nullable Object @Nullable [] args)
       throws Throwable {
     if (begunByCommand) {
-      throw FenceRefusals.begunByCommand(worker).toException();
+      throw FenceRefusals.begunByCommand(writer).toException();
     }
     int fetchSize = statement.getFetchSize();
     if (fetchSize != 0) {
@@ -168,9 +170,9 @@ final class ConnectionTransaction {
     }
     target.setAutoCommit(false);
     try {
-      enter(worker);
+      enter(writer);
       Object result = DriverProxy.pass(statement, method, args);
-      commit(worker);
+      commit(writer);
       return result;
     } catch (SQLException e) {
       throw refusal == null ? failed(e) : e;
@@ -259,8 +261,23 @@ final class ConnectionTransaction {
 
   /** Returns whether the driver's connection still has to be closed. */
   boolean close() {
+    closed = true;
     release();
     return !gone;
+  }
+
+  boolean isClosed() {
+    return closed;
+  }
+
+  /** Outside autocommit mode it is open before its first statement, as for a framework. */
+  boolean isOpen() {
+    try {
+      return !closed && (begunByCommand || !target.getAutoCommit());
+    } catch (SQLException e) {
+      // The connection is lost, and so is its transaction.
+      return false;
+    }
   }
 
   /** Repeats the refusal of a transaction that the caller has not rolled back yet. */

@@ -1,8 +1,10 @@
 package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import java.util.List;
-import java.util.stream.Collectors;
+import java.util.Optional;
+import java.util.stream.Stream;
 
 /**
  * What can be measured.
@@ -195,6 +197,9 @@ record Benchmark(
           STARTUP,
           RESTART,
           FENCE_COST,
+          ShardsBenchmark.of("shards", 64, Optional.empty()),
+          ShardsBenchmark.of("shards-512", 512, Optional.empty()),
+          ShardsBenchmark.of("shards-10000", 10_000, Optional.empty()),
           SOAK,
           RENEWALS,
           MASS_ACQUIRE,
@@ -237,8 +242,13 @@ record Benchmark(
         PeerSettings.DEFAULT);
   }
 
+  /** Includes {@code jobs}, which has a driver of its own. */
+  static List<String> names() {
+    return Stream.concat(ALL.stream().map(Benchmark::word), Stream.of(JobsBenchmark.NAME)).toList();
+  }
+
   static String words() {
-    return ALL.stream().map(Benchmark::word).collect(Collectors.joining(", "));
+    return String.join(", ", names());
   }
 
   /**
