@@ -4,6 +4,7 @@ import dev.incumbent.cluster.client.ClusterUri;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.ThisHost;
 import java.net.URI;
