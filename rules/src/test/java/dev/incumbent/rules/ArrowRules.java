@@ -53,6 +53,12 @@ final class ArrowRules {
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
     arrows.put(Module.JOBS, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API));
+    addTools(arrows);
+    return arrows;
+  }
+
+  /** The command line, the lab, the kits and the examples. */
+  private static void addTools(Map<Module, Set<Module>> arrows) {
     arrows.put(Module.HISTORY, EnumSet.noneOf(Module.class));
     arrows.put(Module.KITS, EnumSet.of(Module.API));
     arrows.put(Module.SIMULATION, EnumSet.of(Module.API, Module.CORE));
@@ -88,7 +94,6 @@ final class ArrowRules {
             Module.SPRING));
     List.of(Module.SPRING, Module.CLI, Module.EXAMPLES)
         .forEach(user -> arrows.get(user).add(Module.JOBS));
-    return arrows;
   }
 
   static ArchRule dependsOnlyOnItsOwn(Layout layout, Module module) {
