@@ -16,7 +16,7 @@ sealed interface MemberMessage {
    * Who a node is.
    *
    * @param level the highest format level that it supports
-   * @param joins it was started with {@code join}
+   * @param joins it accepts being admitted to a running cluster
    * @param bootstrapsAlone with an empty directory it would form a cluster of its own
    * @param runsRaft its engine has started
    */

@@ -146,9 +146,14 @@ public final class FormCodec {
         readId(in),
         readSettings(in),
         in.list(FormedCluster.MAX_MEMBERS, FormCodec::readMember),
-        in.remaining() == 0
-            ? FormedCluster.Revision.FIRST
-            : new FormedCluster.Revision(in.u8(), in.varint()));
+        readRevision(in));
+  }
+
+  private static FormedCluster.Revision readRevision(ByteReader in) {
+    int level = in.remaining() == 0 ? 0 : in.u8();
+    return level == 0
+        ? FormedCluster.Revision.FIRST
+        : new FormedCluster.Revision(level, in.varint());
   }
 
   private static ByteWriter settings(ByteWriter out, FormedCluster.Settings settings) {

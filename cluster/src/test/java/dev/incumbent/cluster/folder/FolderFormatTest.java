@@ -153,16 +153,16 @@ class FolderFormatTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"node, 2", "starts, 1", "peers, 1"})
+  @CsvSource({"node, 3", "starts, 1", "peers, 1"})
   void refusesAnUnknownFormatVersionByName(String file, int newest) throws IOException {
     try (DataFolder folder = open()) {
       folder.storeStartOf(OTHER, OTHER);
     }
-    Files.writeString(path().resolve(file), text(file).replaceFirst(" 1\n", " 3\n"));
+    Files.writeString(path().resolve(file), text(file).replaceFirst(" 1\n", " 4\n"));
     assertThatThrownBy(this::open)
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining(path().resolve(file).toString())
-        .hasMessageContaining("format version 3")
+        .hasMessageContaining("format version 4")
         .hasMessageContaining("supports version " + newest);
   }
 

@@ -27,8 +27,8 @@ class FormedClusterTest {
   }
 
   @ParameterizedTest
-  @ValueSource(ints = {0, 2, 4, 6, 8, 9})
-  void hasAnOddNumberOfMembersUpToSeven(int size) {
+  @ValueSource(ints = {0, 8, 9})
+  void hasOneToSevenMembers(int size) {
     assertThatThrownBy(() -> of(size))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining(size + " members");

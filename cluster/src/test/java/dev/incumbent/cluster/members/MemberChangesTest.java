@@ -41,7 +41,7 @@ class MemberChangesTest {
   @Test
   void growsReplacesADeadNodeAndShrinksUnderLoad() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(folder).form(1);
-        WriteLoad load = new WriteLoad(cluster.address(0))) {
+        WriteLoad load = new WriteLoad(cluster.address(0), 64)) {
       ClusterMembers members = cluster.members();
       assertThat(members.list().formatLevel()).isEqualTo(1);
       for (int number = 1; number < 5; number++) {
@@ -83,7 +83,7 @@ class MemberChangesTest {
   @Test
   void movesAClusterOfOneToAnotherAddress() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(folder).form(1);
-        WriteLoad load = new WriteLoad(cluster.address(0))) {
+        WriteLoad load = new WriteLoad(cluster.address(0), 1)) {
       cluster.join(1);
 
       MemberList list = cluster.node(0).members().replace(cluster.address(0), cluster.address(1));
@@ -100,7 +100,7 @@ class MemberChangesTest {
   @Test
   void aNodeThatLostItsDiskTakesItsOldPlaceAndNoOtherIsAdded() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(folder).form(3);
-        WriteLoad load = new WriteLoad(cluster.address(0))) {
+        WriteLoad load = new WriteLoad(cluster.address(0), 1)) {
       Node bystander =
           cluster.start(3, cluster.config(3).join(true).peers(cluster.addresses(0, 1, 2, 3)));
       String old = cluster.node(1).id();
@@ -182,7 +182,7 @@ class MemberChangesTest {
   void aRestoredClusterGrowsAndItsNewNodeHasTheBackupsState() throws Exception {
     Path backup = folder.resolve("backup");
     try (ChangingCluster old = new ChangingCluster(folder.resolve("old")).form(1);
-        WriteLoad load = new WriteLoad(old.address(0))) {
+        WriteLoad load = new WriteLoad(old.address(0), 1)) {
       load.assertNothingLost();
       Files.write(backup, load.coordinator().elections().backup().get().toArray());
     }

@@ -29,16 +29,15 @@ import java.util.concurrent.atomic.AtomicLong;
 
 /** One leadership whose writers each count up a key, and notice a lost or a repeated write. */
 final class WriteLoad implements AutoCloseable {
-  private static final int WRITERS = 8;
 
   private final Coordinator coordinator;
   private final Leadership leadership;
   private final AtomicLong writes = new AtomicLong();
-  private final ExecutorService threads = Executors.newFixedThreadPool(WRITERS);
+  private final ExecutorService threads = Executors.newCachedThreadPool();
   private final List<Future<Long>> writers = new ArrayList<>();
   private volatile boolean stopping;
 
-  WriteLoad(String address) throws Exception {
+  WriteLoad(String address, int count) throws Exception {
     coordinator =
         Coordinators.connect(
             "incumbent://" + address,
@@ -55,7 +54,7 @@ final class WriteLoad implements AutoCloseable {
               it.stopSignal().await();
             });
     leadership = Await.answer(granted);
-    for (int i = 0; i < WRITERS; i++) {
+    for (int i = 0; i < count; i++) {
       String key = "key" + i;
       writers.add(threads.submit(() -> write(key)));
     }
@@ -81,21 +80,21 @@ final class WriteLoad implements AutoCloseable {
         if (!(e.getCause() instanceof UnavailableException)) {
           throw e;
         }
+        Thread.sleep(5);
       }
-      Thread.sleep(5);
     }
     return version.orElseThrow();
   }
 
   void awaitProgress() {
     long before = writes.get();
-    Await.until("writes continue", () -> writes.get() > before + WRITERS);
+    Await.until("writes continue", () -> writes.get() > before + writers.size());
   }
 
   void assertNothingLost() throws Exception {
     awaitProgress();
     stopping = true;
-    for (int i = 0; i < WRITERS; i++) {
+    for (int i = 0; i < writers.size(); i++) {
       long acknowledged = writers.get(i).get();
       assertThat(
               coordinator

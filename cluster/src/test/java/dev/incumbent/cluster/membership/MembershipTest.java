@@ -389,8 +389,8 @@ class MembershipTest {
               assertThat(cannot.why()).contains("was restored from a backup");
             });
     assertThat(show(whole, new RandomId(78, 78)))
-        .isEqualTo(
-            new FormReply.CannotVouch(false, "cluster " + group.cluster() + " has no such node"));
+        .as("a node of this formation may have been added meanwhile")
+        .isEqualTo(new FormReply.Vouched());
   }
 
   private FormReply show(FormRequest.Header header, RandomId node) throws Exception {

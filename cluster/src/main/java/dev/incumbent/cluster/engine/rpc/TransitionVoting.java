@@ -87,17 +87,20 @@ final class TransitionVoting {
 
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
     RaftServer.Division node = server.getDivision(group);
-    RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
     if (node.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
         && node.getRaftLog().isOpened()
-        && isVoter(node, candidate)) {
+        && isVoter(node, candidate(request))) {
       if (request.getPreVote()) {
         return preVote(node, request);
       }
-      wake(node, candidate, request);
+      wake(node, request);
     }
     // Only a committed member list proves a removal, and the node then stops in good order.
     return server.requestVote(request).toBuilder().clearShouldShutdown().build();
+  }
+
+  private static RaftPeerId candidate(RequestVoteRequestProto request) {
+    return RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
   }
 
   /** A pre-vote binds nobody. */
@@ -131,11 +134,11 @@ final class TransitionVoting {
    * appends and commits nothing. The vote that follows ends that term, and with it the leader that
    * the heartbeat named.
    */
-  private void wake(RaftServer.Division node, RaftPeerId candidate, RequestVoteRequestProto request)
-      throws IOException {
+  private void wake(RaftServer.Division node, RequestVoteRequestProto request) throws IOException {
     long term = node.getInfo().getCurrentTerm();
     if (request.getCandidateTerm() > term) {
-      RaftPeerId leader = Objects.requireNonNullElse(node.getInfo().getLeaderId(), candidate);
+      RaftPeerId leader =
+          Objects.requireNonNullElse(node.getInfo().getLeaderId(), candidate(request));
       var unused =
           server.appendEntries(
               AppendEntriesRequestProto.newBuilder()
