@@ -28,6 +28,10 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-core</artifactId>
     </dependency>
     <dependency>
@@ -41,6 +45,14 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-fence-jdbc</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-jobs</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>org.postgresql</groupId>
+      <artifactId>postgresql</artifactId>
     </dependency>
     <dependency>
       <groupId>com.h2database</groupId>

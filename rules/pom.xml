@@ -51,7 +51,17 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-jobs</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-test</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-shards</artifactId>
       <scope>test</scope>
     </dependency>
     <dependency>

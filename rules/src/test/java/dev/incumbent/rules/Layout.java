@@ -26,8 +26,10 @@ record Layout(String base) {
     COORDINATORS("coordinators"),
     /** What applications begin with: the base package alone. */
     RECIPES(""),
+    JOBS("jobs"),
     /** What applications test themselves with. */
     TEST("test"),
+    SHARDS("shards"),
     MICROMETER("micrometer"),
     SPRING("spring"),
     FENCES("fence"),

@@ -22,12 +22,14 @@ final class SharedPoolRules {
           Module.API,
           Module.CORE,
           Module.CLIENT,
+          Module.SHARDS,
           Module.CLUSTER,
           Module.COORDINATORS,
           Module.RECIPES,
           Module.MICROMETER,
           Module.SPRING,
           Module.FENCES,
+          Module.JOBS,
           Module.GAMEDAY,
           Module.CLI);
 

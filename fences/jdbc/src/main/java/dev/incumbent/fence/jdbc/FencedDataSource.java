@@ -52,12 +52,14 @@ public final class FencedDataSource implements DataSource {
 
   private final DataSource application;
   private final String name;
+  private final Optional<String> schema;
   private final JdbcFence table;
   private final ElectionRows rows;
 
   private FencedDataSource(Builder builder) {
     this.application = builder.application;
     this.name = builder.name;
+    this.schema = builder.schema;
     this.table =
         JdbcFence.of(
             new JdbcFenceConfig(
@@ -153,6 +155,11 @@ public final class FencedDataSource implements DataSource {
     return application;
   }
 
+  /** The schema of the fence's table; empty for each connection's current schema. */
+  public Optional<String> schema() {
+    return schema;
+  }
+
   @Override
   public Connection getConnection() throws SQLException {
     return FencedConnection.around(application.getConnection(), rows);
@@ -217,6 +224,11 @@ public final class FencedDataSource implements DataSource {
     @Override
     public void rehearse() throws Exception {
       table.rehearse();
+    }
+
+    @Override
+    public boolean isInTransaction() {
+      return rows.transactions().anyOpen();
     }
   }
 
