@@ -36,6 +36,6 @@ final class AccountsTest {
         source.substring(source.indexOf("// docs begin\n") + 14, source.indexOf("  // docs end"));
 
     assertThat(Files.readString(Path.of("../docs/guides/shards.md")))
-        .contains("```java\n" + snippet.indent(-2) + "```");
+        .contains("```java\n" + snippet.indent(-2).strip() + "\n```");
   }
 }
