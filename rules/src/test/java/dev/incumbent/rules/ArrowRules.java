@@ -51,6 +51,7 @@ final class ArrowRules {
         EnumSet.of(Module.API, Module.FENCES, Module.RECIPES, Module.MICROMETER, Module.SHARDS));
     arrows.put(Module.SHARDS, EnumSet.of(Module.API, Module.CLIENT, Module.RECIPES));
     arrows.put(Module.TEST, EnumSet.of(Module.API, Module.CLIENT, Module.KITS, Module.RECIPES));
+    arrows.put(Module.JOBS, EnumSet.of(Module.API, Module.FENCES, Module.RECIPES));
     arrows.put(Module.FENCES, EnumSet.of(Module.API));
     arrows.put(Module.HISTORY, EnumSet.noneOf(Module.class));
     arrows.put(Module.KITS, EnumSet.of(Module.API));
@@ -85,6 +86,8 @@ final class ArrowRules {
             Module.SHARDS,
             Module.RECIPES,
             Module.SPRING));
+    List.of(Module.SPRING, Module.CLI, Module.EXAMPLES)
+        .forEach(user -> arrows.get(user).add(Module.JOBS));
     return arrows;
   }
 

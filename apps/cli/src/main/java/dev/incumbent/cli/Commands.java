@@ -1,6 +1,5 @@
 package dev.incumbent.cli;
 
-import dev.incumbent.cli.command.BackupCommand;
 import dev.incumbent.cli.command.CompletionCommand;
 import dev.incumbent.cli.command.ConfirmDeadCommand;
 import dev.incumbent.cli.command.DeleteCommand;
@@ -24,7 +23,10 @@ import dev.incumbent.cli.command.ShowCommand;
 import dev.incumbent.cli.command.StatusCommand;
 import dev.incumbent.cli.command.WaitCommand;
 import dev.incumbent.cli.doctor.DoctorCommand;
+import dev.incumbent.cli.jobs.JobsCommand;
 import dev.incumbent.cli.monitor.ExporterCommand;
+import dev.incumbent.cli.server.BackupCommand;
+import dev.incumbent.cli.server.MemberCommand;
 import dev.incumbent.cli.server.RestoreCommand;
 import dev.incumbent.cli.server.ServerCommand;
 import java.util.ArrayList;
@@ -39,9 +41,11 @@ final class Commands {
   private static final List<Class<?>> OWN =
       List.of(
           RunCommand.class,
+          JobsCommand.class,
           ServerCommand.class,
           DevCommand.class,
           StatusCommand.class,
+          MemberCommand.class,
           DoctorCommand.class,
           ListCommand.class,
           ShowCommand.class,

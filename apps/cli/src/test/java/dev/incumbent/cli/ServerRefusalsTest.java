@@ -149,6 +149,9 @@ class ServerRefusalsTest {
     Path log = newestLog();
     byte[] bytes = Files.readAllBytes(log);
     Files.write(log, Arrays.copyOf(bytes, end(bytes) - 3));
+    refused(server(0, 1, "data"), "had committed entry");
+    // An entry that a power loss tears is not recorded as committed.
+    Files.delete(folder.resolve("data/raft.committed"));
     CommandProcesses.Running torn = started(server(0, 1, "data"));
     assertThat(
             commands
@@ -163,6 +166,20 @@ class ServerRefusalsTest {
     again[HEADER_BYTES + 9] ^= 1;
     Files.write(damaged, again);
     refused(server(0, 1, "data"), damaged.getFileName() + " is damaged at byte " + HEADER_BYTES);
+  }
+
+  @Test
+  void backsUpTheDirectoryOfAKilledNodeButNotOfARunningOne() throws Exception {
+    CommandProcesses.Running node = started(server(0, 1, "data", "--bootstrap"));
+    assertThat(commands.run("run", "orders", "--", "true").exitCode()).isZero();
+    String file = folder.resolve("backup").toString();
+    String[] backup = {"backup", file, "--data=" + folder.resolve("data"), "--json"};
+    refused(backup, "is in use by process");
+    stop(node, "KILL");
+
+    assertThat(commands.run(backup).out()).contains("\"term\":", "\"index\":");
+    assertThat(commands.run("restore", file, "--data=" + folder.resolve("new")).out())
+        .contains("1 elections, last token 1");
   }
 
   /** Killed within a write, the node would leave a torn entry of its own. */

@@ -17,6 +17,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentMap;
 import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 
 /**
  * One group's files on one node, and what has to be on disk when.
@@ -29,6 +30,7 @@ import java.util.stream.Stream;
  * FOLDER/GROUP/current/log_N-M              older parts
  * FOLDER/GROUP/sm/snapshot.TERM_INDEX[.md5] snapshots
  * FOLDER/GROUP/tmp/                         a snapshot that the leader is sending
+ * FOLDER.committed                          how far these had got, see {@link CommitFile}
  * </pre>
  *
  * <p>Threads: any.
@@ -97,6 +99,8 @@ final class GroupFolder implements AutoCloseable {
    * @throws IOException naming the file, and for a log the offset, that cannot be trusted
    */
   void check(int maxEntryBytes) throws IOException {
+    LogCheck checked =
+        new StoredLog(folder, group.getFileName().toString(), maxEntryBytes).inspect();
     if (!Files.isDirectory(group)) {
       return;
     }
@@ -104,15 +108,9 @@ final class GroupFolder implements AutoCloseable {
     if (KeptVote.restore(voteFile())) {
       port.sync(log());
     }
-    dropEmptyConfiguration();
     Files.createDirectories(snapshotFolder());
-    SnapshotFiles snapshots = snapshots();
-    Optional<SnapshotFiles.Snapshot> newest = snapshots.newest();
-    if (newest.isPresent()) {
-      snapshots.verify(newest.get());
-    }
-    long index = newest.map(SnapshotFiles.Snapshot::index).orElse(-1L);
-    new LogCheck(log(), index, maxEntryBytes).run();
+    checked.repair();
+    resetConfiguration(snapshots().newest());
     forceLog();
     if (Files.exists(voteFile())) {
       // Else the first heartbeat would wait for it.
@@ -121,12 +119,18 @@ final class GroupFolder implements AutoCloseable {
   }
 
   /**
-   * What a full disk leaves of it. The library starts without one, on the peers that it is told.
+   * Ratis ignores a failure to write or read this file, and would then start with voters that were
+   * replaced long ago. So it is derived from the snapshot at each start; the log has the rest.
    */
-  private void dropEmptyConfiguration() throws IOException {
-    Path configuration = log().resolve("raft-meta.conf");
-    if (Files.exists(configuration) && Files.size(configuration) == 0) {
-      Files.delete(configuration);
+  private void resetConfiguration(Optional<SnapshotFiles.Snapshot> snapshot) throws IOException {
+    Path file = log().resolve("raft-meta.conf");
+    Optional<LogEntryProto> configuration =
+        snapshot.isEmpty()
+            ? Optional.empty()
+            : SnapshotFiles.configuration(snapshot.get().file(), snapshot.get().index());
+    Files.deleteIfExists(file);
+    if (configuration.isPresent()) {
+      Files.write(file, configuration.get().toByteArray());
     }
   }
 
@@ -198,6 +202,16 @@ final class GroupFolder implements AutoCloseable {
   void syncVote() throws IOException {
     syncPath();
     names.ensureReplaced(voteFile());
+  }
+
+  /** Term, vote, and the directory of a snapshot that was installed. */
+  void syncVoteAndSnapshot() throws IOException {
+    syncVote();
+    names.ensure(group);
+  }
+
+  CommitFile commitFile() {
+    return new CommitFile(folder);
   }
 
   private Path voteFile() {

@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.node;
 
+import dev.incumbent.cluster.engine.StoredLog;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
@@ -9,6 +10,7 @@ import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
+import java.nio.file.FileSystemException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -28,7 +30,7 @@ final class FolderCheck {
    */
   static DataFolder open(NodeConfig config, RandomSource random) {
     try {
-      if (!config.bootstrap() && DataFolder.isEmpty(config.data())) {
+      if (!acceptsEmpty(config) && DataFolder.isEmpty(config.data())) {
         throw emptyFolder(config, "is empty");
       }
       DataFolder folder = DataFolder.open(config.data(), random);
@@ -59,12 +61,32 @@ final class FolderCheck {
     }
     try {
       Optional<NodeIdentity> identity = DataFolder.findIdentity(config.data());
-      if (identity.isEmpty() && !config.bootstrap()) {
+      if (identity.isEmpty() && !acceptsEmpty(config)) {
         throw emptyFolder(config, "is empty");
       }
       identity.ifPresent(it -> requireFits(config, it));
     } catch (IOException e) {
       throw unusable(config, e.toString());
+    }
+  }
+
+  /**
+   * Reads the whole log, which can take a second.
+   *
+   * @throws dev.incumbent.error.RejectedException if it is damaged or has lost entries (S-11)
+   */
+  static void requireIntactLog(DataFolder folder) {
+    Optional<FormedCluster> group = folder.identity().group();
+    try {
+      if (group.isPresent()) {
+        new StoredLog(folder.raft(), group.get().formation().toUuid()).check();
+      }
+    } catch (IOException e) {
+      throw StartRefusals.refusal(
+          e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()),
+          folder.path().toString(),
+          "put the original files back, or add the node as a new member with a new, empty data"
+              + " directory");
     }
   }
 
@@ -78,9 +100,13 @@ final class FolderCheck {
   private static void requireFits(NodeConfig config, NodeIdentity identity) {
     if (identity.group().isPresent()) {
       requireMember(config, identity, identity.group().orElseThrow());
-    } else if (!config.bootstrap()) {
+    } else if (!acceptsEmpty(config)) {
       throw emptyFolder(config, "has a node id but no cluster yet");
     }
+  }
+
+  private static boolean acceptsEmpty(NodeConfig config) {
+    return config.bootstrap() || config.join();
   }
 
   private static RuntimeException emptyFolder(NodeConfig config, String how) {
@@ -88,11 +114,12 @@ final class FolderCheck {
         "data directory " + config.data() + " " + how,
         config.data().toString(),
         "start every node of a new cluster with NodeConfig.bootstrap and the same"
-            + " NodeConfig.peers; start an existing member with its original data directory");
+            + " NodeConfig.peers; start an existing member with its original data directory, and a"
+            + " new or replacement node with NodeConfig.join");
   }
 
   private static void requireMember(NodeConfig config, NodeIdentity identity, FormedCluster group) {
-    FormedCluster.Member member = group.member(identity.node()).orElseThrow();
+    FormedCluster.Member member = identity.self();
     if (!member.front().equals(config.listen()) || !member.raft().equals(config.raft())) {
       throw anothersFolder(config, group, member);
     }
@@ -128,7 +155,9 @@ final class FolderCheck {
 
   private static void requireSame(NodeConfig config, FormedCluster group) {
     List<Address> peers = List.copyOf(new TreeSet<>(config.peers()));
-    if (!peers.isEmpty() && !peers.equals(group.fronts())) {
+    // Once the members can change, the list is only a hint of where to find them.
+    boolean fixed = !config.join() && group.revision().equals(FormedCluster.Revision.FIRST);
+    if (fixed && !peers.isEmpty() && !peers.equals(group.fronts())) {
       throw StartRefusals.refusal(
           "data directory "
               + config.data()

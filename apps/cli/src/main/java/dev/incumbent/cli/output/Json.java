@@ -5,8 +5,8 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonPrimitive;
+import dev.incumbent.cli.CronTimes;
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionView;
@@ -55,7 +55,7 @@ public final class Json {
     object.add("history", history);
     ConditionsJson.addTo(object, view.conditions());
     object.add("lastRun", view.lastRun().<JsonElement>map(Json::run).orElse(JsonNull.INSTANCE));
-    JobOutput.addTo(object, JobStatus.of(view), Instant.now());
+    JobOutput.addTo(object, CronTimes.statusOf(view), Instant.now());
     addFreshness(object, read);
     return object;
   }
@@ -178,6 +178,7 @@ public final class Json {
     object.addProperty("snapshotIndex", view.snapshotIndex());
     object.add("ageMillis", number(view.ageMillis()));
     object.addProperty("insecure", view.insecure());
+    object.addProperty("version", view.version().orElse(null));
     JsonArray voters = new JsonArray();
     view.voters().forEach(v -> voters.add(voter(v)));
     object.add("voters", voters);

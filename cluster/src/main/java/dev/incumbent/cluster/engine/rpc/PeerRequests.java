@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import java.io.IOException;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
@@ -24,19 +25,34 @@ final class PeerRequests {
   private final RaftServer server;
   private final EntryReceiver entries;
   private final SnapshotReceiver snapshots;
+  private final TransitionVoting voting;
+  private volatile Optional<LeaderCommit> leaderCommit = Optional.empty();
 
-  PeerRequests(RaftServer server, EntryReceiver entries, SnapshotReceiver snapshots) {
+  PeerRequests(
+      RaftServer server,
+      EntryReceiver entries,
+      SnapshotReceiver snapshots,
+      TransitionVoting voting) {
     this.server = server;
     this.entries = entries;
     this.snapshots = snapshots;
+    this.voting = voting;
   }
 
   CompletableFuture<AppendEntriesReplyProto> appendEntriesAsync(AppendEntriesRequestProto request)
       throws IOException {
+    if (leaderCommit.filter(it -> it.term() > request.getLeaderTerm()).isEmpty()) {
+      leaderCommit = Optional.of(LeaderCommit.of(request, System.nanoTime()));
+    }
     AppendEntriesRequestProto bounded = boundCommit(request);
-    return bounded.getEntriesCount() == 0
-        ? server.appendEntriesAsync(bounded)
-        : entries.take(bounded);
+    CompletableFuture<AppendEntriesReplyProto> reply =
+        bounded.getEntriesCount() == 0 ? server.appendEntriesAsync(bounded) : entries.take(bounded);
+    voting.review();
+    return reply;
+  }
+
+  Optional<LeaderCommit> leaderCommit() {
+    return leaderCommit;
   }
 
   /**
@@ -53,8 +69,15 @@ final class PeerRequests {
     return request.toBuilder().setLeaderCommit(Math.min(request.getLeaderCommit(), last)).build();
   }
 
+  /**
+   * The library ignores the vote of a node whose log is empty, in case it has lost its disk. Here
+   * such a node has a new id or does not start (S-11), so an empty log is one that never had an
+   * entry, and its vote must count (L-2). The library counts a reply that names no last entry.
+   */
   RequestVoteReplyProto requestVote(RequestVoteRequestProto request) throws IOException {
-    return server.requestVote(request);
+    RequestVoteReplyProto reply = voting.requestVote(request);
+    // Early elections compare the last entries of all other logs, so those must stay.
+    return reply.getLastEntry().getTerm() > 0 ? reply : reply.toBuilder().clearLastEntry().build();
   }
 
   StartLeaderElectionReplyProto startLeaderElection(StartLeaderElectionRequestProto request)
@@ -64,6 +87,8 @@ final class PeerRequests {
 
   InstallSnapshotReplyProto installSnapshot(InstallSnapshotRequestProto request)
       throws IOException {
-    return snapshots.take(request);
+    InstallSnapshotReplyProto reply = snapshots.take(request);
+    voting.review();
+    return reply;
   }
 }

@@ -4,6 +4,7 @@ import java.io.IOException;
 import java.net.InetSocketAddress;
 import java.net.StandardSocketOptions;
 import java.nio.channels.ServerSocketChannel;
+import java.util.Optional;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.ThreadFactory;
 import org.apache.ratis.conf.Parameters;
@@ -69,6 +70,16 @@ public final class PeerTransport implements RpcType {
     return parameters;
   }
 
+  /** Returns the commit index that a leader last reported to this server. */
+  public static Optional<LeaderCommit> leaderCommit(RaftServer server) {
+    return ((PeerRpc) server.getServerRpc()).leaderCommit();
+  }
+
+  /** Returns whether a leader's entries are replacing others in this server's log right now. */
+  public static boolean isReplacingEntries(RaftServer server) {
+    return ((PeerRpc) server.getServerRpc()).isReplacingEntries();
+  }
+
   @Override
   public String name() {
     return PeerTransport.class.getName();
@@ -97,9 +108,7 @@ public final class PeerTransport implements RpcType {
       settings.hooks().onFollower(state, follower);
       FollowerProgress followers =
           ((PeerRpc) server.getRaftServer().getServerRpc()).followersOf(state);
-      PeerLogAppender appender = new PeerLogAppender(server, state, follower, followers);
-      followers.add(follower.getId().toString(), appender::keepsUp);
-      return appender;
+      return new PeerLogAppender(server, state, follower, followers);
     }
   }
 }

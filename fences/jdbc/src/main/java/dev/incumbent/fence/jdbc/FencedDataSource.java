@@ -52,12 +52,14 @@ public final class FencedDataSource implements DataSource {
 
   private final DataSource application;
   private final String name;
+  private final Optional<String> schema;
   private final JdbcFence table;
   private final ElectionRows rows;
 
   private FencedDataSource(Builder builder) {
     this.application = builder.application;
     this.name = builder.name;
+    this.schema = builder.schema;
     this.table =
         JdbcFence.of(
             new JdbcFenceConfig(
@@ -151,6 +153,11 @@ public final class FencedDataSource implements DataSource {
   /** Returns the underlying data source, for work that needs no fence. */
   public DataSource unfenced() {
     return application;
+  }
+
+  /** The schema of the fence's table; empty for each connection's current schema. */
+  public Optional<String> schema() {
+    return schema;
   }
 
   @Override
