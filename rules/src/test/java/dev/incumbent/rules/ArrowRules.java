@@ -72,6 +72,11 @@ final class ArrowRules {
             Module.FENCES,
             Module.HOSTS,
             Module.GAMEDAY));
+    allowUnshipped(arrows);
+    return arrows;
+  }
+
+  private static void allowUnshipped(Map<Module, Set<Module>> arrows) {
     arrows.put(
         Module.LAB, EnumSet.complementOf(EnumSet.of(Module.EXAMPLES, Module.PEERS, Module.BREAKS)));
     arrows.put(Module.PEERS, EnumSet.of(Module.HARNESS));
@@ -88,7 +93,6 @@ final class ArrowRules {
             Module.SPRING));
     List.of(Module.SPRING, Module.CLI, Module.EXAMPLES)
         .forEach(user -> arrows.get(user).add(Module.JOBS));
-    return arrows;
   }
 
   static ArchRule dependsOnlyOnItsOwn(Layout layout, Module module) {
