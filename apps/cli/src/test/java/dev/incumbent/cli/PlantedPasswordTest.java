@@ -34,6 +34,8 @@ final class PlantedPasswordTest {
           "confirm-dead e --token 1",
           "fence retire e f",
           "fence move --url URI --scope s --to-election e --to-cluster c",
+          "jobs list",
+          "jobs run j --url URI",
           "predecessor forget e --token 1",
           "raise-floor e --above 1",
           "delete-election e",
