@@ -79,7 +79,6 @@ final class ArrowRules {
             Module.HOSTS,
             Module.GAMEDAY));
     allowUnshipped(arrows);
-    return arrows;
   }
 
   private static void allowUnshipped(Map<Module, Set<Module>> arrows) {
