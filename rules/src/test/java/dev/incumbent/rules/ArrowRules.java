@@ -78,6 +78,10 @@ final class ArrowRules {
             Module.FENCES,
             Module.HOSTS,
             Module.GAMEDAY));
+    allowUnshipped(arrows);
+  }
+
+  private static void allowUnshipped(Map<Module, Set<Module>> arrows) {
     arrows.put(
         Module.LAB, EnumSet.complementOf(EnumSet.of(Module.EXAMPLES, Module.PEERS, Module.BREAKS)));
     arrows.put(Module.PEERS, EnumSet.of(Module.HARNESS));
