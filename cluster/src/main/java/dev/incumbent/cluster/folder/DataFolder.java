@@ -105,7 +105,7 @@ public final class DataFolder implements AutoCloseable {
     boolean opened = false;
     try {
       DataFolder data = new DataFolder(folder, files, lock, identity(folder, files, random));
-      data.requireNotRefused();
+      requireNotRefused(folder);
       data.requireVotes();
       data.unsavedStart = Optional.of(RandomId.draw(random));
       if (data.identity.group().isEmpty()) {
@@ -162,13 +162,14 @@ public final class DataFolder implements AutoCloseable {
     return names;
   }
 
-  private void requireNotRefused() throws IOException {
+  /** Rejects the directory of a removed node, or a known copy. It takes no lock. */
+  public static void requireNotRefused(Path path) throws IOException {
     Path file = path.resolve(REFUSED);
     if (Files.exists(file)) {
       throw StartRefusals.folder(
           path,
           "was rejected earlier and remains unusable: " + Files.readString(file).strip(),
-          "add the node as a new member with a new, empty data directory");
+          StartRefusals.REJOIN);
     }
   }
 
@@ -177,7 +178,7 @@ public final class DataFolder implements AutoCloseable {
       throw StartRefusals.folder(
           path,
           "has lost the node's votes, because '" + RAFT + "' is missing or empty",
-          "add the node as a new member with a new, empty data directory");
+          StartRefusals.REJOIN);
     }
   }
 

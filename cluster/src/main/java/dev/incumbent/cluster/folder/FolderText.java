@@ -76,8 +76,7 @@ final class FolderText {
     return StartRefusals.refusal(
         "file " + file + " is damaged (" + how + ")",
         file.toString(),
-        "a node with a damaged data directory must not vote; add it as a new member"
-            + " with a new, empty directory");
+        "a node with a damaged data directory must not vote; " + StartRefusals.REJOIN);
   }
 
   private static String checksum(String text) {

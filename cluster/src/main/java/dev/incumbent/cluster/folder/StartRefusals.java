@@ -7,6 +7,10 @@ import java.nio.file.Path;
 
 /** How a node says that it does not start: always a {@link RejectedException}, exit code 2. */
 public final class StartRefusals {
+  /** The remedy for a data directory that cannot be used again. */
+  public static final String REJOIN =
+      "start the node with NodeConfig.join and an empty data directory, as a new member";
+
   private StartRefusals() {}
 
   /**

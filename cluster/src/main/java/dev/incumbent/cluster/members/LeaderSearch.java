@@ -16,6 +16,11 @@ import java.util.stream.Collectors;
 final class LeaderSearch {
   private static final long PAUSE_MILLIS = 100;
 
+  /** How releases without membership changes reject the connection. */
+  private static final String UNKNOWN_SERVICE = "is unknown: known are 1 to 3";
+
+  private static final String OUTDATED = "it runs an older release";
+
   private final MemberCalls calls;
   private final Set<Address> known;
   private final Map<Address, String> problems = new TreeMap<>();
@@ -41,7 +46,8 @@ final class LeaderSearch {
         calls.probe(List.copyOf(known), Optional.empty()).entrySet()) {
       Address address = reply.getKey();
       if (!(reply.getValue() instanceof MemberMessage.Identity node)) {
-        problems.put(address, MemberCalls.problem(reply.getValue()));
+        String problem = MemberCalls.problem(reply.getValue());
+        problems.put(address, problem.contains(UNKNOWN_SERVICE) ? OUTDATED : problem);
       } else if (node.group().filter(this::isThisCluster).isEmpty()) {
         problems.put(address, "it is not in this cluster");
       } else {
@@ -71,6 +77,8 @@ final class LeaderSearch {
         cluster.isPresent() ? FailureCode.NO_QUORUM : FailureCode.UNAVAILABLE,
         "no leader answers membership requests ("
             + details
-            + "). Start a majority of the nodes, on a release that has 'incumbent member'");
+            + (problems.containsValue(OUTDATED)
+                ? "). Upgrade every node first"
+                : "). Check the addresses, and start a majority of the nodes"));
   }
 }

@@ -145,7 +145,8 @@ final class MemberChange {
           ChangePlan.of(survey.take(engine, group).health(), leaving, joining, request.force());
       execute(
           plan,
-          replacement(plan).or(() -> pending.filter(it -> isReserved(pending, request.joining()))));
+          replacement(plan).or(() -> pending.filter(it -> isReserved(pending, request.joining()))),
+          request.force());
     }
   }
 
@@ -191,7 +192,8 @@ final class MemberChange {
     return Optional.of(node.self());
   }
 
-  private void execute(ChangePlan plan, Optional<MemberState.Replacement> replacement)
+  private void execute(
+      ChangePlan plan, Optional<MemberState.Replacement> replacement, boolean force)
       throws InterruptedException {
     boolean leaves = plan.leaving().equals(Optional.of(host.self()));
     if (leaves && group().members().size() > 1) {
@@ -208,6 +210,10 @@ final class MemberChange {
       throw handOver();
     }
     if (plan.leaving().isPresent() && !plan.removeFirst()) {
+      // The new node, or another member, may have failed during the addition.
+      var unused =
+          ChangePlan.of(
+              survey.take(engine, group()).health(), plan.leaving(), Optional.empty(), force);
       remove(plan.leaving().get());
     }
   }
@@ -293,6 +299,7 @@ final class MemberChange {
           FailureCode.OUTCOME_UNKNOWN, "the leader could not confirm the change");
     }
     membersChanged = true;
+    warnings.clear();
     long index = group().revision().version();
     for (Member member : next) {
       var unused =

@@ -279,6 +279,7 @@ final class Formation {
             + known,
         self.node().toString(),
         "a node that has lost its votes must not vote; start it with its original"
-            + " data directory, or form a new cluster from empty directories only");
+            + " data directory, or "
+            + StartRefusals.REJOIN);
   }
 }

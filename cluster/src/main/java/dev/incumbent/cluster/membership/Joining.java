@@ -224,7 +224,8 @@ final class Joining {
             + ", which this directory does not contain",
         self.node().toString(),
         "a node that has lost its votes must not vote; start it with its own, most"
-            + " recent data directory");
+            + " recent data directory, or "
+            + StartRefusals.REJOIN);
   }
 
   private Failure otherCluster() {

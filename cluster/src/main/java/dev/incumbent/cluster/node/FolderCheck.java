@@ -64,6 +64,7 @@ final class FolderCheck {
       if (identity.isEmpty() && !acceptsEmpty(config)) {
         throw emptyFolder(config, "is empty");
       }
+      DataFolder.requireNotRefused(config.data());
       identity.ifPresent(it -> requireFits(config, it));
     } catch (IOException e) {
       throw unusable(config, e.toString());
@@ -85,8 +86,7 @@ final class FolderCheck {
       throw StartRefusals.refusal(
           e instanceof FileSystemException ? e.toString() : String.valueOf(e.getMessage()),
           folder.path().toString(),
-          "put the original files back, or add the node as a new member with a new, empty data"
-              + " directory");
+          "put the original files back, or " + StartRefusals.REJOIN);
     }
   }
 
@@ -102,6 +102,14 @@ final class FolderCheck {
       requireMember(config, identity, identity.group().orElseThrow());
     } else if (!acceptsEmpty(config)) {
       throw emptyFolder(config, "has a node id but no cluster yet");
+    } else if (!config.mayForm() && Files.exists(DataFolder.copyIn(config.data()))) {
+      throw StartRefusals.refusal(
+          "data directory "
+              + config.data()
+              + " holds a restored backup, so it cannot join a cluster",
+          config.data().toString(),
+          "start every restored node with NodeConfig.bootstrap and the same NodeConfig.peers,"
+              + " which must list it; to join a running cluster, use an empty data directory");
     }
   }
 

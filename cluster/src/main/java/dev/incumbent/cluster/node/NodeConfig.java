@@ -14,7 +14,7 @@ import java.util.TreeSet;
  * The settings of a node. Immutable, and validated on construction.
  *
  * @param listen the address that clients and peers connect to; the peer list must contain exactly
- *     this text
+ *     this text, unless the node joins
  * @param raft the address for Raft traffic; by default, the listen port plus 100
  * @param peers the listen addresses of all nodes, including this one; the same list on every node.
  *     If empty, the list stored in the data directory is used, or a new cluster consists of this
@@ -62,9 +62,9 @@ public record NodeConfig(
   public NodeConfig {
     peers = List.copyOf(peers);
     if (!peers.isEmpty()) {
-      requirePeers(listen, peers);
+      requirePeers(listen, peers, join);
     }
-    if (!peers.isEmpty() && (bootstrap || !join)) {
+    if (peers.contains(listen) && (bootstrap || !join)) {
       requireSize(peers);
     }
   }
@@ -82,19 +82,25 @@ public record NodeConfig(
     this(listen, raft, peers, data, bootstrap, insecureNetwork, settings, timings, false);
   }
 
-  private static void requirePeers(Address listen, List<Address> peers) {
+  /** Whether the node takes part in forming a cluster if its data directory is empty. */
+  boolean mayForm() {
+    return bootstrap && (peers.isEmpty() || peers.contains(listen));
+  }
+
+  private static void requirePeers(Address listen, List<Address> peers, boolean join) {
     TreeSet<Address> distinct = new TreeSet<>(peers);
     if (distinct.size() < peers.size()) {
       throw new IllegalArgumentException(
           "peer list " + text(peers) + " contains an address twice: expected each address once");
     }
-    if (!distinct.contains(listen)) {
+    if (!join && !distinct.contains(listen)) {
       throw new IllegalArgumentException(
           "peer list "
               + text(peers)
               + " does not contain this node's own address "
               + listen
-              + ": expected a list of all nodes, each written exactly as its listen address");
+              + ": expected a list of all nodes, each written exactly as its listen address,"
+              + " unless this node joins a running cluster");
     }
   }
 
@@ -177,7 +183,8 @@ public record NodeConfig(
      * address of a member that has been silent for 10 s, the leader replaces that member by it. Any
      * other node waits for {@link dev.incumbent.cluster.members.ClusterMembers#add}.
      *
-     * <p>Together with {@link #bootstrap}, the node forms a new cluster only if no peer has one.
+     * <p>Together with {@link #bootstrap}, the node forms a new cluster only if no peer has one. A
+     * node that {@link #peers} does not list never forms one, so all nodes can keep the first list.
      */
     public Builder join(boolean value) {
       join = value;

@@ -45,7 +45,7 @@ final class NodeMemberHost implements MemberHost {
     if (!config.join()) {
       return EntryMode.BOOTSTRAP;
     }
-    return config.bootstrap() ? EntryMode.BOOTSTRAP_OR_JOIN : EntryMode.JOIN;
+    return config.mayForm() ? EntryMode.BOOTSTRAP_OR_JOIN : EntryMode.JOIN;
   }
 
   /** To be called before the engine starts. */
@@ -75,7 +75,7 @@ final class NodeMemberHost implements MemberHost {
 
   @Override
   public boolean bootstrapsAlone() {
-    return config.bootstrap() && config.peers().size() <= 1;
+    return config.mayForm() && config.peers().size() <= 1;
   }
 
   @Override

@@ -16,12 +16,14 @@ import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.logging.Handler;
 import java.util.logging.LogRecord;
@@ -149,6 +151,37 @@ class MemberChangesTest {
   }
 
   @Test
+  void aWorkingMemberStaysUntilASuccessorThatFailedIsBack() throws Exception {
+    Logger voting = Logger.getLogger("dev.incumbent.cluster.engine.rpc.TransitionVoting");
+    CompletableFuture<Void> checked = new CompletableFuture<>();
+    try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
+      Node successor = cluster.join(3);
+      // The successor fails when it has caught up, before it acknowledges the joint configuration.
+      voting.setFilter(
+          line -> {
+            if (Thread.currentThread().getName().contains(successor.id())) {
+              new Thread(successor::close).start();
+              checked.join();
+            }
+            return true;
+          });
+
+      assertThatThrownBy(() -> cluster.members().replace(cluster.address(2), cluster.address(3)))
+          .isInstanceOf(OutcomeUnknownException.class);
+      assertThat(cluster.numbers(cluster.members().list())).containsExactly(0, 1, 2, 3);
+
+      voting.setFilter(null);
+      checked.complete(null);
+      Await.answer(successor.stopped());
+      cluster.join(3);
+      cluster.awaitRemoved(2);
+    } finally {
+      voting.setFilter(null);
+      checked.complete(null);
+    }
+  }
+
+  @Test
   void aFollowerThatMissedEveryChangeReturnsAndARemovedOneStops() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
       ClusterMembers members = cluster.members();
@@ -188,6 +221,9 @@ class MemberChangesTest {
     }
     try (ChangingCluster cluster = new ChangingCluster(folder.resolve("new"))) {
       Restore.prepare(backup, cluster.data(0));
+      assertThatThrownBy(() -> cluster.join(0))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("start every restored node with NodeConfig.bootstrap");
       cluster.form(1).join(1);
       long index;
       try (Coordinator client = cluster.node(0).connect(ClientConfig.of("reader"))) {
@@ -205,6 +241,40 @@ class MemberChangesTest {
             .isGreaterThan(index)
             .isGreaterThan(cluster.view(1).lastCommitted());
       }
+    }
+  }
+
+  @Test
+  void aNewNodeCanUseTheFoundersConfiguration() throws Exception {
+    try (ChangingCluster cluster = new ChangingCluster(folder).form(1)) {
+      NodeConfig.Builder shared =
+          cluster.config(1).bootstrap(true).join(true).peers(cluster.addresses(0));
+      cluster.start(1, shared);
+
+      MemberList list = cluster.members().replace(cluster.address(0), cluster.address(1));
+
+      assertThat(cluster.numbers(list)).containsExactly(1);
+      cluster.stop(1);
+      cluster.start(1, shared);
+      cluster.awaitReady(1);
+
+      cluster.awaitRemoved(0);
+      assertThatThrownBy(() -> Node.check(cluster.config(0).join(true).build()))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("was removed from cluster");
+    }
+  }
+
+  @Test
+  void aNodeThatLostItsDiskIsToldToJoin() throws Exception {
+    try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
+      cluster.loseDisk(1);
+
+      Node empty =
+          cluster.start(1, cluster.config(1).bootstrap(true).peers(cluster.addresses(0, 1, 2)));
+
+      assertThatThrownBy(() -> Await.answer(empty.stopped()))
+          .hasMessageContaining("start the node with NodeConfig.join");
     }
   }
 

@@ -53,7 +53,8 @@ public final class ServerCommand implements Runnable {
       split = ",",
       paramLabel = "HOST:PORT",
       description =
-          "The addresses of all nodes, including this one. Use the same list on every node.")
+          "The addresses of all nodes, including this one. Use the same list on every node."
+              + " With --join, it need not include this one.")
   private List<String> peers = List.of();
 
   @Option(names = "--data", paramLabel = "DIR", description = "This node's data directory.")

@@ -107,7 +107,7 @@ final class RollingUpgradeTest {
     IntStream.range(0, NODES).forEach(this::awaitReady);
     // A released leader answers no membership request at all.
     assertThat(removeLastNode()).as(log("member")).isIn(2, 3);
-    assertThat(log("member")).containsAnyOf("Upgrade every node first", "on a release that has");
+    assertThat(log("member")).contains("Upgrade every node first");
     assertThat(metric(1, "format_level")).isEqualTo(1);
     processes.get("node0").destroy();
     processes.get("node0").waitFor();
