@@ -25,14 +25,39 @@ public interface Fence {
    * Raises the fence's high-water token to the claim's token, and records its grant id. Repeating
    * the claim of the same grant succeeds and changes nothing.
    *
+   * <p>When this method returns, the claim is committed and no write of an earlier token can still
+   * take effect. A claim that is paused between two steps must not block a later claim, or disturb
+   * its leader when it resumes. {@link FenceState#mustRaise} implements the comparison.
+   *
+   * <p>The call runs on the candidacy's thread. Any exception fails the promotion.
+   *
    * @throws dev.incumbent.error.StaleTokenException if the fence's token is larger, or is equal
    *     with a different grant id; nothing was changed
    * @throws dev.incumbent.error.RejectedException if the fence belongs to another token space, or
-   *     was never created
+   *     was never created, or the store denied access; nothing was changed
+   * @throws dev.incumbent.error.LeadershipLostException if {@link Claim#remaining} reached zero
+   *     before the fence was raised; nothing was changed
+   * @throws dev.incumbent.error.UnavailableException if the store was unreachable or busy; nothing
+   *     was changed
    * @throws dev.incumbent.error.OutcomeUnknownException if the store did not report whether the
    *     claim was committed
+   * @throws InterruptedException if the thread was interrupted; the outcome is unknown
    */
   void claim(Claim claim) throws InterruptedException;
+
+  /**
+   * Frees what this object holds for a grant, such as a connection or an open file, because its
+   * leadership has ended (S-4). The default does nothing.
+   *
+   * <p>It is called exactly once for each call of {@link #claim}, also if that call or the rest of
+   * the promotion failed. It follows the return of the work and of {@code LeaderTask.ended}, and
+   * can follow the return of {@code close()}. It runs on the candidacy's thread, never on a
+   * protocol thread, and delays that candidacy's next promotion. An exception is logged.
+   *
+   * <p>It must not lower the fence or disturb another grant, which may already have claimed it.
+   * Safety must not depend on this call, because a process that dies never makes it.
+   */
+  default void release(GrantId grant) {}
 
   /**
    * Warms up the fence without claiming it, so that the first claim in a failover does not have to

@@ -144,14 +144,25 @@ public final class CoordinatorUri {
    * @throws IllegalArgumentException if it is malformed; the exception contains no secrets
    */
   public URI toUri() {
+    return toUri("coordinator");
+  }
+
+  /**
+   * Like {@link #toUri()}, for the URI of something other than a coordinator.
+   *
+   * @param what what the URI locates, such as "fence"; used in the error message
+   */
+  public URI toUri(String what) {
     if (hasUnclearLogin()) {
       throw rejected(
+          what,
           "its user name or password contains an unescaped character. Write '/', '?',"
               + " '#' and '@' as %2F, %3F, %23 and %40");
     }
     Matcher tls = FOREIGN_TLS.matcher(settings);
     if (converted && !prefix.contains("postgresql") && tls.find()) {
       throw rejected(
+          what,
           ("the JDBC driver would ignore '%s' and connect without encryption. Use the"
                   + " driver's sslMode setting instead")
               .formatted(tls.group(1)));
@@ -162,6 +173,7 @@ public final class CoordinatorUri {
     } catch (URISyntaxException e) {
       // Without the cause, which repeats the input.
       throw rejected(
+          what,
           e.getReason()
               + " at index "
               + e.getIndex()
@@ -169,8 +181,8 @@ public final class CoordinatorUri {
     }
   }
 
-  private IllegalArgumentException rejected(String why) {
-    return new IllegalArgumentException("coordinator '" + this + "' is malformed: " + why);
+  private IllegalArgumentException rejected(String what, String why) {
+    return new IllegalArgumentException(what + " '" + this + "' is malformed: " + why);
   }
 
   /**

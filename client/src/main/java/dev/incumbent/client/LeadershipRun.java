@@ -53,6 +53,7 @@ final class LeadershipRun {
   private final Promotion promotion;
   private final CompletableFuture<EndReason> endReason = new CompletableFuture<>();
   private final LatestValueNotifier<Boolean> jeopardy;
+  private boolean mayHaveClaimed;
   private volatile boolean leads;
   private volatile boolean inJeopardy;
   private volatile Optional<Throwable> thrown = Optional.empty();
@@ -117,6 +118,7 @@ final class LeadershipRun {
     if (promotion.isCompleteByGrant() && !candidacy.turns.isBusy()) {
       tell(new ClientEvent.Claimed(candidacy.id, leadership.token()));
     } else {
+      mayHaveClaimed = !candidacy.fences.isEmpty();
       candidacy.turns.execute(this::promote);
     }
   }
@@ -130,6 +132,10 @@ final class LeadershipRun {
   void end(EndReason reason) {
     leadership.end();
     endReason.complete(reason);
+    if (mayHaveClaimed) {
+      // Queued behind the promotion, the work and ended(), and ahead of the next promotion.
+      candidacy.turns.execute(promotion::releaseFences);
+    }
   }
 
   private void promote() {

@@ -1,5 +1,7 @@
 package dev.incumbent.client;
 
+import java.util.ArrayList;
+import java.util.List;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.PromotionProtocol;
 import dev.incumbent.error.Failure;
@@ -22,6 +24,7 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
   private final LeadershipRun.CandidacyResources candidacy;
   private final HeldLeadership leadership;
   private final PromotionProtocol protocol;
+  private final List<String> attempted = new ArrayList<>();
   private Optional<Failure> failure = Optional.empty();
 
   Promotion(
@@ -59,6 +62,7 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
   public Boolean claim(PromotionProtocol.ClaimFence step) {
     String what = "the claim of fence '" + step.fence() + "' for " + leadership;
     long running = candidacy.slow().begin(what);
+    attempted.add(step.fence());
     try {
       fence(step.fence()).claim(step.claim());
       protocol.claimed();
@@ -88,6 +92,22 @@ final class Promotion implements PromotionProtocol.Cases<Boolean> {
       protocol.interrupted(step);
       return true;
     }
+  }
+
+  /** Notifies each fence whose claim was attempted that the leadership has ended. */
+  void releaseFences() {
+    for (String name : attempted) {
+      String what = "release() of fence '" + name + "' for " + leadership;
+      long running = candidacy.slow().begin(what);
+      try {
+        fence(name).release(leadership.grant());
+      } catch (Throwable t) {
+        LOG.log(Level.WARNING, what + " threw an exception", t);
+      } finally {
+        candidacy.slow().end(running);
+      }
+    }
+    attempted.clear();
   }
 
   private Fence fence(String name) {

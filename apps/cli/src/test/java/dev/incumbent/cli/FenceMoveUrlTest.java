@@ -2,7 +2,7 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;

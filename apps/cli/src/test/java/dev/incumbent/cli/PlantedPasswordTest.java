@@ -33,6 +33,8 @@ final class PlantedPasswordTest {
           "resume e",
           "confirm-dead e --token 1",
           "fence retire e f",
+          "fence create --url URI --scope s --election e --cluster c",
+          "fence show --url URI --scope s",
           "fence move --url URI --scope s --to-election e --to-cluster c",
           "predecessor forget e --token 1",
           "raise-floor e --above 1",

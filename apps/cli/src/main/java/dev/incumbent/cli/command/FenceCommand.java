@@ -1,12 +1,14 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.cli.fence.FenceCreateCommand;
+import dev.incumbent.cli.fence.FenceShowCommand;
 import dev.incumbent.cli.fence.FenceMoveCommand;
 import picocli.CommandLine.Command;
 
 /** {@code fence}: groups the commands that manage fences. */
 @Command(
     name = "fence",
-    description = "Moves or retires the fences of an election.",
+    description = "Creates, shows, moves or retires a fence.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {FenceMoveCommand.class, FenceRetireCommand.class})
+    subcommands = {FenceCreateCommand.class, FenceShowCommand.class, FenceMoveCommand.class, FenceRetireCommand.class})
 public final class FenceCommand {}

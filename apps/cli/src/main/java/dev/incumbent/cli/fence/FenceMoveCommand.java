@@ -1,5 +1,9 @@
 package dev.incumbent.cli.fence;
 
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.fencing.ManagedFence;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Mixin;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
@@ -23,34 +27,13 @@ import picocli.CommandLine.Option;
 @Command(
     name = "move",
     description = {
-      "Moves a fence in a SQL database to another election or coordinator.",
+      "Moves a fence to another election or coordinator.",
       "The fence then accepts only that election's tokens, above a floor that is higher "
           + "than every earlier token."
     },
-    footer = "The database password is read from $" + DriverDataSource.PASSWORD + "[_FILE].")
-public final class FenceMoveCommand implements Runnable {
-  @Option(
-      names = "--url",
-      required = true,
-      paramLabel = "JDBC-URL",
-      description = "The database's JDBC URL, in any form that --coordinator accepts.")
-  private String url = "";
-
-  @Option(names = "--user", paramLabel = "NAME", description = "The database user.")
-  private @Nullable String user;
-
-  @Option(
-      names = "--schema",
-      paramLabel = "NAME",
-      description = "The schema of the fence's table. Default: the connection's current schema.")
-  private @Nullable String schema;
-
-  @Option(
-      names = "--scope",
-      required = true,
-      paramLabel = "SCOPE",
-      description = "The scope of the fence to move.")
-  private String scope = "";
+    footer = FenceOptions.FOOTER)
+public final class FenceMoveCommand implements Callable<Integer> {
+  @Mixin private FenceOptions target = new FenceOptions();
 
   @Option(
       names = "--to-election",
@@ -78,58 +61,22 @@ public final class FenceMoveCommand implements Runnable {
   }
 
   @Override
-  public void run() {
+  public Integer call() throws Exception {
     ElectionName name = new ElectionName(election);
     OptionalLong wanted = floor == null ? OptionalLong.empty() : OptionalLong.of(floor);
-    DriverDataSource database =
-        DriverDataSource.of(url, Optional.ofNullable(user), options.surroundings().environment());
-    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database, scope, "fence");
-    Optional.ofNullable(schema).ifPresent(config::schema);
-    JdbcFence fence = JdbcFence.of(config.build());
-    TokenSpace to = cluster == null ? spaceOf(name) : new TokenSpace(cluster, name);
-    Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
-    try {
-      long set = fence.move(to, wanted, timeout);
-      options.output().answer(() -> text(to, set), () -> object(to, set));
-    } catch (InterruptedException e) {
-      Thread.currentThread().interrupt();
+    try (ManagedFence fence = target.open(options)) {
+      TokenSpace to =
+          cluster == null
+              ? FenceSpaces.fromCoordinator(options, name, "--to-cluster")
+              : new TokenSpace(cluster, name);
+      long set = target.call(() -> fence.move(to, wanted, FenceOptions.timeout(options)));
+      JsonObject object = FenceSpaces.json(fence.scope(), to);
+      object.addProperty("floor", set);
+      String text =
+          "fence scope '%s' now accepts the tokens of %s above %s".formatted(fence.scope(), to, set);
+      options.output().answer(() -> text, () -> object);
+      return ExitCode.DONE;
     }
-  }
-
-  /**
-   * The coordinator's token space, with the name under which it stores or will store the election.
-   */
-  private TokenSpace spaceOf(ElectionName name) {
-    try (Coordinator coordinator = options.connect()) {
-      String id =
-          ClusterId.find(coordinator)
-              .orElseThrow(
-                  () ->
-                      Failure.of(
-                              FailureCode.UNAVAILABLE,
-                              "no node of the coordinator reported its cluster id: pass "
-                                  + "--to-cluster")
-                          .toException());
-      ElectionName stored =
-          Waiting.on(coordinator.elections().find(name, Freshness.STALE))
-              .value()
-              .map(it -> it.view().election())
-              .orElse(name.composed());
-      return new TokenSpace(id, stored);
-    }
-  }
-
-  private String text(TokenSpace to, long set) {
-    return "fence scope '" + scope + "' now accepts the tokens of " + to + " above " + set;
-  }
-
-  private JsonObject object(TokenSpace to, long set) {
-    JsonObject object = new JsonObject();
-    object.addProperty("scope", scope);
-    object.addProperty("cluster", to.cluster());
-    object.addProperty("election", to.election().value());
-    object.addProperty("floor", set);
-    return object;
   }
 
   /** The id of a coordinator's cluster, which its tokens belong to. */

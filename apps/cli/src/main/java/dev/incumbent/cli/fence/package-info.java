@@ -1,4 +1,4 @@
-/** Commands that access a fence directly in its database, not through a coordinator. */
+/** Commands that access a fence directly in its store, not through a coordinator. */
 @NullMarked
 package dev.incumbent.cli.fence;
 

@@ -2,7 +2,7 @@ package dev.incumbent.cli.jobs;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.error.Failure;

@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import dev.incumbent.Incumbent;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.jobs.JobDefinition;

@@ -48,17 +48,7 @@ record ClaimChange(Claim claim, boolean makesRow) implements FenceChange {
   @Override
   public RowDecision decide(String scope, Optional<FenceRecord> row) {
     FenceRecord fence = row.orElseThrow(() -> FenceRefusals.missing(scope).toException());
-    if (!fence.space().equals(claim.space())) {
-      throw FenceRefusals.otherSpace(fence, claim.space()).toException();
-    }
-    long offered = claim.token().value();
-    if (fence.token() < offered) {
-      return RowDecision.CHANGE;
-    }
-    if (fence.token() == offered && fence.grant().equals(claim.grant().toString())) {
-      return RowDecision.DONE;
-    }
-    throw FenceRefusals.stale(fence, offered).toException();
+    return fence.state().mustRaise(claim) ? RowDecision.CHANGE : RowDecision.DONE;
   }
 
   @Override

@@ -66,9 +66,7 @@ final class FenceCheckUp implements FenceChange {
   @Override
   public RowDecision decide(String scope, Optional<FenceRecord> row) {
     FenceRecord fence = row.orElseThrow(() -> FenceRefusals.missing(scope).toException());
-    if (!fence.space().equals(space)) {
-      throw FenceRefusals.otherSpace(fence, space).toException();
-    }
+    fence.state().requireSpace(space);
     RowDecision rule = tried ? RowDecision.DONE : RowDecision.CHANGE;
     tried = true;
     return rule;

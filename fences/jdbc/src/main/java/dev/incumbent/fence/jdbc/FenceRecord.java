@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.TokenSpace;
 import java.time.Instant;
 import java.util.Optional;
@@ -13,4 +14,9 @@ import java.util.Optional;
  * @param claimedAt the time of the claim by the database's clock, for information only
  */
 public record FenceRecord(
-    String scope, TokenSpace space, long token, String grant, Optional<Instant> claimedAt) {}
+    String scope, TokenSpace space, long token, String grant, Optional<Instant> claimedAt) {
+  /** Returns the same snapshot in the form that all fences share. */
+  public FenceState state() {
+    return new FenceState(scope, space, token, grant, claimedAt);
+  }
+}

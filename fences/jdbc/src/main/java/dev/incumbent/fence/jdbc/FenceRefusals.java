@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fencing.FenceState;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -23,21 +24,12 @@ final class FenceRefusals {
 
   private FenceRefusals() {}
 
-  static String where(FenceRecord fence) {
-    return "fence scope '" + fence.scope() + "' of " + fence.space();
-  }
-
   static Failure missing(String scope) {
-    return new Failure(
-        FailureCode.REJECTED,
-        "fence scope '"
-            + scope
-            + "' has no row in "
-            + FenceTable.NAME
-            + ", so all claims and writes are rejected: create the table and the scope once,"
-            + " with create() (and createScope(…) for a JdbcFence) or with the migration",
+    return FenceState.missing(
         scope,
-        "an existing scope");
+        "row in " + FenceTable.NAME,
+        "create the table and the scope once, with create() (and createScope(…) for a JdbcFence)"
+            + " or with the migration");
   }
 
   /** What a leader meets that writes through a data source whose fence it did not claim. */
@@ -115,49 +107,5 @@ final class FenceRefusals {
             scope,
             ""),
         cause);
-  }
-
-  static Failure otherSpace(FenceRecord fence, TokenSpace offered) {
-    return Failure.rejected(
-        "token space of fence scope '" + fence.scope() + "'",
-        offered.toString(),
-        fence.space().toString());
-  }
-
-  static Failure stale(FenceRecord fence, long offered) {
-    if (fence.token() != offered) {
-      return Failure.staleToken(where(fence), offered, fence.token());
-    }
-    return new Failure(
-        FailureCode.STALE_TOKEN,
-        "token "
-            + offered
-            + " is stale: "
-            + where(fence)
-            + " was claimed with the same token by another grant, "
-            + fence.grant()
-            + " (the coordinator was restored from a backup)",
-        Long.toString(offered),
-        Long.toString(fence.token()));
-  }
-
-  /** Less than a millisecond counts as none: a limit of 0 ms would mean no limit to PostgreSQL. */
-  static long requireMillisLeft(
-      TokenSpace space, FencingToken token, Supplier<Duration> remaining, String notDone) {
-    long millis = remaining.get().toMillis();
-    if (millis < 1) {
-      throw new Failure(
-              FailureCode.LEADERSHIP_LOST,
-              "the leadership of "
-                  + space
-                  + " with token "
-                  + token
-                  + " has less than 1 ms left: "
-                  + notDone,
-              token.toString(),
-              "")
-          .toException();
-    }
-    return millis;
   }
 }

@@ -43,8 +43,7 @@ final class FenceRowCheck {
     FenceDialect dialect = dialects.of(connection);
     String unless = survey.noIdleLimitCondition(connection);
     long idleMillis =
-        FenceRefusals.requireMillisLeft(
-            writer.space(), writer.token(), writer.remaining(), "nothing was written");
+        writer.identity().requireMillisLeft("nothing was written");
     LockedFence held;
     try {
       held = how.hold(dialect, connection, config.scope(), new IdleLimit(idleMillis, unless));
@@ -69,7 +68,7 @@ final class FenceRowCheck {
   void requireOwn(
       Optional<FenceRecord> row, FencedWriter writer, Optional<? extends Throwable> cause) {
     Optional<Failure> refusal =
-        row.isEmpty() ? Optional.of(missing) : WriteRule.refusal(row.get(), writer);
+        row.isEmpty() ? Optional.of(missing) : row.get().state().findRejection(writer.identity());
     if (refusal.isPresent()) {
       if (refusal.get().code() == FailureCode.STALE_TOKEN) {
         config.counters().add(REFUSED_WRITES, 1);

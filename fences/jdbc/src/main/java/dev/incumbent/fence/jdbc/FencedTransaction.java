@@ -66,7 +66,7 @@ final class FencedTransaction {
    * see the newest row while other queries still use an older snapshot.
    */
   void requireClaimVisible(Connection connection) throws SQLException {
-    if (read(connection).filter(row -> WriteRule.refusal(row, writer).isEmpty()).isEmpty()) {
+    if (read(connection).filter(row -> row.state().findRejection(writer.identity()).isEmpty()).isEmpty()) {
       throw FenceRefusals.snapshotBeforeClaim(writer).toException();
     }
   }
@@ -166,7 +166,7 @@ final class FencedTransaction {
   }
 
   private void requireTimeLeft(String notDone) {
-    FenceRefusals.requireMillisLeft(writer.space(), writer.token(), writer.remaining(), notDone);
+    writer.identity().requireMillisLeft(notDone);
   }
 
   private Failure endedEarly() {

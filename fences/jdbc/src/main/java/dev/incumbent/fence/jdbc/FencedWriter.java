@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
@@ -20,5 +21,16 @@ public record FencedWriter(
   public static FencedWriter of(Leadership leadership) {
     return new FencedWriter(
         leadership.space(), leadership.token(), leadership.grant(), leadership::remaining);
+  }
+
+  /** Returns the writer for an identity in the form that all fences share. */
+  public static FencedWriter from(WriterIdentity identity) {
+    return new FencedWriter(
+        identity.space(), identity.token(), identity.grant(), identity.remaining());
+  }
+
+  /** Returns this writer in the form that all fences share. */
+  public WriterIdentity identity() {
+    return new WriterIdentity(space, token, grant, remaining);
   }
 }

@@ -179,9 +179,7 @@ public final class JdbcFence implements Fence {
         throw e;
       }
       FenceRecord row = table.read(connection, config.scope()).orElseThrow(() -> e);
-      if (!row.space().equals(space)) {
-        throw FenceRefusals.otherSpace(row, space).toException();
-      }
+      row.state().requireSpace(space);
       return false;
     }
   }

@@ -67,18 +67,10 @@ final class MoveChange implements FenceChange {
   public RowDecision decide(String scope, Optional<FenceRecord> row) {
     FenceRecord fence = row.orElseThrow(() -> FenceRefusals.missing(scope).toException());
     boolean tried = wanted.isPresent() || from.isPresent();
-    if (tried && fence.space().equals(to) && fence.token() == floor && fence.grant().isEmpty()) {
+    if (tried && fence.state().isMovedTo(to, floor)) {
       return RowDecision.DONE;
     }
-    floor = wanted.orElse(fence.token() + 1);
-    long highest = FencingToken.highestFloor(fence.token());
-    if (floor <= fence.token() || floor > highest) {
-      throw Failure.rejected(
-              "floor of fence scope '" + scope + "'",
-              Long.toString(floor),
-              "a value above its high-water token " + fence.token() + ", up to " + highest)
-          .toException();
-    }
+    floor = fence.state().floorForMove(wanted);
     from = Optional.of(fence.space());
     return RowDecision.CHANGE;
   }

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.bench;
 
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;

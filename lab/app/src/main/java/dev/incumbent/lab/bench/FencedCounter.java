@@ -1,6 +1,6 @@
 package dev.incumbent.lab.bench;
 
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.cli.fence.FenceMoveCommand.ClusterId;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;

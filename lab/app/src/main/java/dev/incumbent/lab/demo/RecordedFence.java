@@ -1,5 +1,6 @@
 package dev.incumbent.lab.demo;
 
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 
@@ -20,5 +21,10 @@ record RecordedFence(Fence fence, String storage, String process, CandidateRepor
   public void claim(Claim claim) throws InterruptedException {
     fence.claim(claim);
     reports.claimed(process, storage, claim.space().election(), claim.token().value());
+  }
+
+  @Override
+  public void release(GrantId grant) {
+    fence.release(grant);
   }
 }

@@ -2,6 +2,7 @@ package dev.incumbent.kit.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
@@ -68,6 +69,28 @@ abstract class PromotionChecks extends LeaseChecks {
     campaign(client("one"), contender, config -> config.fencedBy(broken));
     Leadership held = awaitLead(contender, 1);
     assertJournal("broken is claimed with " + held.token(), "fenced leads with " + held.token());
+  }
+
+  @Test
+  public final void s4_releasesEachClaimOnceAfterItsLeadership() throws Exception {
+    AtomicInteger attempts = new AtomicInteger();
+    RecordingFence fence =
+        new RecordingFence(
+            "released",
+            journal,
+            claim -> {
+              if (attempts.incrementAndGet() == 1) {
+                throw Failure.rejected("claim", claim.token().toString(), "none yet").toException();
+              }
+            });
+    Contender contender = contender("fenced");
+    Candidacy candidacy = campaign(client("one"), contender, config -> config.fencedBy(fence));
+    Leadership held = awaitLead(contender, 1);
+    assertThat(fence.released()).as("releases while the work runs").doesNotContain(held.grant());
+    candidacy.close();
+    until("every claim is released", () -> fence.released().size() >= fence.claims().size());
+    assertThat(fence.released())
+        .containsExactlyInAnyOrderElementsOf(fence.claims().stream().map(Claim::grant).toList());
   }
 
   /** Somebody may still write through a fence that the next leader does not know. */

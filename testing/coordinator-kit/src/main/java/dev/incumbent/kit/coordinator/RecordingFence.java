@@ -1,5 +1,6 @@
 package dev.incumbent.kit.coordinator;
 
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import java.util.List;
@@ -17,6 +18,7 @@ final class RecordingFence implements Fence {
   private final List<String> journal;
   private final Storage storage;
   private final List<Claim> claims = new CopyOnWriteArrayList<>();
+  private final List<GrantId> released = new CopyOnWriteArrayList<>();
 
   RecordingFence(String name, List<String> journal, Storage storage) {
     this.name = name;
@@ -39,5 +41,15 @@ final class RecordingFence implements Fence {
   /** Every claim that was tried. */
   List<Claim> claims() {
     return claims;
+  }
+
+  @Override
+  public void release(GrantId grant) {
+    released.add(grant);
+  }
+
+  /** The argument of every call of {@link #release}. */
+  List<GrantId> released() {
+    return released;
   }
 }

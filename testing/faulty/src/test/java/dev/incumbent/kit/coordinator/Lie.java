@@ -73,6 +73,8 @@ enum Lie implements Liar {
   OVERLOOKS_REFUSED_CLAIMS(
       "s4_noWorkBeginsUnderAFenceThatRefuses", "s1_floorIsRaisedAboveARefusingFence"),
   OVERLOOKS_FAILED_CLAIMS("s4_noWorkBeginsUnderAFenceThatThrows"),
+  RELEASES_NO_FAILED_CLAIM("s4_releasesEachClaimOnceAfterItsLeadership"),
+  RELEASES_FENCES_BEFORE_THE_WORK("s4_releasesEachClaimOnceAfterItsLeadership"),
   FORGETS_PREDECESSORS(
       "s4_nobodyLeadsPastAPredecessorsFence",
       "s4_fencesPredecessorsBeforeTheWork",

@@ -39,6 +39,7 @@ final class MemoryTerm implements Runnable {
   private final CampaignConfig config;
   private final LeaderTask task;
   private final CompletableFuture<EndReason> end = new CompletableFuture<>();
+  private final List<Fence> attempted = new ArrayList<>();
   private volatile State state = State.CLAIMING;
   private volatile Optional<Thread> thread = Optional.empty();
   private volatile Optional<Throwable> thrown = Optional.empty();
@@ -115,8 +116,16 @@ final class MemoryTerm implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
+      if (state != State.FAILED || client.lie() != Lie.RELEASES_NO_FAILED_CLAIM) {
+        releaseFences();
+      }
       thread = Optional.empty();
     }
+  }
+
+  private void releaseFences() {
+    attempted.forEach(fence -> fence.release(held.grant()));
+    attempted.clear();
   }
 
   private boolean isPromoted() throws InterruptedException {
@@ -128,6 +137,9 @@ final class MemoryTerm implements Runnable {
 
   private void lead() throws InterruptedException {
     client.whenReached(() -> client.backend().promoted(config.election(), held.token()));
+    if (client.lie() == Lie.RELEASES_FENCES_BEFORE_THE_WORK) {
+      releaseFences();
+    }
     state = State.LEADING;
     client.locked(Lie.LOCKS_THE_WORK, this::work);
     leadership.drain();
@@ -223,6 +235,7 @@ final class MemoryTerm implements Runnable {
             held.token(),
             held.grant(),
             () -> Duration.ofNanos(leadership.remainingNanos()));
+    attempted.add(fence);
     try {
       client.lockedClaim(fence, claim);
       return true;

@@ -1,5 +1,6 @@
 package dev.incumbent.lab.faults.process;
 
+import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 
@@ -14,5 +15,10 @@ record ToldFence(Fence fence, String storage, CollectorLine wire) implements Fen
   public void claim(Claim claim) throws InterruptedException {
     fence.claim(claim);
     wire.tell("claimed", storage, claim.space().election(), claim.token());
+  }
+
+  @Override
+  public void release(GrantId grant) {
+    fence.release(grant);
   }
 }

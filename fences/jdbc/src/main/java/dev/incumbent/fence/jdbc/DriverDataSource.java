@@ -1,6 +1,5 @@
-package dev.incumbent.cli.fence;
+package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.cli.MariadbDriver;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
 import java.io.PrintWriter;
@@ -53,9 +52,8 @@ public class DriverDataSource implements DataSource {
           "database URL '"
               + CoordinatorUri.of(url)
               + "' has no driver: expected jdbc:postgresql:, jdbc:h2: or jdbc:sqlite:, or "
-              + "jdbc:mariadb: or jdbc:mysql: with "
-              + MariadbDriver.JAR
-              + " next to incumbent.jar");
+              + "jdbc:mariadb: or jdbc:mysql: with mariadb-java-client.jar next to incumbent.jar."
+ + " In an application, add the driver to the class path");
     }
     this.user = user;
     this.password = password;

@@ -1,0 +1,46 @@
+package dev.incumbent.fencing;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.time.Duration;
+import java.util.function.Supplier;
+
+/**
+ * The identity that a fenced write presents to a store, captured when the leadership was granted
+ * (S-6). Thread-safe if {@code remaining} is.
+ *
+ * @param remaining supplies the time left until the leadership's deadline, or zero once it has
+ *     passed
+ */
+public record WriterIdentity(
+    TokenSpace space, FencingToken token, GrantId grant, Supplier<Duration> remaining) {
+  /** Returns the identity of a leadership. */
+  public static WriterIdentity of(Leadership leadership) {
+    return new WriterIdentity(
+        leadership.space(), leadership.token(), leadership.grant(), leadership::remaining);
+  }
+
+  /** Returns the identity of a claim, which is valid for as long as the claim is. */
+  public static WriterIdentity of(Claim claim) {
+    return new WriterIdentity(claim.space(), claim.token(), claim.grant(), claim.remaining());
+  }
+
+  /**
+   * Returns the milliseconds left, for use as a timeout. It is never 0, which many stores read as
+   * "no limit".
+   *
+   * @param notDone the end of the error message, such as "nothing was written"
+   * @throws dev.incumbent.error.LeadershipLostException if less than 1 ms is left
+   */
+  public long requireMillisLeft(String notDone) {
+    long millis = remaining.get().toMillis();
+    if (millis < 1) {
+      String message =
+          "the leadership of %s with token %s has less than 1 ms left: %s"
+              .formatted(space, token, notDone);
+      throw new Failure(FailureCode.LEADERSHIP_LOST, message, token.toString(), "").toException();
+    }
+    return millis;
+  }
+}

@@ -1,0 +1,63 @@
+package dev.incumbent.cli.fence;
+
+import dev.incumbent.cli.ExitCode;
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.fencing.FenceState;
+import dev.incumbent.fencing.ManagedFence;
+import java.time.Instant;
+import java.util.concurrent.Callable;
+import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
+
+/** {@code fence show}: prints a fence's record. */
+@Command(
+    name = "show",
+    description = "Prints a fence's election, high-water token and last claim.",
+    footer = FenceOptions.FOOTER)
+public final class FenceShowCommand implements Callable<Integer> {
+  @Mixin private FenceOptions target = new FenceOptions();
+
+  private final GlobalOptions options;
+
+  public FenceShowCommand(GlobalOptions options) {
+    this.options = options;
+  }
+
+  @Override
+  public Integer call() throws Exception {
+    try (ManagedFence fence = target.open(options)) {
+      String missing =
+          "fence scope '%s' does not exist: create it with 'incumbent fence create'"
+              .formatted(fence.scope());
+      FenceState state =
+          target
+              .callWithin(FenceOptions.timeout(options), FailureCode.UNAVAILABLE, fence::findState)
+              .orElseThrow(() -> Failure.of(FailureCode.NOT_FOUND, missing).toException());
+      options.output().answer(() -> text(state), () -> object(state));
+      return ExitCode.DONE;
+    }
+  }
+
+  private static String text(FenceState state) {
+    String fence = "fence scope '" + state.scope() + "' of " + state.space();
+    if (state.grant().isEmpty()) {
+      return fence + " is unclaimed, and accepts a claim above token " + state.token();
+    }
+    return "%s was claimed with token %s by grant %s%s"
+        .formatted(
+            fence, state.token(), state.grant(), state.claimedAt().map(at -> " at " + at).orElse(""));
+  }
+
+  private static JsonObject object(FenceState state) {
+    JsonObject object = FenceSpaces.json(state.scope(), state.space());
+    object.addProperty("token", state.token());
+    if (!state.grant().isEmpty()) {
+      object.addProperty("grant", state.grant());
+      state.claimedAt().map(Instant::toString).ifPresent(at -> object.addProperty("claimedAt", at));
+    }
+    return object;
+  }
+}

@@ -1,0 +1,46 @@
+package dev.incumbent.cli.fence;
+
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.Waiting;
+import dev.incumbent.cli.fence.FenceMoveCommand.ClusterId;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.fencing.TokenSpace;
+
+/** Finds and prints the token space that a fence accepts. */
+final class FenceSpaces {
+  private FenceSpaces() {}
+
+  /**
+   * The coordinator's token space, with the name under which it stores or will store the election.
+   *
+   * @param option the option that gives the cluster id instead
+   */
+  static TokenSpace fromCoordinator(GlobalOptions options, ElectionName name, String option) {
+    try (Coordinator coordinator = options.connect()) {
+      String message = "no node of the coordinator reported its cluster id: pass " + option;
+      String id =
+          ClusterId.find(coordinator)
+              .orElseThrow(() -> Failure.of(FailureCode.UNAVAILABLE, message).toException());
+      ElectionName stored =
+          Waiting.on(coordinator.elections().find(name, Freshness.STALE))
+              .value()
+              .map(it -> it.view().election())
+              .orElse(name.composed());
+      return new TokenSpace(id, stored);
+    }
+  }
+
+  /** The fields that the JSON of every fence command starts with. */
+  static JsonObject json(String scope, TokenSpace space) {
+    JsonObject object = new JsonObject();
+    object.addProperty("scope", scope);
+    object.addProperty("cluster", space.cluster());
+    object.addProperty("election", space.election().value());
+    return object;
+  }
+}

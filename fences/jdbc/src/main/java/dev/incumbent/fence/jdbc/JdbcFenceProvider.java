@@ -1,0 +1,141 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.FenceState;
+import dev.incumbent.fencing.ManagedFence;
+import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.spi.CoordinatorUri;
+import dev.incumbent.spi.FenceProvider;
+import dev.incumbent.spi.FenceSettings;
+import dev.incumbent.spi.Secrets;
+import java.sql.SQLException;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.Set;
+
+/**
+ * Opens a {@link JdbcFence} by its JDBC URL. The option {@code scope} is required, and is also the
+ * fence's name. The password is in the URL or in {@value #PASSWORD}. Connections are not pooled,
+ * and creating or reading the fence is limited by the driver's timeouts only.
+ */
+public final class JdbcFenceProvider implements FenceProvider {
+  /** The environment variable that holds the password. With {@code _FILE}, it names a file. */
+  public static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
+
+  @Override
+  public Set<String> schemes() {
+    return Set.of("jdbc");
+  }
+
+  @Override
+  public Set<String> options() {
+    return Set.of(FenceSettings.SCOPE, FenceSettings.USER, FenceSettings.SCHEMA);
+  }
+
+  @Override
+  public ManagedFence open(CoordinatorUri uri, FenceSettings settings) {
+    String scope =
+        settings
+            .find(FenceSettings.SCOPE)
+            .orElseThrow(
+                () ->
+                    new IllegalArgumentException(
+                        "a database can hold many fences: select one with the option 'scope'"));
+    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database(uri, settings), scope, scope);
+    settings.find(FenceSettings.SCHEMA).ifPresent(config::schema);
+    return new ManagedRow(JdbcFence.of(config.build()), scope, uri);
+  }
+
+  private static DriverDataSource database(CoordinatorUri uri, FenceSettings settings) {
+    Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
+    if (login.isPresent()) {
+      // Rejects a password whose unescaped characters would make it read as a host.
+      var unused = uri.toUri("fence");
+    }
+    return new DriverDataSource(
+        uri.withoutUserInfo(),
+        settings
+            .find(FenceSettings.USER)
+            .or(() -> login.map(CoordinatorUri.UserInfo::user))
+            .orElse(""),
+        login
+            .flatMap(CoordinatorUri.UserInfo::password)
+            .or(() -> Secrets.fromEnvironment(PASSWORD, settings.environment()))
+            .orElse(""));
+  }
+
+  private record ManagedRow(JdbcFence fence, String scope, CoordinatorUri uri)
+      implements ManagedFence {
+    @Override
+    public String name() {
+      return fence.name();
+    }
+
+    @Override
+    public void claim(Claim claim) throws InterruptedException {
+      fence.claim(claim);
+    }
+
+    @Override
+    public void rehearse() throws Exception {
+      fence.rehearse();
+    }
+
+    @Override
+    public boolean create(TokenSpace space) {
+      try {
+        // Creating the table needs a privilege even if it exists.
+        if (!hasTable()) {
+          fence.create();
+        }
+        return fence.createScope(space);
+      } catch (SQLException e) {
+        throw failed("create", e);
+      }
+    }
+
+    private boolean hasTable() throws SQLException {
+      try {
+        var unused = fence.findRecord();
+        return true;
+      } catch (SQLException e) {
+        if (SqlStates.isNoSuchTable(e)) {
+          return false;
+        }
+        throw e;
+      }
+    }
+
+    @Override
+    public Optional<FenceState> findState() {
+      try {
+        return fence.findRecord().map(FenceRecord::state);
+      } catch (SQLException e) {
+        if (SqlStates.isNoSuchTable(e)) {
+          return Optional.empty();
+        }
+        throw failed("read", e);
+      }
+    }
+
+    @Override
+    public long move(TokenSpace to, OptionalLong floor, Duration atMost)
+        throws InterruptedException {
+      return fence.move(to, floor, atMost);
+    }
+
+    /** Omits the cause, whose message may repeat the URL. */
+    private IncumbentException failed(String verb, SQLException e) {
+      boolean temporary = SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e);
+      String message =
+          "cannot %s fence scope '%s' in %s: %s"
+              .formatted(verb, scope, uri, uri.redact(String.valueOf(e.getMessage())));
+      return Failure.of(temporary ? FailureCode.UNAVAILABLE : FailureCode.REJECTED, message)
+          .toException();
+    }
+  }
+}
