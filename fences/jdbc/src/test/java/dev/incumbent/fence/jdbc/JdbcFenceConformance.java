@@ -23,6 +23,9 @@ abstract class JdbcFenceConformance extends FenceKit {
             (writer, effect) -> Writes.write(fence, scene, Scene.writer(writer), effect),
             scene::ledger)
         .halfWrites(fateOfPassedWrites(), scene::writeHalf)
+        .losesWriteReplies(
+            (writer, it) -> LostCommitReply.write(database(), scene, Scene.writer(writer), it),
+            effect -> LostCommitReply.count(database(), scene, effect))
         .lostBy(scene::loseRow)
         .obstructedBy(gate::shut);
   }

@@ -41,13 +41,13 @@ import org.junit.jupiter.api.Test;
  * {@link FenceUnderTest}, and the checks that need it are reported as skipped.
  *
  * <p>Not covered: durability (S-8), the store's own failover, and interleavings inside the store
- * other than the one that {@link FenceUnderTest#halfWrites} exposes. Test these in your adapter.
+ * other than those that {@link FenceUnderTest#halfWrites} and {@link FenceUnderTest#pausesClaims} expose. Test these in your adapter.
  *
- * <p>Timing: only one write pauses, for 100 ms. The checks wait up to {@link
+ * <p>Timing: one write pauses for 100 ms, and eight writers race for {@link FenceUnderTest#racedFor}. The checks wait up to {@link
  * FenceUnderTest#patience} for expected events, and watch a claim for forbidden effects for {@value
  * #CHANCE_MILLIS} ms.
  */
-public abstract class FenceKit extends ClaimChecks {
+public abstract class FenceKit extends RaceChecks {
   private static final long CHANCE_MILLIS = 200;
   private static final Duration SHORT_LEASE = Duration.ofMillis(20);
   private static final int RACES = 5;
@@ -151,7 +151,7 @@ public abstract class FenceKit extends ClaimChecks {
   @Test
   public final void s3_nothingOfTheOldLandsAfterTheClaim() throws Exception {
     for (int race = 1; race <= RACES; race++) {
-      RacingWriters writers = new RacingWriters(this, claimed(), "race " + race);
+      RacingWriters writers = new RacingWriters(this, scope()::write, claimed(), "race " + race);
       for (int i = 1; i <= RACING_WRITERS; i++) {
         writers.start(i);
       }

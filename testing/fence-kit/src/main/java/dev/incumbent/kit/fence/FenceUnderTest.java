@@ -74,6 +74,22 @@ public final class FenceUnderTest {
     Step raise() throws Exception;
   }
 
+  /** Counts how many times an effect has been applied. */
+  @FunctionalInterface
+  public interface Applications {
+    long count(String effect) throws Exception;
+  }
+
+  /** Claims through a new handle, with a call that can block between the claim's steps. */
+  @FunctionalInterface
+  public interface SteppedClaim {
+    /** Runs {@code betweenSteps} before each request that the claim sends to the store. */
+    void claim(Claim claim, Runnable betweenSteps) throws Exception;
+  }
+
+  record LostReplies(Write write, Applications applied) {}
+
+  private static final Duration RACE_LENGTH = Duration.ofSeconds(2);
   private static final Duration PATIENCE = Duration.ofSeconds(30);
 
   private final TokenSpace space;
@@ -86,6 +102,12 @@ public final class FenceUnderTest {
   private Optional<Write> tokenless = Optional.empty();
   private Optional<Step> loss = Optional.empty();
   private Optional<Obstacle> obstacle = Optional.empty();
+  private Optional<LostReplies> lostWriteReplies = Optional.empty();
+  private Optional<Handles> lostClaimReplies = Optional.empty();
+  private Optional<SteppedClaim> steppedClaim = Optional.empty();
+  private Optional<Write> splitWrite = Optional.empty();
+  private Duration raceLength = RACE_LENGTH;
+  private Step clear = () -> {};
   private boolean ofEveryElection;
   private Duration patience = PATIENCE;
   private Step close = () -> {};
@@ -136,6 +158,58 @@ public final class FenceUnderTest {
   /** Sets how to prevent the store from responding. */
   public FenceUnderTest obstructedBy(Obstacle value) {
     obstacle = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Sets how to lose the reply to a write. This detects a client library that repeats the write, or
+   * reports it as rejected.
+   *
+   * @param lossy writes through the real client; the store applies the first request, whose reply
+   *     is dropped, and answers any further request
+   * @param applied counts an effect that was applied twice as 2, so use an increment or an append
+   */
+  public FenceUnderTest losesWriteReplies(Write lossy, Applications applied) {
+    lostWriteReplies = Optional.of(new LostReplies(lossy, applied));
+    return this;
+  }
+
+  /** Sets how to open a handle that loses, once, the reply to the request that commits a claim. */
+  public FenceUnderTest losesClaimReplies(Handles lossy) {
+    lostClaimReplies = Optional.of(lossy);
+    return this;
+  }
+
+  /** Declares that a claim has several steps, and sets how to pause it between them. */
+  public FenceUnderTest pausesClaims(SteppedClaim value) {
+    steppedClaim = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Sets the race's control: a deliberately broken write, which reads the fence and then writes in
+   * a separate step. The race must find one of its writes late.
+   */
+  public FenceUnderTest splitWrites(Write value) {
+    splitWrite = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Sets how long eight writers race a moving claim. Default: 2 s. Also run the kit with 30 s
+   * before you rely on a new fence.
+   */
+  public FenceUnderTest racedFor(Duration value) {
+    raceLength = value;
+    return this;
+  }
+
+  /**
+   * Sets how to delete the effects, but not the fence, between the rounds of the race. The sooner
+   * the effects are read after a claim, the more late writes the race can find.
+   */
+  public FenceUnderTest clearedBy(Step value) {
+    clear = value;
     return this;
   }
 
@@ -198,6 +272,30 @@ public final class FenceUnderTest {
 
   Optional<Obstacle> obstacle() {
     return obstacle;
+  }
+
+  Optional<LostReplies> lostWriteReplies() {
+    return lostWriteReplies;
+  }
+
+  Optional<Handles> lostClaimReplies() {
+    return lostClaimReplies;
+  }
+
+  Optional<SteppedClaim> steppedClaim() {
+    return steppedClaim;
+  }
+
+  Optional<Write> splitWrite() {
+    return splitWrite;
+  }
+
+  Duration raceLength() {
+    return raceLength;
+  }
+
+  void clear() throws Exception {
+    clear.run();
   }
 
   boolean isOfEveryElection() {

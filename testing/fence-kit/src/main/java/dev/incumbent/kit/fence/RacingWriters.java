@@ -2,6 +2,7 @@ package dev.incumbent.kit.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.kit.fence.FenceUnderTest.Write;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Claim;
 import java.util.ArrayList;
@@ -29,6 +30,7 @@ final class RacingWriters {
   private static final long UNDER_WAY_NANOS = 20_000_000;
 
   private final FenceScene scene;
+  private final Write write;
   private final Claim writer;
   private final String prefix;
   private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
@@ -36,9 +38,11 @@ final class RacingWriters {
   private final AtomicInteger underWay = new AtomicInteger();
   private final CountDownLatch some = new CountDownLatch(3);
   private final List<Future<?>> threads = new ArrayList<>();
+  private volatile boolean stopped;
 
-  RacingWriters(FenceScene scene, Claim writer, String prefix) {
+  RacingWriters(FenceScene scene, Write write, Claim writer, String prefix) {
     this.scene = scene;
+    this.write = write;
     this.writer = writer;
     this.prefix = prefix;
   }
@@ -57,6 +61,15 @@ final class RacingWriters {
     while (underWay.get() == 0 && end - System.nanoTime() > 0) {
       Thread.onSpinWait();
     }
+  }
+
+  /** Lets each writer finish its current write, and start no other. */
+  void stop() {
+    stopped = true;
+  }
+
+  boolean landedLate(Set<String> atTheClaim, Set<String> atTheEnd) {
+    return !atTheClaim.containsAll(mine(atTheEnd));
   }
 
   void awaitAll() throws Exception {
@@ -80,10 +93,13 @@ final class RacingWriters {
 
   private void writeUntilRefused(String each) {
     for (int i = 1; i <= MAX_WRITES; i++) {
+      if (stopped) {
+        return;
+      }
       String effect = each + i;
       underWay.incrementAndGet();
       try {
-        scene.write(writer, effect);
+        write.write(writer, effect);
         acknowledged.add(effect);
         some.countDown();
       } catch (IncumbentException e) {

@@ -15,17 +15,20 @@ import java.util.stream.Stream;
  */
 record Liar(
     String lie, Supplier<MemoryFence> maker, Set<String> convictedBy, Set<String> sometimesBy) {
+  static final String LONG_RACE = "s3_noWriteIsLateInARaceWithAMovingClaim";
+  static final String CONTROL = "s3_raceFindsALateWriteWhenTheCheckIsSplit";
+
   static Liar that(String lie, Supplier<MemoryFence> maker, String... convictedBy) {
     return new Liar(lie, maker, new TreeSet<>(Set.of(convictedBy)), Set.of());
   }
 
   /** A race shows the lie too, if it goes that way. */
-  Liar andSometimesBy(String check) {
-    return new Liar(lie, maker, convictedBy, Set.of(check));
+  Liar andSometimesBy(String... checks) {
+    return new Liar(lie, maker, convictedBy, Set.of(checks));
   }
 
   static List<Liar> all() {
-    return Stream.of(WriteLiars.all(), ClaimLiars.all(), RaceLiars.all())
+    return Stream.of(WriteLiars.all(), ClaimLiars.all(), RaceLiars.all(), InterruptionFaults.all())
         .flatMap(List::stream)
         .toList();
   }

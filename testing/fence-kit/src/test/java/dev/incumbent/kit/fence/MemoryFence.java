@@ -1,5 +1,6 @@
 package dev.incumbent.kit.fence;
 
+import java.util.concurrent.locks.LockSupport;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
@@ -56,6 +57,37 @@ class MemoryFence implements Fence {
       check(writer);
       land(effect);
     }
+  }
+
+  void writeLosingTheReply(Claim writer, String effect) {
+    write(writer, effect);
+    throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "the reply was lost").toException();
+  }
+
+  void claimLosingTheReply(Claim claim) throws InterruptedException {
+    claim(claim);
+    throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "the reply was lost").toException();
+  }
+
+  void claimInSteps(Claim claim, Runnable betweenSteps) throws InterruptedException {
+    betweenSteps.run();
+    claim(claim);
+    betweenSteps.run();
+  }
+
+  /** The race's control. */
+  void writeInTwoSteps(Claim writer, String effect) {
+    synchronized (storage) {
+      check(writer);
+    }
+    LockSupport.parkNanos(2_000_000);
+    synchronized (storage) {
+      land(effect);
+    }
+  }
+
+  Duration raceLength() {
+    return Duration.ofMillis(50);
   }
 
   void writeWithoutToken(String effect) {

@@ -17,6 +17,6 @@ final class MemoryStorage {
   boolean obstructed;
   long token;
   String grant = "";
-  final TreeSet<String> effects = new TreeSet<>();
+  final List<String> effects = new ArrayList<>();
   final List<Passed> passed = new ArrayList<>();
 }

@@ -62,7 +62,7 @@ final class RaceLiars {
         that(
             "lets a write land after the claim that it did not see",
             LandsLate::new,
-            "s3_nothingOfTheOldLandsAfterTheClaim"));
+            "s3_nothingOfTheOldLandsAfterTheClaim").andSometimesBy(Liar.LONG_RACE));
   }
 
   private static final class OverlooksPassedWrites extends MemoryFence {

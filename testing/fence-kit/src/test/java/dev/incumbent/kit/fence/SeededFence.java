@@ -1,5 +1,8 @@
 package dev.incumbent.kit.fence;
 
+import java.util.Collections;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.Fence;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.time.Duration;
 import java.util.Set;
@@ -23,6 +26,12 @@ class SeededFence extends FenceKit {
             .refusesWithoutToken((writer, effect) -> fence.writeWithoutToken(effect))
             .lostBy(() -> change(storage, () -> storage.lost = true))
             .obstructedBy(() -> obstruct(storage))
+            .losesWriteReplies(fence::writeLosingTheReply, effect -> count(storage, effect))
+            .losesClaimReplies(() -> new LossyHandle(fence))
+            .pausesClaims(fence::claimInSteps)
+            .splitWrites(fence::writeInTwoSteps)
+            .clearedBy(() -> change(storage, storage.effects::clear))
+            .racedFor(fence.raceLength())
             .patience(Duration.ofSeconds(2));
     return halfWrites ? under.halfWrites(fence.fate, fence::beginWrite) : under;
   }
@@ -42,6 +51,24 @@ class SeededFence extends FenceKit {
     synchronized (storage) {
       change.run();
       storage.notifyAll();
+    }
+  }
+
+  private static long count(MemoryStorage storage, String effect) {
+    synchronized (storage) {
+      return Collections.frequency(storage.effects, effect);
+    }
+  }
+
+  private record LossyHandle(MemoryFence fence) implements Fence {
+    @Override
+    public String name() {
+      return fence.name();
+    }
+
+    @Override
+    public void claim(Claim claim) throws InterruptedException {
+      fence.claimLosingTheReply(claim);
     }
   }
 }

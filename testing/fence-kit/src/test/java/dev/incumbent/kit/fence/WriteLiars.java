@@ -23,6 +23,9 @@ final class WriteLiars {
         that(
             "admits older tokens",
             AdmitsOlderTokens::new,
+Liar.LONG_RACE,
+"s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
+"s4_reportsNoRejectionWhenAClaimsReplyIsLost",
             "s3_refusesAnOlderToken",
             "s3_tellsBothTokensOfAStaleWrite",
             "s3_largestOfRacingClaimsStands",
@@ -63,6 +66,8 @@ final class WriteLiars {
         that(
             "acknowledges every second write without effect",
             DropsEverySecond::new,
+Liar.LONG_RACE,
+"s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
             "s3_takesWhatTheCurrentGrantWrites",
             "s1_repeatsTheClaimOfTheSameGrant",
             "s3_nothingOfTheOldLandsAfterTheClaim"),

@@ -1,0 +1,94 @@
+package dev.incumbent.kit.fence;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.kit.fence.FenceUnderTest.Write;
+import java.time.Duration;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestReporter;
+
+/** Eight writers against a claim that keeps moving, and the control for that race. */
+abstract class RaceChecks extends InterruptionChecks {
+  private static final int WRITERS = 8;
+
+  @Test
+  public final void s3_noWriteIsLateInARaceWithAMovingClaim(TestReporter reporter)
+      throws Exception {
+    Race race = new Race(scope()::write);
+    do {
+      Round round = race.next();
+      round.writers().assertNothingLandedLate(round.atTheClaim(), round.atTheEnd());
+    } while (race.isYoungerThan(scope().raceLength()));
+    reporter.publishEntry("claims without a late write", Integer.toString(race.rounds));
+  }
+
+  /** The control: a race that finds nothing in a broken fence proves nothing about a real one. */
+  @Test
+  public final void s3_raceFindsALateWriteWhenTheCheckIsSplit() throws Exception {
+    Race race = new Race(required(scope().splitWrite(), "without a control for its race"));
+    boolean found;
+    do {
+      Round round = race.next();
+      found = round.writers().landedLate(round.atTheClaim(), round.atTheEnd());
+    } while (!found
+        && (race.isYoungerThan(scope().raceLength()) || race.isYoungerThan(scope().patience())));
+    assertThat(found).as("a late write of the control, in %s claims", race.rounds).isTrue();
+  }
+
+  private record Round(RacingWriters writers, Set<String> atTheClaim, Set<String> atTheEnd) {}
+
+  /** Each round starts the writers of the current grant, and claims while they write. */
+  private final class Race {
+    private final Write write;
+    private final long startNanos = System.nanoTime();
+    private Fence handle;
+    private Claim current;
+    private int rounds;
+
+    Race(Write write) throws Exception {
+      this.write = write;
+      handle = scope().open();
+      current = granted();
+      handle.claim(current);
+    }
+
+    boolean isYoungerThan(Duration age) {
+      return System.nanoTime() - startNanos < age.toNanos();
+    }
+
+    Round next() throws Exception {
+      scope().clear();
+      RacingWriters writers =
+          new RacingWriters(RaceChecks.this, write, current, "round " + ++rounds + " of");
+      Fence next = scope().open();
+      CompletableFuture<Set<String>> atTheClaim = new CompletableFuture<>();
+      Claim successor;
+      try {
+        for (int i = 1; i <= WRITERS; i++) {
+          writers.start(i);
+        }
+        writers.awaitSome();
+        successor = granted();
+        // One thread claims and reads, because a late write can follow within microseconds.
+        finish(
+            "a claim against " + WRITERS + " writers",
+            begin(
+                () -> {
+                  next.claim(successor);
+                  atTheClaim.complete(scope().effects());
+                }));
+      } finally {
+        writers.stop();
+      }
+      writers.awaitAll();
+      handle.release(current.grant());
+      handle = next;
+      current = successor;
+      return new Round(writers, atTheClaim.join(), scope().effects());
+    }
+  }
+}
