@@ -33,6 +33,7 @@
     <module>coordinators/kubernetes</module>
     <module>coordinators/consul</module>
     <module>fences/jdbc</module>
+    <module>fences/files</module>
     <module>fences/actions</module>
     <module>recipes/incumbent</module>
     <module>recipes/test</module>
@@ -252,6 +253,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-fence-jdbc</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-fence-files</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -90,6 +90,10 @@
     </dependency>
     <dependency>
       <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-fence-files</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-jobs</artifactId>
     </dependency>
     <dependency>

@@ -118,6 +118,11 @@
       </dependency>
       <dependency>
         <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-fence-files</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-fencing-actions</artifactId>
         <version>${project.version}</version>
       </dependency>

@@ -1,0 +1,5 @@
+/** Tests of the file fence. */
+@NullMarked
+package dev.incumbent.fence.files;
+
+import org.jspecify.annotations.NullMarked;
