@@ -43,7 +43,8 @@ public final class Fences {
     if (provider == null) {
       throw new IllegalArgumentException(
           "fence '%s' has no known scheme. The fences on the class path support: %s"
-              .formatted(uri, providers.isEmpty() ? "none" : String.join(", ", providers.keySet())));
+              .formatted(
+                  uri, providers.isEmpty() ? "none" : String.join(", ", providers.keySet())));
     }
     return provider;
   }

@@ -1,7 +1,5 @@
 package dev.incumbent.client;
 
-import java.util.ArrayList;
-import java.util.List;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.PromotionProtocol;
 import dev.incumbent.error.Failure;
@@ -9,6 +7,8 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 

@@ -2,8 +2,8 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fencing.TokenSpace;

@@ -1,8 +1,8 @@
 package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.fence.FenceCreateCommand;
-import dev.incumbent.cli.fence.FenceShowCommand;
 import dev.incumbent.cli.fence.FenceMoveCommand;
+import dev.incumbent.cli.fence.FenceShowCommand;
 import picocli.CommandLine.Command;
 
 /** {@code fence}: groups the commands that manage fences. */
@@ -10,5 +10,10 @@ import picocli.CommandLine.Command;
     name = "fence",
     description = "Creates, shows, moves or retires a fence.",
     synopsisSubcommandLabel = "COMMAND",
-    subcommands = {FenceCreateCommand.class, FenceShowCommand.class, FenceMoveCommand.class, FenceRetireCommand.class})
+    subcommands = {
+      FenceCreateCommand.class,
+      FenceShowCommand.class,
+      FenceMoveCommand.class,
+      FenceRetireCommand.class
+    })
 public final class FenceCommand {}

@@ -1,7 +1,7 @@
 package dev.incumbent.cli.fence;
 
-import dev.incumbent.cli.ExitCode;
 import com.google.gson.JsonObject;
+import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.FailureCode;
@@ -53,7 +53,9 @@ public final class FenceCreateCommand implements Callable<Integer> {
               : new TokenSpace(cluster, name);
       boolean created =
           target.callWithin(
-              FenceOptions.timeout(options), FailureCode.OUTCOME_UNKNOWN, () -> fence.create(space));
+              FenceOptions.timeout(options),
+              FailureCode.OUTCOME_UNKNOWN,
+              () -> fence.create(space));
       JsonObject object = FenceSpaces.json(fence.scope(), space);
       object.addProperty("created", created);
       String text =

@@ -1,26 +1,19 @@
 package dev.incumbent.cli.fence;
 
-import dev.incumbent.cli.ExitCode;
-import dev.incumbent.fencing.ManagedFence;
-import java.util.concurrent.Callable;
-import picocli.CommandLine.Mixin;
 import com.google.gson.JsonObject;
+import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.Waiting;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.Freshness;
 import dev.incumbent.election.NodeReport;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
-import dev.incumbent.fence.jdbc.JdbcFence;
-import dev.incumbent.fence.jdbc.JdbcFenceConfig;
+import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.fencing.TokenSpace;
-import java.time.Duration;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 
 /** {@code fence move}: makes a fence accept the tokens of another election or coordinator (S-1). */
@@ -73,7 +66,8 @@ public final class FenceMoveCommand implements Callable<Integer> {
       JsonObject object = FenceSpaces.json(fence.scope(), to);
       object.addProperty("floor", set);
       String text =
-          "fence scope '%s' now accepts the tokens of %s above %s".formatted(fence.scope(), to, set);
+          "fence scope '%s' now accepts the tokens of %s above %s"
+              .formatted(fence.scope(), to, set);
       options.output().answer(() -> text, () -> object);
       return ExitCode.DONE;
     }

@@ -1,7 +1,7 @@
 package dev.incumbent.cli.fence;
 
-import dev.incumbent.cli.ExitCode;
 import com.google.gson.JsonObject;
+import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -48,7 +48,10 @@ public final class FenceShowCommand implements Callable<Integer> {
     }
     return "%s was claimed with token %s by grant %s%s"
         .formatted(
-            fence, state.token(), state.grant(), state.claimedAt().map(at -> " at " + at).orElse(""));
+            fence,
+            state.token(),
+            state.grant(),
+            state.claimedAt().map(at -> " at " + at).orElse(""));
   }
 
   private static JsonObject object(FenceState state) {

@@ -2,11 +2,11 @@ package dev.incumbent.cli.jobs;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.jobs.JobStore;
 import java.time.Duration;
 import java.util.Optional;

@@ -141,7 +141,8 @@ record FenceDirectory(Path root) {
     String remedy = "create it once, with FileFence.create(…) or 'incumbent fence create'";
     return findState()
         .orElseThrow(
-            () -> FenceState.missing(root.toString(), "record in " + CONTROL, remedy).toException());
+            () ->
+                FenceState.missing(root.toString(), "record in " + CONTROL, remedy).toException());
   }
 
   boolean isHead(WriterIdentity writer) {

@@ -144,7 +144,10 @@ public final class FileFence implements ManagedFence {
     LocalFiles.requireLocal(directory.root());
     long start = System.nanoTime();
     return new HeadChange(
-        directory, verb, () -> atMost.minusNanos(System.nanoTime() - start), FailureCode.UNAVAILABLE);
+        directory,
+        verb,
+        () -> atMost.minusNanos(System.nanoTime() - start),
+        FailureCode.UNAVAILABLE);
   }
 
   /** Checks that the fence exists and is on a supported file system. */

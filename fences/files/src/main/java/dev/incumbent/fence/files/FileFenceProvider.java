@@ -24,7 +24,7 @@ public final class FileFenceProvider implements FenceProvider {
     if (!path.matches()) {
       throw new IllegalArgumentException(
           "fence '%s' is not an absolute local path: expected file:///DIRECTORY,".formatted(uri)
- + " without a host or parameters");
+              + " without a host or parameters");
     }
     return FileFence.of(Path.of(CoordinatorUri.decode(path.group(1))));
   }

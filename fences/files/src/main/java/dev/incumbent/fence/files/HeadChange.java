@@ -193,7 +193,8 @@ final class HeadChange {
   }
 
   private IncumbentException failed(IOException e) {
-    boolean permanent = e instanceof AccessDeniedException || e instanceof FileAlreadyExistsException;
+    boolean permanent =
+        e instanceof AccessDeniedException || e instanceof FileAlreadyExistsException;
     FailureCode code = permanent ? FailureCode.REJECTED : FailureCode.UNAVAILABLE;
     return failed(code, LocalFiles.describe(e));
   }

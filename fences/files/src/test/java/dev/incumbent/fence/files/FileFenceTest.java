@@ -104,7 +104,8 @@ class FileFenceTest {
   @Test
   void keepsThePermissionsOfAReplacedFile() throws IOException {
     five.replace("key", bytes("old"));
-    Files.setPosixFilePermissions(root.resolve("key"), PosixFilePermissions.fromString("rw-------"));
+    Files.setPosixFilePermissions(
+        root.resolve("key"), PosixFilePermissions.fromString("rw-------"));
     five.replace("key", bytes("new"));
     assertThat(PosixFilePermissions.toString(Files.getPosixFilePermissions(root.resolve("key"))))
         .isEqualTo("rw-------");
@@ -130,7 +131,8 @@ class FileFenceTest {
   @ParameterizedTest
   @ValueSource(ints = {1, 2})
   void s3_createsNoSegmentAfterTheClaim(int check) throws IOException {
-    FencedDirectory overtaken = fence.as(WriterIdentity.of(observed(claim(5), at(check, () -> lead(6)))));
+    FencedDirectory overtaken =
+        fence.as(WriterIdentity.of(observed(claim(5), at(check, () -> lead(6)))));
     assertThatThrownBy(() -> overtaken.append(LOG, bytes("late")))
         .isInstanceOf(StaleTokenException.class);
     assertThat(LocalFiles.list(layout.logs().resolve(LOG))).isEmpty();

@@ -1,16 +1,12 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.fencing.FenceState;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.OutcomeUnknownException;
-import dev.incumbent.fencing.FencingToken;
-import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.FenceState;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.util.Optional;
-import java.util.function.Supplier;
 
 /** The failures that the fence reports. */
 final class FenceRefusals {

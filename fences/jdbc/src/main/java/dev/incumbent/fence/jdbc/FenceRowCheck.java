@@ -42,8 +42,7 @@ final class FenceRowCheck {
   LockedFence hold(Connection connection, FencedWriter writer, Hold how) throws SQLException {
     FenceDialect dialect = dialects.of(connection);
     String unless = survey.noIdleLimitCondition(connection);
-    long idleMillis =
-        writer.identity().requireMillisLeft("nothing was written");
+    long idleMillis = writer.identity().requireMillisLeft("nothing was written");
     LockedFence held;
     try {
       held = how.hold(dialect, connection, config.scope(), new IdleLimit(idleMillis, unless));

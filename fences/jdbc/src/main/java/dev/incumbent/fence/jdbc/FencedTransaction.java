@@ -66,7 +66,9 @@ final class FencedTransaction {
    * see the newest row while other queries still use an older snapshot.
    */
   void requireClaimVisible(Connection connection) throws SQLException {
-    if (read(connection).filter(row -> row.state().findRejection(writer.identity()).isEmpty()).isEmpty()) {
+    if (read(connection)
+        .filter(row -> row.state().findRejection(writer.identity()).isEmpty())
+        .isEmpty()) {
       throw FenceRefusals.snapshotBeforeClaim(writer).toException();
     }
   }

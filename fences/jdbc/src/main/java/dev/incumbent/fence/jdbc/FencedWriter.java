@@ -1,10 +1,10 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.fencing.WriterIdentity;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.WriterIdentity;
 import java.time.Duration;
 import java.util.function.Supplier;
 

@@ -1,9 +1,7 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.FenceChange.RowDecision;
-import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.TokenSpace;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;

@@ -1,12 +1,12 @@
 package dev.incumbent.lab.bench;
 
-import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.ClaimReservation;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;

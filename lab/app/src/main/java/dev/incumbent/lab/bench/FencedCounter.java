@@ -1,10 +1,10 @@
 package dev.incumbent.lab.bench;
 
-import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.cli.fence.FenceMoveCommand.ClusterId;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fence.jdbc.JdbcFenceConfig;
 import dev.incumbent.fencing.Fence;

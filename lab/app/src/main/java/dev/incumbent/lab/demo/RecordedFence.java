@@ -1,8 +1,8 @@
 package dev.incumbent.lab.demo;
 
-import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 
 /** A fence whose claims are recorded once they have succeeded. */
 record RecordedFence(Fence fence, String storage, String process, CandidateReports reports)

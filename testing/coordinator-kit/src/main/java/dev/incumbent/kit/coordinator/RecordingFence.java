@@ -1,8 +1,8 @@
 package dev.incumbent.kit.coordinator;
 
-import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 

@@ -41,11 +41,12 @@ import org.junit.jupiter.api.Test;
  * {@link FenceUnderTest}, and the checks that need it are reported as skipped.
  *
  * <p>Not covered: durability (S-8), the store's own failover, and interleavings inside the store
- * other than those that {@link FenceUnderTest#halfWrites} and {@link FenceUnderTest#pausesClaims} expose. Test these in your adapter.
+ * other than those that {@link FenceUnderTest#halfWrites} and {@link FenceUnderTest#pausesClaims}
+ * expose. Test these in your adapter.
  *
- * <p>Timing: one write pauses for 100 ms, and eight writers race for {@link FenceUnderTest#racedFor}. The checks wait up to {@link
- * FenceUnderTest#patience} for expected events, and watch a claim for forbidden effects for {@value
- * #CHANCE_MILLIS} ms.
+ * <p>Timing: one write pauses for 100 ms, and eight writers race for {@link
+ * FenceUnderTest#racedFor}. The checks wait up to {@link FenceUnderTest#patience} for expected
+ * events, and watch a claim for forbidden effects for {@value #CHANCE_MILLIS} ms.
  */
 public abstract class FenceKit extends RaceChecks {
   private static final long CHANCE_MILLIS = 200;

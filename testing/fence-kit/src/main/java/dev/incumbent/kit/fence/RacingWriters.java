@@ -2,9 +2,9 @@ package dev.incumbent.kit.fence;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.kit.fence.FenceUnderTest.Write;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Claim;
+import dev.incumbent.kit.fence.FenceUnderTest.Write;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;

@@ -25,7 +25,7 @@ final class ClaimLiars {
         that(
             "refuses the claim repeated by the same grant",
             RefusesRepeats::new,
-"s4_reportsNoRejectionWhenAClaimsReplyIsLost",
+            "s4_reportsNoRejectionWhenAClaimsReplyIsLost",
             "s1_repeatsTheClaimOfTheSameGrant",
             "s3_repeatedClaimDisturbsNobody"),
         that(
@@ -36,8 +36,8 @@ final class ClaimLiars {
         that(
                 "is lowered by an older token",
                 IsLowered::new,
-"s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
-"s4_releaseNeitherLowersTheFenceNorDisturbsTheSuccessor",
+                "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
+                "s4_releaseNeitherLowersTheFenceNorDisturbsTheSuccessor",
                 "s3_refusesTheClaimOfAnOlderToken",
                 "s3_tellsBothTokensOfAStaleClaim",
                 "s3_lateClaimDisturbsNobody",
@@ -73,8 +73,8 @@ final class ClaimLiars {
         that(
             "commits a claim with its first write",
             CommitsLater::new,
-Liar.LONG_RACE,
-"s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
+            Liar.LONG_RACE,
+            "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
             "s4_claimStandsByItself",
             "s1_refusesTheClaimOfAnEqualTokenByAnotherGrant",
             "s3_refusesAnOlderToken",

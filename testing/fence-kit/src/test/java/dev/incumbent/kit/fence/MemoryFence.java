@@ -1,6 +1,5 @@
 package dev.incumbent.kit.fence;
 
-import java.util.concurrent.locks.LockSupport;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
@@ -11,6 +10,7 @@ import dev.incumbent.kit.fence.FenceUnderTest.PassedWrites;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.kit.fence.MemoryStorage.Passed;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * An honest fence. Each decision is a method of its own, so that a liar can break just that one.

@@ -4,7 +4,6 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.fencing.TokenSpace;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.TreeSet;
 
 /** A storage in memory: one fence row and what took effect under it. Guarded by itself. */
 final class MemoryStorage {

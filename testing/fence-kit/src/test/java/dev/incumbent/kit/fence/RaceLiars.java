@@ -60,9 +60,10 @@ final class RaceLiars {
             LastClaimStands::new,
             "s3_largestOfRacingClaimsStands"),
         that(
-            "lets a write land after the claim that it did not see",
-            LandsLate::new,
-            "s3_nothingOfTheOldLandsAfterTheClaim").andSometimesBy(Liar.LONG_RACE));
+                "lets a write land after the claim that it did not see",
+                LandsLate::new,
+                "s3_nothingOfTheOldLandsAfterTheClaim")
+            .andSometimesBy(Liar.LONG_RACE));
   }
 
   private static final class OverlooksPassedWrites extends MemoryFence {

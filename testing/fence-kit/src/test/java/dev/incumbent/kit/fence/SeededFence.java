@@ -1,10 +1,10 @@
 package dev.incumbent.kit.fence;
 
-import java.util.Collections;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.time.Duration;
+import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;

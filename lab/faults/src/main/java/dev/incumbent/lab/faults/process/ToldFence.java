@@ -1,8 +1,8 @@
 package dev.incumbent.lab.faults.process;
 
-import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 
 /** A fence whose claims are told once they have succeeded. */
 record ToldFence(Fence fence, String storage, CollectorLine wire) implements Fence {
