@@ -36,6 +36,8 @@ final class PlantedPasswordTest {
           "fence create --url URI --scope s --election e --cluster c",
           "fence show --url URI --scope s",
           "fence move --url URI --scope s --to-election e --to-cluster c",
+          "jobs list",
+          "jobs run j --url URI",
           "predecessor forget e --token 1",
           "raise-floor e --above 1",
           "delete-election e",
