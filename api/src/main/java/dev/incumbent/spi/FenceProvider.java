@@ -1,5 +1,6 @@
 package dev.incumbent.spi;
 
+import java.util.TreeSet;
 import dev.incumbent.fencing.ManagedFence;
 import java.util.Set;
 
@@ -18,7 +19,7 @@ public interface FenceProvider {
    * rejects all others. The default is none.
    */
   default Set<String> options() {
-    return Set.of();
+    return new TreeSet<>();
   }
 
   /**

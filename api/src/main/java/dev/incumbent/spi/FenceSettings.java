@@ -1,5 +1,7 @@
 package dev.incumbent.spi;
 
+import java.util.TreeMap;
+import java.util.Collections;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.Map;
@@ -25,21 +27,21 @@ public record FenceSettings(
   public static final String SCHEMA = "schema";
 
   public FenceSettings {
-    options = Map.copyOf(options);
-    environment = Map.copyOf(environment);
+    options = Collections.unmodifiableMap(new TreeMap<>(options));
+    environment = Collections.unmodifiableMap(new TreeMap<>(environment));
     if (timeout.isNegative() || timeout.isZero()) {
       throw new IllegalArgumentException("the fence's timeout must be positive, not " + timeout);
     }
   }
 
-  /** Returns settings with no options, this process's environment, and a timeout of 5 s. */
-  public static FenceSettings defaults() {
-    return new FenceSettings(Map.of(), System.getenv(), Duration.ofSeconds(5));
+  /** Returns settings with no options, the given environment, and a timeout of 5 s. */
+  public static FenceSettings of(Map<String, String> environment) {
+    return new FenceSettings(new TreeMap<>(), environment, Duration.ofSeconds(5));
   }
 
   /** Returns a copy in which the option has this value. */
   public FenceSettings with(String option, String value) {
-    Map<String, String> changed = new HashMap<>(options);
+    Map<String, String> changed = new TreeMap<>(options);
     changed.put(option, value);
     return new FenceSettings(changed, environment, timeout);
   }
@@ -52,6 +54,6 @@ public record FenceSettings(
   /** Omits all values that could be secrets. */
   @Override
   public String toString() {
-    return "FenceSettings[options=" + new TreeSet<>(options.keySet()) + ", " + timeout + "]";
+    return "FenceSettings[options=" + options.keySet() + ", " + timeout + "]";
   }
 }

@@ -19,7 +19,7 @@ public final class Fences {
   public static ManagedFence open(String uri, FenceSettings settings) {
     CoordinatorUri parsed = CoordinatorUri.of(Objects.requireNonNull(uri, "uri"));
     FenceProvider provider = provider(parsed);
-    for (String option : new TreeSet<>(settings.options().keySet())) {
+    for (String option : settings.options().keySet()) {
       if (!provider.options().contains(option)) {
         throw new IllegalArgumentException(
             "a %s: fence has no option '%s': remove it".formatted(parsed.scheme(), option));

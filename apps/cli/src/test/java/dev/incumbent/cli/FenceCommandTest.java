@@ -2,6 +2,7 @@ package dev.incumbent.cli;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Map;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
@@ -45,7 +46,7 @@ class FenceCommandTest {
     assertThat(run(url, create + "two").exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(run(url, "show").out()).contains("of one/orders is unclaimed");
 
-    FenceSettings settings = FenceSettings.defaults();
+    FenceSettings settings = FenceSettings.of(Map.of());
     GrantId grant = new GrantId(1, 2);
     try (ManagedFence fence =
         Fences.open(url, url.startsWith("jdbc:") ? settings.with("scope", "orders") : settings)) {

@@ -24,7 +24,7 @@ import picocli.CommandLine.Option;
 /** The options that locate a fence in any store, and the calls to that fence. */
 final class FenceOptions {
   static final String FOOTER =
-      "A database's password is read from $" + JdbcFenceProvider.PASSWORD + "[_FILE].";
+      "A database's password is read from $" + DatabaseUrl.PASSWORD + "[_FILE].";
 
   @Option(
       names = "--url",

@@ -1,12 +1,13 @@
 package dev.incumbent.cli.jobs;
 
+import javax.sql.DataSource;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.fence.jdbc.DriverDataSource;
+import dev.incumbent.cli.fence.DatabaseUrl;
 import dev.incumbent.jobs.JobStore;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +31,7 @@ final class JobDatabase {
       description = {
         "The JDBC URL of the application's database. Default: the coordinator, if that is a "
             + "database.",
-        "The password is read from $" + DriverDataSource.PASSWORD + "[_FILE]."
+        "The password is read from $" + DatabaseUrl.PASSWORD + "[_FILE]."
       })
   private @Nullable String url;
 
@@ -86,8 +87,8 @@ final class JobDatabase {
           "--url is missing, and the coordinator is not a database: expected the JDBC URL of "
               + "the application's database");
     }
-    DriverDataSource database =
-        DriverDataSource.of(
+    DataSource database =
+        DatabaseUrl.open(
             url == null ? options.coordinatorUri() : url,
             Optional.ofNullable(user),
             options.surroundings().environment());

@@ -59,14 +59,14 @@ public class DriverDataSource implements DataSource {
     this.password = password;
   }
 
-  /** A data source for a command's {@code --url} and {@code --user}. */
+  /** Returns a data source for a URL. The password is in the URL or in {@value #PASSWORD}. */
   public static DriverDataSource of(
       String url, Optional<String> user, Map<String, String> environment) {
     CoordinatorUri uri = CoordinatorUri.of(url);
     Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
     if (login.isPresent()) {
       // Rejects a password whose unescaped characters would make it read as a host.
-      var unused = uri.toUri();
+      var unused = uri.toUri("database URL");
     }
     return new DriverDataSource(
         uri.withoutUserInfo(),

@@ -19,13 +19,10 @@ import java.util.Set;
 
 /**
  * Opens a {@link JdbcFence} by its JDBC URL. The option {@code scope} is required, and is also the
- * fence's name. The password is in the URL or in {@value #PASSWORD}. Connections are not pooled,
+ * fence's name. The password is in the URL or in {@value DriverDataSource#PASSWORD}. Connections are not pooled,
  * and creating or reading the fence is limited by the driver's timeouts only.
  */
 public final class JdbcFenceProvider implements FenceProvider {
-  /** The environment variable that holds the password. With {@code _FILE}, it names a file. */
-  public static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
-
   @Override
   public Set<String> schemes() {
     return Set.of("jdbc");
@@ -45,27 +42,10 @@ public final class JdbcFenceProvider implements FenceProvider {
                 () ->
                     new IllegalArgumentException(
                         "a database can hold many fences: select one with the option 'scope'"));
-    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database(uri, settings), scope, scope);
+    DriverDataSource database = DriverDataSource.of(uri.text(), settings.find(FenceSettings.USER), settings.environment());
+    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database, scope, scope);
     settings.find(FenceSettings.SCHEMA).ifPresent(config::schema);
     return new ManagedRow(JdbcFence.of(config.build()), scope, uri);
-  }
-
-  private static DriverDataSource database(CoordinatorUri uri, FenceSettings settings) {
-    Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
-    if (login.isPresent()) {
-      // Rejects a password whose unescaped characters would make it read as a host.
-      var unused = uri.toUri("fence");
-    }
-    return new DriverDataSource(
-        uri.withoutUserInfo(),
-        settings
-            .find(FenceSettings.USER)
-            .or(() -> login.map(CoordinatorUri.UserInfo::user))
-            .orElse(""),
-        login
-            .flatMap(CoordinatorUri.UserInfo::password)
-            .or(() -> Secrets.fromEnvironment(PASSWORD, settings.environment()))
-            .orElse(""));
   }
 
   private record ManagedRow(JdbcFence fence, String scope, CoordinatorUri uri)
