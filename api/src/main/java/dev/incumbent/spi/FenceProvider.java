@@ -1,8 +1,8 @@
 package dev.incumbent.spi;
 
-import java.util.TreeSet;
 import dev.incumbent.fencing.ManagedFence;
 import java.util.Set;
+import java.util.TreeSet;
 
 /**
  * Opens the fences of one kind of store, identified by URI scheme. Providers are discovered with

@@ -1,12 +1,10 @@
 package dev.incumbent.spi;
 
-import java.util.TreeMap;
-import java.util.Collections;
 import java.time.Duration;
-import java.util.HashMap;
+import java.util.Collections;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeSet;
+import java.util.TreeMap;
 
 /**
  * What a {@link FenceProvider} needs besides the URI. Immutable and thread-safe.

@@ -4,7 +4,6 @@ import dev.incumbent.fencing.ManagedFence;
 import java.util.Objects;
 import java.util.ServiceLoader;
 import java.util.TreeMap;
-import java.util.TreeSet;
 
 /** Opens a fence by URI, using the {@link FenceProvider}s on the class path. */
 public final class Fences {

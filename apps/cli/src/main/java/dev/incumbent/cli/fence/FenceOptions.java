@@ -4,7 +4,6 @@ import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.fence.jdbc.JdbcFenceProvider;
 import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;

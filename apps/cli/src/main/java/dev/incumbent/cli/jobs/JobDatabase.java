@@ -1,13 +1,12 @@
 package dev.incumbent.cli.jobs;
 
-import javax.sql.DataSource;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.fence.DatabaseUrl;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
-import dev.incumbent.cli.fence.DatabaseUrl;
 import dev.incumbent.jobs.JobStore;
 import java.time.Duration;
 import java.util.Optional;
@@ -17,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 

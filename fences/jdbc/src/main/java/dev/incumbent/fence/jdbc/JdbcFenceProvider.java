@@ -10,7 +10,6 @@ import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
-import dev.incumbent.spi.Secrets;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.Optional;
@@ -19,8 +18,8 @@ import java.util.Set;
 
 /**
  * Opens a {@link JdbcFence} by its JDBC URL. The option {@code scope} is required, and is also the
- * fence's name. The password is in the URL or in {@value DriverDataSource#PASSWORD}. Connections are not pooled,
- * and creating or reading the fence is limited by the driver's timeouts only.
+ * fence's name. The password is in the URL or in {@value DriverDataSource#PASSWORD}. Connections
+ * are not pooled, and creating or reading the fence is limited by the driver's timeouts only.
  */
 public final class JdbcFenceProvider implements FenceProvider {
   @Override
@@ -42,7 +41,8 @@ public final class JdbcFenceProvider implements FenceProvider {
                 () ->
                     new IllegalArgumentException(
                         "a database can hold many fences: select one with the option 'scope'"));
-    DriverDataSource database = DriverDataSource.of(uri.text(), settings.find(FenceSettings.USER), settings.environment());
+    DriverDataSource database =
+        DriverDataSource.of(uri.text(), settings.find(FenceSettings.USER), settings.environment());
     JdbcFenceConfig.Builder config = JdbcFenceConfig.of(database, scope, scope);
     settings.find(FenceSettings.SCHEMA).ifPresent(config::schema);
     return new ManagedRow(JdbcFence.of(config.build()), scope, uri);
