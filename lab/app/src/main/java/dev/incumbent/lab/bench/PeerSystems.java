@@ -30,6 +30,9 @@ final class PeerSystems {
   private static final List<String> SHORT_TIMEOUTS =
       List.of("--heartbeat-interval=50", "--election-timeout=500");
 
+  /** The suffix that selects only the settings that detect silence soonest. */
+  private static final String BEST = "-best";
+
   private PeerSystems() {}
 
   /** Where the jar with the peers' clients is, if this program was started in a checkout. */
@@ -46,19 +49,24 @@ final class PeerSystems {
    */
   static List<ComparedSystem> require(
       Benchmark benchmark, List<String> names, Map<String, String> environment, Path jar) {
-    names.forEach(name -> requireAllowed(benchmark, name));
+    List<String> systems = names.stream().map(name -> name.replaceFirst(BEST + "$", "")).toList();
+    systems.forEach(name -> requireAllowed(benchmark, name));
     if (names.isEmpty()) {
       return List.of();
     }
     requireJar(names, jar);
-    if (names.contains(ETCD)) {
+    if (systems.contains(ETCD)) {
       requireEtcd(environment.getOrDefault("PATH", ""));
     }
     List<String> vm = benchmark.workload().serverVm();
     List<ComparedSystem> sides = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
+      if (name.endsWith(BEST)) {
+ sides.add(best(systems.get(names.indexOf(name)), jar, vm));
+ continue;
+ }
       sides.add(usual(name, jar, vm));
-      if (benchmark.peerSettings() == Benchmark.PeerSettings.DEFAULT_AND_BEST) {
+      if (benchmark.peerSettings() == Benchmark.PeerSettings.DEFAULT_AND_BEST && !names.contains(name + BEST)) {
         sides.add(best(name, jar, vm));
       }
     }
@@ -98,8 +106,8 @@ final class PeerSystems {
 
   private static ComparedSystem best(String name, Path jar, List<String> vm) {
     return name.equals(ETCD)
-        ? new EtcdSystem(jar, name + "-best", 1, SHORT_TIMEOUTS)
-        : new ZooKeeperSystem(jar, name + "-best", 400, SHORT_TICKS, vm);
+        ? new EtcdSystem(jar, name + BEST, 1, SHORT_TIMEOUTS)
+        : new ZooKeeperSystem(jar, name + BEST, 400, SHORT_TICKS, vm);
   }
 
   private static void requireJar(List<String> names, Path jar) {

@@ -64,13 +64,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     if (change != Change.REMOVE) {
       restartEmpty(stage, subject);
     }
-    Optional<PowerLossFault.Powered> power = Optional.empty();
-    if (strike == Strike.POWER_LOSS) {
-      power = Optional.of(PowerLossFault.follow(stage));
-      for (LabProcess node : PartitionFault.others(stage.nodes(), List.of(subject))) {
-        node.awaitReady();
-      }
-    }
+    Optional<PowerLossFault.Powered> power = followPower(stage, subject);
     stage.awaitWrite(PATIENCE);
     LabProcess victim =
         random.nextBoolean()
@@ -107,6 +101,19 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         undo,
         target,
         reached ? joint + " nodes were in the joint state" : "");
+  }
+
+  /** For a power loss, restarts the nodes so that their syncs are recorded. */
+  private Optional<PowerLossFault.Powered> followPower(LabCluster stage, LabProcess subject)
+      throws InterruptedException {
+    if (strike != Strike.POWER_LOSS) {
+      return Optional.empty();
+    }
+    PowerLossFault.Powered power = PowerLossFault.follow(stage);
+    for (LabProcess node : PartitionFault.others(stage.nodes(), List.of(subject))) {
+      node.awaitReady();
+    }
+    return Optional.of(power);
   }
 
   private Undo strikeOne(LabCluster stage, LabProcess victim) throws InterruptedException {
