@@ -8,6 +8,8 @@ import dev.incumbent.lab.bench.jobs.BenchDatabase.StatementCount;
 import dev.incumbent.lab.bench.jobs.JobsReport.FaultResult;
 import dev.incumbent.lab.faults.machine.Postgres;
 import dev.incumbent.lab.harness.JobWorkload;
+import java.io.IOException;
+import java.nio.file.DirectoryStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -113,7 +115,28 @@ public final class JobsBenchmark implements AutoCloseable {
     return directory.path();
   }
 
+  /** Runs the benchmark. After a violation, it keeps the logs and reports where they are. */
   public JobsReport run() throws InterruptedException {
+    JobsReport report = measure();
+    if (!report.violations().isEmpty()) {
+      keepLogs();
+    }
+    return report;
+  }
+
+  private void keepLogs() {
+    try (DirectoryStream<Path> logs = Files.newDirectoryStream(directory.path(), "*.log")) {
+      Path kept = Files.createTempDirectory("incumbent-bench-logs");
+      for (Path log : logs) {
+        Files.copy(log, kept.resolve(log.getFileName()));
+      }
+      progress.accept("the logs are kept in " + kept);
+    } catch (IOException e) {
+      progress.accept("the logs could not be kept: " + e);
+    }
+  }
+
+  private JobsReport measure() throws InterruptedException {
     BenchDatabase server = new BenchDatabase(serverProcesses, directory.path().resolve("postgres"));
     Map<ComparedScheduler, SchedulerReplicas> sides = start(server, false);
     Instant from = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
