@@ -12,6 +12,7 @@ import java.sql.Connection;
 import java.sql.Driver;
 import java.sql.DriverManager;
 import java.sql.SQLException;
+import java.util.Objects;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -169,7 +170,7 @@ record JdbcAddress(
     for (int depth = 0; first.getCause() != null && depth < MAX_CAUSES; depth++) {
       first = first.getCause();
     }
-    String why = Secrets.mask(String.valueOf(first.getMessage()));
+    String why = Secrets.mask(Objects.requireNonNullElse(first.getMessage(), ""));
     return new UnavailableException(
         Failure.of(
             FailureCode.UNAVAILABLE,

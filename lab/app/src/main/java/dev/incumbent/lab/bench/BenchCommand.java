@@ -49,7 +49,8 @@ public final class BenchCommand implements Callable<Integer> {
       split = ",",
       paramLabel = "PEER",
       description =
-          "Also measure these systems for comparison: etcd, zookeeper. Requires a source "
+          "Also measure these systems for comparison: etcd, zookeeper, or etcd-best, "
+              + "zookeeper-best for only their tuned settings. Requires a source "
               + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
               + "default: all.")
   private List<String> against = List.of();

@@ -1,5 +1,7 @@
 package dev.incumbent.lab.harness;
 
+import java.io.OutputStream;
+import java.io.IOException;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -106,10 +108,11 @@ public record JobWorkload(String url, boolean idle) {
     }
   }
 
-  /** Reports that the replica is ready, and runs {@code stop} at SIGTERM. */
-  public static void serve(Runnable stop) throws InterruptedException {
+  /** Reports that the replica is ready, runs {@code stop} at SIGTERM, and halts with the driver. */
+  public static void serve(Runnable stop) throws IOException {
     Runtime.getRuntime().addShutdownHook(new Thread(stop, "stop"));
     System.out.println("ready");
-    Thread.currentThread().join();
+    System.in.transferTo(OutputStream.nullOutputStream());
+    Runtime.getRuntime().halt(0);
   }
 }

@@ -19,7 +19,7 @@ public final class DbSchedulerReplica {
 
   private DbSchedulerReplica() {}
 
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) throws Exception {
     JobWorkload workload = JobWorkload.of(arguments);
     DataSource pool = PeerPool.of(workload);
     SchedulerBuilder builder =

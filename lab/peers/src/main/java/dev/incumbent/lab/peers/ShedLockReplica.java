@@ -25,7 +25,7 @@ public final class ShedLockReplica {
 
   private ShedLockReplica() {}
 
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) throws Exception {
     JobWorkload workload = JobWorkload.of(arguments);
     DataSource pool = PeerPool.of(workload);
     LockingTaskExecutor locks =

@@ -28,7 +28,7 @@ public final class JobsReplica {
 
   private JobsReplica() {}
 
-  public static void main(String[] arguments) throws InterruptedException {
+  public static void main(String[] arguments) throws Exception {
     JobWorkload workload = JobWorkload.of(arguments);
     HikariDataSource pool = new HikariDataSource();
     pool.setJdbcUrl(workload.url());
