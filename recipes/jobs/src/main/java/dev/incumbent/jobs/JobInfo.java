@@ -13,6 +13,8 @@ import java.util.Optional;
  * @param overdue how long the oldest unfinished run has been due, including the time that it has
  *     been running; zero if nothing is due
  * @param lastSuccess when the last successful run finished
+ * @param failed whether a run has failed permanently or has an unknown outcome and none has
+ *     succeeded since, or the newest entry of the history is a missed one
  * @param lastRun the newest entry of the history
  */
 public record JobInfo(
@@ -23,4 +25,5 @@ public record JobInfo(
     Optional<Instant> nextRun,
     Duration overdue,
     Optional<Instant> lastSuccess,
+    boolean failed,
     Optional<RunRecord> lastRun) {}

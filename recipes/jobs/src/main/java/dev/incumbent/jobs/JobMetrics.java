@@ -28,7 +28,7 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
   /** Gauge, epoch seconds: when the last successful run finished; 0 before the first. */
   public static final String LAST_SUCCESS = "incumbent.job.last.success";
 
-  /** Gauge: 1 if the newest run failed permanently, was missed or has an unknown outcome. */
+  /** Gauge: 1 while {@link JobInfo#failed}. */
   public static final String FAILED = "incumbent.job.failed";
 
   /** Gauge: 1 while the job is paused. */
@@ -70,15 +70,11 @@ public final class JobMetrics implements MeterBinder, AutoCloseable {
           "seconds",
           job,
           it -> it.lastSuccess().map(at -> (double) at.getEpochSecond()).orElse(0.0));
-      gauge(FAILED, null, job, it -> it.lastRun().filter(JobMeters::isLost).isPresent() ? 1 : 0);
+      gauge(FAILED, null, job, it -> it.failed() ? 1 : 0);
       gauge(PAUSED, null, job, it -> it.paused() ? 1 : 0);
       // Registered at zero, so that an alert on an increase sees the first event.
       RESULTS.forEach(state -> attempts(job.name(), state));
       Counter unused = misses(job.name());
-    }
-
-    private static boolean isLost(RunRecord run) {
-      return !run.isOpen() && run.state() != RunState.SUCCEEDED;
     }
 
     private void gauge(

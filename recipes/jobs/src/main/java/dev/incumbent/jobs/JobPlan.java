@@ -43,6 +43,7 @@ record JobPlan(JobDefinition job) {
         Optional.empty(),
         lastRun,
         Optional.empty(),
+        false,
         Optional.empty());
   }
 
@@ -249,6 +250,7 @@ record JobPlan(JobDefinition job) {
         firstOpen.filter(now::isBefore).or(() -> active.flatMap(it -> row.cursor().next(it, now))),
         Duration.between(oldest, now),
         row.lastSuccess(),
+        row.isFailing() || row.latest().filter(it -> it.state() == RunState.MISSED).isPresent(),
         row.latest());
   }
 

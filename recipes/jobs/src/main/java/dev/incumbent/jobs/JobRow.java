@@ -12,6 +12,7 @@ import java.util.Optional;
  * @param schedule as {@link #text} gives it
  * @param lastRun the number of the newest run; 0 before the first
  * @param earlierSuccess when the last success before the newest run finished
+ * @param earlierFailure {@link #isFailing} as of before the newest run
  */
 record JobRow(
     String job,
@@ -22,6 +23,7 @@ record JobRow(
     Optional<Request> request,
     long lastRun,
     Optional<Instant> earlierSuccess,
+    boolean earlierFailure,
     Optional<RunRecord> latest) {
 
   /** A request to run now, optionally with the instant that the job is to see. */
@@ -54,6 +56,15 @@ record JobRow(
         .or(() -> earlierSuccess);
   }
 
+  /** Whether a run has failed permanently or has an unknown outcome, and none succeeded since. */
+  boolean isFailing() {
+    return switch (latest.map(RunRecord::state).orElse(RunState.MISSED)) {
+      case FAILED, UNKNOWN -> true;
+      case SUCCEEDED -> false;
+      case RUNNING, RETRYING, MISSED -> earlierFailure;
+    };
+  }
+
   Optional<RunRecord> openRun() {
     return latest.filter(RunRecord::isOpen);
   }
@@ -64,12 +75,12 @@ record JobRow(
 
   JobRow withSchedule(String newSchedule, JobCursor newCursor) {
     return new JobRow(
-        job, revision, newSchedule, newCursor, paused, request, lastRun, earlierSuccess, latest);
+        job, revision, newSchedule, newCursor, paused, request, lastRun, earlierSuccess, earlierFailure, latest);
   }
 
   JobRow withRequest(Optional<Request> newRequest) {
     return new JobRow(
-        job, revision, schedule, cursor, paused, newRequest, lastRun, earlierSuccess, latest);
+        job, revision, schedule, cursor, paused, newRequest, lastRun, earlierSuccess, earlierFailure, latest);
   }
 
   JobRow withLatest(RunRecord run) {
@@ -82,6 +93,7 @@ record JobRow(
         request,
         run.number(),
         lastSuccess(),
+        isFailing(),
         Optional.of(run));
   }
 }

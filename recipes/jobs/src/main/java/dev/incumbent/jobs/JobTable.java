@@ -66,7 +66,8 @@ final class JobTable {
       "SELECT "
           + RUN_COLUMNS
           + ", c.db_now, j.job, j.revision, j.schedule, j.closed, j.paused, j.requested_at,"
-          + " j.scheduled_for, j.last_run, j.succeeded_at FROM (SELECT {now} AS db_now) c"
+          + " j.scheduled_for, j.last_run, j.succeeded_at, j.failures"
+          + " FROM (SELECT {now} AS db_now) c"
           + " LEFT JOIN {table} j ON j.run = 0 %s"
           + " LEFT JOIN {table} r ON r.run = j.last_run AND r.job = j.job AND r.run > 0";
 
@@ -160,6 +161,7 @@ final class JobTable {
         instant(row, 20).map(at -> new Request(at, requestedFor)),
         row.getLong(22),
         instant(row, 23),
+        row.getInt(24) != 0,
         row.getString(1) == null ? Optional.empty() : Optional.of(run(row)));
   }
 
@@ -229,12 +231,13 @@ final class JobTable {
     return update(
         connection,
         "UPDATE {table} SET revision = revision + 1, schedule = ?, closed = ?, last_run = ?,"
-            + " succeeded_at = ?, requested_at = ?, scheduled_for = ?"
+            + " succeeded_at = ?, failures = ?, requested_at = ?, scheduled_for = ?"
             + " WHERE run = 0 AND job = ? AND revision = ?",
         row.schedule(),
         row.cursor().format(),
         row.lastRun(),
         millis(row.earlierSuccess()),
+        row.earlierFailure() ? 1 : 0,
         millis(row.request().map(Request::at)),
         millis(row.request().flatMap(Request::scheduledFor)),
         row.job(),

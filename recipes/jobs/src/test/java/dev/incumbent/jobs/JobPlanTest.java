@@ -83,6 +83,7 @@ class JobPlanTest {
             row.request(),
             row.lastRun(),
             row.earlierSuccess(),
+            row.earlierFailure(),
             row.latest());
   }
 
@@ -102,6 +103,26 @@ class JobPlanTest {
     assertThat(runAt(hour(1))).containsExactly(hour(1));
     assertThat(plan.dueAt(row, now)).contains(hour(2));
     assertThat(missed).isEmpty();
+  }
+
+  @Test
+  void aJobStaysFailedUntilARunSucceeds() {
+    deploy(HOURLY.maxAttempts(2));
+    failAt(hour(1));
+    assertThat(infoAt(now).failed()).as("with an attempt left").isFalse();
+
+    // The retries outlast the next instants, so the next run follows without a gap.
+    failAt(hour(3));
+    start();
+    assertThat(missed).hasSize(1);
+    assertThat(infoAt(now).failed()).as("while the next run is running").isTrue();
+    row = row.withLatest(plan.failed(row.latest().orElseThrow(), now, "boom"));
+    assertThat(infoAt(now).failed()).as("while the next run waits for its retry").isTrue();
+
+    runAt(hour(3).plusSeconds(60));
+    now = hour(5);
+    start();
+    assertThat(infoAt(now).failed()).as("after a success, despite a missed instant").isFalse();
   }
 
   @Test

@@ -448,6 +448,27 @@ class PostgresJobsTest extends JobsContract {
   }
 
   @Test
+  void aJobIsStillFailedWhileItsNextRunIsRunning() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.schedule(
+        DAILY.maxAttempts(1),
+        run -> {
+          if (run.scheduledFor().equals(day(1))) {
+            throw new IllegalStateException("boom");
+          }
+          resumes.await();
+        });
+    setClock(day(1));
+    awaitRun(jobs, "daily", day(1), RunState.FAILED);
+    setClock(day(2));
+    awaitRun(jobs, "daily", day(2), RunState.RUNNING);
+
+    assertThat(jobs.store().get("daily").failed()).isTrue();
+    resumes.countDown();
+    Await.until(() -> !jobs.store().get("daily").failed());
+  }
+
+  @Test
   void metersShowOverdueSecondsAndFailures() throws Exception {
     SimpleMeterRegistry registry = new SimpleMeterRegistry();
     Jobs jobs = replica("a");
