@@ -3,6 +3,10 @@ package dev.incumbent.spring;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.Incumbent;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.jobs.JobMetrics;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.JobTester;
@@ -16,6 +20,8 @@ import io.micrometer.core.instrument.MeterRegistry;
 import jakarta.persistence.EntityManager;
 import jakarta.persistence.EntityManagerFactory;
 import java.io.IOException;
+import java.lang.annotation.Retention;
+import java.lang.annotation.RetentionPolicy;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -201,6 +207,51 @@ class ClusterJobTest {
   }
 
   @Test
+  void aCaughtSqlErrorFailsTheRunAndIsNamed() {
+    try (Replica replica = start(List.of(Billing.class))) {
+      Body body = () -> assertThatThrownBy(() -> replica.bean(Billing.class).write(""));
+
+      assertThatThrownBy(() -> run(replica, "required", body))
+          .hasMessageContaining("could not record the completion")
+          .hasMessageContaining("check constraint");
+    }
+  }
+
+  @Test
+  void aJobCannotCallAMethodThatAStandbyWouldSkip() {
+    try (Replica replica = start(List.of(Billing.class, Relay.class))) {
+      assertThatThrownBy(() -> run(replica, "plain", replica.bean(Relay.class)::relay))
+          .hasMessageContaining("Call a method without @LeaderOnly");
+    }
+  }
+
+  @ParameterizedTest
+  @ValueSource(classes = {Jdbc.class, Maintenance.class})
+  void aSuccessorWaitsForTheLeaseIfAnythingIsUnfenced(Class<?> other) {
+    try (Replica replica = start(List.of(Billing.class, other))) {
+      List<Revocation> seen = new ArrayList<>();
+      Body body =
+          () -> {
+            var read =
+                replica.bean(Incumbent.class).coordinator().elections().find(new ElectionName("job/required"), Freshness.LINEARIZABLE);
+            seen.add(read.join().value().orElseThrow().view().holder().orElseThrow().revocation());
+          };
+
+      run(replica, "required", body);
+
+      assertThat(seen.get(0) == Revocation.AFTER_LEASE).isEqualTo(other == Maintenance.class);
+    }
+  }
+
+  @Test
+  void anUnfencedJobCanVacuum() {
+    try (Replica replica = start(List.of(Maintenance.class))) {
+      assertThat(JobTester.run(replica.bean(Jobs.class), "vacuum", INSTANT).state())
+          .isEqualTo(RunState.SUCCEEDED);
+    }
+  }
+
+  @Test
   void twoReplicasRunEachInstantOnceAcrossAShutdown() {
     try (Replica b = Replica.start(List.of(EverySecond.class), "b", url, "tick=* * * * * *")) {
       try (Replica a = Replica.start(List.of(EverySecond.class), "a", url, "tick=* * * * * *")) {
@@ -289,7 +340,8 @@ class ClusterJobTest {
     "EverySecond, tick=0 0 25 * * *, EverySecond.tick(): The cron expression",
     "Billing, incumbent.fenced=false, needs a coordinator and a fenced DataSource",
     "Billing, incumbent.jobs.history-size=0, incumbent.jobs: historySize is 0",
-    "Asynchronous, unused=, Remove @Async"
+    "Asynchronous, unused=, Remove @Async",
+    "StillLocked, unused=, Remove @SchedulerLock"
   })
   void rejectsAJobThatWouldNotRunAsDeclared(String bean, String setting, String message)
       throws Exception {
@@ -395,6 +447,34 @@ class ClusterJobTest {
     @ClusterJob(name = "elsewhere", cron = "-")
     @Transactional("other")
     void elsewhere() {}
+  }
+
+  static class Relay {
+    @LeaderOnly("relay")
+    void relay() {}
+  }
+
+  static class Maintenance {
+    private final JdbcTemplate jdbc;
+
+    Maintenance(JdbcTemplate jdbc) {
+      this.jdbc = jdbc;
+    }
+
+    @ClusterJob(name = "vacuum", cron = "-")
+    @Unfenced
+    void vacuum() {
+      jdbc.execute("VACUUM entry");
+    }
+  }
+
+  @Retention(RetentionPolicy.RUNTIME)
+  @interface SchedulerLock {}
+
+  static class StillLocked {
+    @ClusterJob(name = "locked", cron = "-")
+    @SchedulerLock
+    void run() {}
   }
 
   static class Asynchronous {

@@ -12,11 +12,13 @@ import java.time.ZoneId;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import org.jspecify.annotations.Nullable;
 import org.springframework.aop.support.AopUtils;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.beans.factory.config.EmbeddedValueResolver;
 import org.springframework.boot.convert.DurationStyle;
 import org.springframework.core.annotation.AnnotatedElementUtils;
+import org.springframework.core.annotation.MergedAnnotations;
 import org.springframework.scheduling.annotation.Async;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.util.ClassUtils;
@@ -26,6 +28,11 @@ import org.springframework.util.ReflectionUtils;
 final class ClusterJobMethod {
   private static final List<Class<? extends Annotation>> CONFLICTING =
       List.of(Async.class, Scheduled.class, LeaderOnly.class);
+
+  /** ShedLock's annotation. Its advice skips the method, which would count as a success. */
+  private static final String SCHEDULER_LOCK = "SchedulerLock";
+
+  private static final ThreadLocal<@Nullable String> CURRENT_JOB = new ThreadLocal<>();
 
   private final String label;
   private final EmbeddedValueResolver placeholders;
@@ -74,12 +81,23 @@ final class ClusterJobMethod {
     for (Class<? extends Annotation> other : CONFLICTING) {
       if (AnnotatedElementUtils.hasAnnotation(method, other)
           || AnnotatedElementUtils.hasAnnotation(type, other)) {
-        throw new IllegalArgumentException(
-            "A job has its own schedule, thread and election. Remove @"
-                + other.getSimpleName()
-                + ".");
+        throw conflict(other.getSimpleName());
       }
     }
+    if (MergedAnnotations.from(method, MergedAnnotations.SearchStrategy.TYPE_HIERARCHY).stream()
+        .anyMatch(it -> it.getType().getSimpleName().equals(SCHEDULER_LOCK))) {
+      throw conflict(SCHEDULER_LOCK);
+    }
+  }
+
+  private static IllegalArgumentException conflict(String annotation) {
+    return new IllegalArgumentException(
+        "A job has its own schedule, thread and election. Remove @" + annotation + ".");
+  }
+
+  /** The job whose attempt this thread is running. */
+  static Optional<String> findCurrentJob() {
+    return Optional.ofNullable(CURRENT_JOB.get());
   }
 
   private JobDefinition define(ClusterJob annotation) {
@@ -109,21 +127,27 @@ final class ClusterJobMethod {
         .map(DurationStyle::detectAndParse);
   }
 
-  void schedule(Jobs jobs) {
+  /**
+   * @param hasUnfenced whether the application has an {@link Unfenced} method, which a job can call
+   */
+  void schedule(Jobs jobs, boolean hasUnfenced) {
     if (transaction.isPresent()) {
       jobs.scheduleWithOwnTransaction(
-          definition, transaction.get().around(jobs.dataSource(), this::invoke));
+          hasUnfenced ? definition.withoutFastFailover() : definition, transaction.get().around(jobs.dataSource(), this::invoke));
     } else {
       jobs.schedule(definition, this::invoke);
     }
   }
 
   private void invoke(JobRun run) throws Exception {
+    CURRENT_JOB.set(run.job());
     try {
       invocable.invoke(
           bean, invocable.getParameterCount() == 0 ? new Object[0] : new Object[] {run});
     } catch (InvocationTargetException e) {
       ReflectionUtils.rethrowException(e.getTargetException());
+    } finally {
+      CURRENT_JOB.remove();
     }
   }
 

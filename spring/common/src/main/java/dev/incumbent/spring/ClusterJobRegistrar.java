@@ -43,8 +43,9 @@ final class ClusterJobRegistrar implements SmartLifecycle {
                 + " needs a coordinator and a fenced DataSource. Set incumbent.coordinator (for"
                 + " example to datasource), and leave incumbent.fenced on.");
       }
+      boolean hasUnfenced = beans.getBean(LeaderElections.class).hasUnfenced();
       try {
-        methods.forEach(it -> it.schedule(target));
+        methods.forEach(it -> it.schedule(target, hasUnfenced));
       } catch (RuntimeException e) {
         target.close();
         throw e;

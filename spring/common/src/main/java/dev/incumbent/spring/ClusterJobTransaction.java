@@ -17,6 +17,7 @@ import org.springframework.aop.Advisor;
 import org.springframework.aop.framework.Advised;
 import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.aop.support.NameMatchMethodPointcutAdvisor;
+import org.springframework.jdbc.UncategorizedSQLException;
 import org.springframework.jdbc.datasource.ConnectionHolder;
 import org.springframework.transaction.TransactionDefinition;
 import org.springframework.transaction.TransactionStatus;
@@ -117,7 +118,7 @@ final class ClusterJobTransaction {
       Connection connection = findConnection(pending);
       Object result = call.proceed();
       if (!transaction.isRollbackOnly()) {
-        pending.run().complete(connection);
+        writeCompletion(pending.run(), connection);
       }
       return result;
     } catch (Throwable t) {
@@ -127,6 +128,16 @@ final class ClusterJobTransaction {
     } finally {
       // Retry advice around the transaction calls again.
       PENDING.set(pending);
+    }
+  }
+
+  /** The proxy would wrap a checked exception in one that has no message. */
+  private static void writeCompletion(JobRun run, Connection connection) {
+    try {
+      run.complete(connection);
+    } catch (SQLException e) {
+      throw new UncategorizedSQLException(
+          "The job returned, but its transaction could not record the completion", null, e);
     }
   }
 

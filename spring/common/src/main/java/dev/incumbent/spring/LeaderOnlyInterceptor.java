@@ -72,6 +72,7 @@ final class LeaderOnlyInterceptor {
       return call.call().orElse(null);
     }
     LeaderOnlyMethod method = declared.get();
+    rejectCallFromJob(method);
     ElectionCandidate candidate = elections.obtain().candidate(method.election());
     Object proxy = ((ProxyMethodInvocation) invocation).getProxy();
     Optional<Leadership> own = findOwn(method);
@@ -112,6 +113,16 @@ final class LeaderOnlyInterceptor {
     return returned.isPrimitive() && returned != void.class
         ? Array.get(Array.newInstance(returned, 1), 0)
         : null;
+  }
+
+  /** A job can run on any replica. A standby would skip the call, and the run would succeed. */
+  private static void rejectCallFromJob(LeaderOnlyMethod method) {
+    Optional<String> job = ClusterJobMethod.findCurrentJob();
+    if (job.isPresent()) {
+      throw new IllegalStateException(
+          "Job '%s' calls %s, but can run on a replica that does not lead '%s'. Call a method without @LeaderOnly."
+              .formatted(job.get(), method.name(), method.election()));
+    }
   }
 
   /** The same call, through all of the bean's advice. */
