@@ -75,12 +75,30 @@ record JobRow(
 
   JobRow withSchedule(String newSchedule, JobCursor newCursor) {
     return new JobRow(
-        job, revision, newSchedule, newCursor, paused, request, lastRun, earlierSuccess, earlierFailure, latest);
+        job,
+        revision,
+        newSchedule,
+        newCursor,
+        paused,
+        request,
+        lastRun,
+        earlierSuccess,
+        earlierFailure,
+        latest);
   }
 
   JobRow withRequest(Optional<Request> newRequest) {
     return new JobRow(
-        job, revision, schedule, cursor, paused, newRequest, lastRun, earlierSuccess, earlierFailure, latest);
+        job,
+        revision,
+        schedule,
+        cursor,
+        paused,
+        newRequest,
+        lastRun,
+        earlierSuccess,
+        earlierFailure,
+        latest);
   }
 
   JobRow withLatest(RunRecord run) {

@@ -233,7 +233,11 @@ class ClusterJobTest {
       Body body =
           () -> {
             var read =
-                replica.bean(Incumbent.class).coordinator().elections().find(new ElectionName("job/required"), Freshness.LINEARIZABLE);
+                replica
+                    .bean(Incumbent.class)
+                    .coordinator()
+                    .elections()
+                    .find(new ElectionName("job/required"), Freshness.LINEARIZABLE);
             seen.add(read.join().value().orElseThrow().view().holder().orElseThrow().revocation());
           };
 

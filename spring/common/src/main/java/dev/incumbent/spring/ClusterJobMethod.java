@@ -133,7 +133,8 @@ final class ClusterJobMethod {
   void schedule(Jobs jobs, boolean hasUnfenced) {
     if (transaction.isPresent()) {
       jobs.scheduleWithOwnTransaction(
-          hasUnfenced ? definition.withoutFastFailover() : definition, transaction.get().around(jobs.dataSource(), this::invoke));
+          hasUnfenced ? definition.withoutFastFailover() : definition,
+          transaction.get().around(jobs.dataSource(), this::invoke));
     } else {
       jobs.schedule(definition, this::invoke);
     }
