@@ -1,8 +1,8 @@
 package dev.incumbent;
 
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.JobRun;
-import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.PeriodicRun;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.client.job.JobStatus.FailedRuns;
@@ -105,7 +105,7 @@ final class PeriodicWork implements LeaderTask {
     status = inherited.scheduled(schedule, now());
     leadership.annotateEnd(JobRecord.detail(status, inherited));
     while (view.isPresent() && awaitDue(leadership, view.get())) {
-      JobRun run = run(leadership);
+      PeriodicRun run = run(leadership);
       boolean recorded = record(leadership, run.start());
       report(leadership, run);
       view = recorded ? read(leadership) : Optional.empty();
@@ -133,12 +133,12 @@ final class PeriodicWork implements LeaderTask {
   }
 
   /** Runs the work once. A run that fails is reported here, and its exception is rethrown. */
-  private JobRun run(Leadership leadership) throws Exception {
+  private PeriodicRun run(Leadership leadership) throws Exception {
     Instant start = now();
     long startNanos = System.nanoTime();
-    Function<Result, JobRun> outcome =
+    Function<Result, PeriodicRun> outcome =
         result ->
-            new JobRun(
+            new PeriodicRun(
                 leadership.candidate().value(),
                 start,
                 Optional.of(Duration.ofMillis((System.nanoTime() - startNanos) / 1_000_000)),
@@ -192,7 +192,7 @@ final class PeriodicWork implements LeaderTask {
     }
   }
 
-  private void report(Leadership leadership, JobRun run) {
+  private void report(Leadership leadership, PeriodicRun run) {
     status = status.after(run, run.start());
     leadership.annotateEnd(JobRecord.detail(status, inherited));
     published = host.publish(JobRecord.metadata(status, inherited, leadership.token()));

@@ -3,7 +3,7 @@ package dev.incumbent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Candidacy;
@@ -110,7 +110,7 @@ final class PeriodicWorkTest {
   @Test
   void showsASuccessWhileItLeadsAndAfterItHasLeft() {
     Candidacy candidacy = replica.lead("report", DAILY, leadership -> {});
-    Await.until(() -> status().lastSuccess().flatMap(JobRun::duration).isPresent());
+    Await.until(() -> status().lastSuccess().flatMap(PeriodicRun::duration).isPresent());
     JobStatus leading = status();
     assertThat(view().orElseThrow().history()).as("it still leads").isEmpty();
 
@@ -118,7 +118,7 @@ final class PeriodicWorkTest {
 
     assertThat(view().orElseThrow().history().get(0).reason()).isEqualTo(EndReason.RESIGNED);
     assertThat(status().lastSuccess()).isEqualTo(leading.lastSuccess());
-    assertThat(status().lastSuccess().map(JobRun::host)).contains("a");
+    assertThat(status().lastSuccess().map(PeriodicRun::host)).contains("a");
     assertThat(status().isOverdue(Instant.now())).isFalse();
     assertThat(status().isOverdue(Instant.now().plus(Duration.ofHours(27)))).isTrue();
   }
@@ -134,7 +134,7 @@ final class PeriodicWorkTest {
         () -> status().schedule().isPresent() && view().flatMap(ElectionView::holder).isPresent());
 
     assertThat(view().flatMap(ElectionView::holder).orElseThrow().metadata()).isEqualTo(address);
-    assertThat(status().lastSuccess().flatMap(JobRun::duration)).isPresent();
+    assertThat(status().lastSuccess().flatMap(PeriodicRun::duration)).isPresent();
     assertThat(runs).hasValue(1);
   }
 
@@ -151,7 +151,7 @@ final class PeriodicWorkTest {
     Await.until(() -> hasLogged("WARNING job 'report' has failed 3 times"));
 
     assertThat(runs).hasValue(3);
-    assertThat(status().lastFailure().map(JobRun::result)).contains(JobRun.Result.FAILED);
+    assertThat(status().lastFailure().map(PeriodicRun::result)).contains(PeriodicRun.Result.FAILED);
   }
 
   @Test
@@ -164,7 +164,7 @@ final class PeriodicWorkTest {
     Await.until(() -> hasLogged("WARNING job 'report' has failed 1 times"));
 
     assertThat(hasLogged("WARNING job 'report' exceeded its run time limit of 100ms")).isTrue();
-    assertThat(status().lastFailure().map(JobRun::result)).contains(JobRun.Result.TIMED_OUT);
+    assertThat(status().lastFailure().map(PeriodicRun::result)).contains(PeriodicRun.Result.TIMED_OUT);
     assertThat(view().orElseThrow().lastRun()).isEmpty();
   }
 
@@ -178,7 +178,7 @@ final class PeriodicWorkTest {
 
     Await.until(() -> status().lastSuccess().isPresent() && !status().isFailed());
 
-    assertThat(status().lastFailure().map(JobRun::result)).contains(JobRun.Result.TIMED_OUT);
+    assertThat(status().lastFailure().map(PeriodicRun::result)).contains(PeriodicRun.Result.TIMED_OUT);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package dev.incumbent.client.job;
 
-import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobStatus.FailedRuns;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionView;
@@ -87,14 +87,14 @@ public final class JobRecord {
   }
 
   /** The last run of that leadership, if it recorded one. */
-  public static Optional<JobRun> runOf(ElectionView.Past past) {
+  public static Optional<PeriodicRun> runOf(ElectionView.Past past) {
     String own = "\0";
     return parse(past.detail(), own, past.grantedAtMillis(), Optional.empty(), CronParser.NONE)
         .flatMap(it -> it.isFailed() ? it.lastFailure() : it.lastSuccess())
         .filter(run -> run.host().equals(own))
         .map(
             run ->
-                new JobRun(
+                new PeriodicRun(
                     past.candidate().value(),
                     run.start(),
                     run.duration(),
@@ -153,7 +153,7 @@ public final class JobRecord {
     return " cron=" + cron.start().getEpochSecond() + "," + cron.zone() + "," + expression;
   }
 
-  private static String run(JobRun run, Optional<JobRun> earlier, int hostBytes) {
+  private static String run(PeriodicRun run, Optional<PeriodicRun> earlier, int hostBytes) {
     return run.start().toEpochMilli()
         + ","
         + run.duration().map(it -> Long.toString(it.toMillis())).orElse("")
@@ -239,9 +239,9 @@ public final class JobRecord {
         field(fields, "late").map(it -> duration(it[0])));
   }
 
-  private static JobRun run(String[] parts, Result result, String writer) {
+  private static PeriodicRun run(String[] parts, Result result, String writer) {
     String host = parts[result == Result.SUCCEEDED ? 3 : 4];
-    return new JobRun(
+    return new PeriodicRun(
         host.isEmpty() ? writer : host.equals(UNKNOWN_HOST) ? "" : host,
         time(parts[0]),
         Optional.of(parts[1]).filter(it -> !it.isEmpty()).map(JobRecord::duration),

@@ -1,7 +1,7 @@
 package dev.incumbent.client.job;
 
 import dev.incumbent.client.job.JobRecord.CronParser;
-import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
 import java.time.Duration;
@@ -20,8 +20,8 @@ import java.util.Optional;
 public record JobStatus(
     Optional<JobSchedule> schedule,
     Optional<Instant> since,
-    Optional<JobRun> lastSuccess,
-    Optional<JobRun> lastFailure,
+    Optional<PeriodicRun> lastSuccess,
+    Optional<PeriodicRun> lastFailure,
     Optional<FailedRuns> failures) {
   /** An election without a job. */
   public static final JobStatus NONE =
@@ -75,7 +75,7 @@ public record JobStatus(
       }
       status = status.afterEnd(past, parser);
     }
-    Optional<JobRun> publishedSuccess = published.flatMap(JobStatus::lastSuccess);
+    Optional<PeriodicRun> publishedSuccess = published.flatMap(JobStatus::lastSuccess);
     if (completed.isPresent()) {
       ElectionView.Run run = completed.get();
       Optional<ElectionView.Holder> own = holder.filter(it -> it.token().equals(run.token()));
@@ -92,7 +92,7 @@ public record JobStatus(
 
   private JobStatus afterCompleted(ElectionView.Run run, String host) {
     Instant began = Instant.ofEpochMilli(run.beganAtMillis());
-    return after(JobRun.unrecorded(host, began, Result.SUCCEEDED), began);
+    return after(PeriodicRun.unrecorded(host, began, Result.SUCCEEDED), began);
   }
 
   private JobStatus afterEnd(ElectionView.Past past, CronParser parser) {
@@ -111,7 +111,7 @@ public record JobStatus(
     Instant granted = Instant.ofEpochMilli(past.grantedAtMillis());
     Instant start =
         dueAt().filter(due -> due.isAfter(granted) && due.isBefore(ended)).orElse(granted);
-    return after(JobRun.unrecorded(past.candidate().value(), start, Result.CUT_SHORT), start);
+    return after(PeriodicRun.unrecorded(past.candidate().value(), start, Result.CUT_SHORT), start);
   }
 
   /** Whether an end for this reason leaves it unknown how the leadership's run went. */
@@ -133,7 +133,7 @@ public record JobStatus(
   }
 
   /** Of two records of one run the first is kept, because a copy may have a shortened host. */
-  private static Optional<JobRun> newest(Optional<JobRun> known, Optional<JobRun> newer) {
+  private static Optional<PeriodicRun> newest(Optional<PeriodicRun> known, Optional<PeriodicRun> newer) {
     return known
         .filter(it -> it.duration().isPresent())
         .filter(it -> newer.filter(copy -> copy.start().equals(it.start())).isPresent())
@@ -152,7 +152,7 @@ public record JobStatus(
   }
 
   /** This status after one more run, which counts for the period of {@code requested}. */
-  public JobStatus after(JobRun run, Instant requested) {
+  public JobStatus after(PeriodicRun run, Instant requested) {
     if (run.result() == Result.SUCCEEDED) {
       return new JobStatus(schedule, since, Optional.of(run), lastFailure, Optional.empty());
     }
@@ -186,7 +186,7 @@ public record JobStatus(
 
   /** When the job becomes or became overdue; empty without a schedule. */
   public Optional<Instant> overdueAt() {
-    Duration last = lastSuccess.flatMap(JobRun::duration).orElse(Duration.ZERO);
+    Duration last = lastSuccess.flatMap(PeriodicRun::duration).orElse(Duration.ZERO);
     return schedule.flatMap(it -> dueAt().map(due -> due.plus(it.allowance(last))));
   }
 

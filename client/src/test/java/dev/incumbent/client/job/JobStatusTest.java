@@ -2,7 +2,7 @@ package dev.incumbent.client.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobStatus.FailedRuns;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
@@ -39,9 +39,9 @@ class JobStatusTest {
 
   @Test
   void theLastSuccessOutlivesAnyNumberOfFailuresAndSkippedCallers() {
-    JobRun success = run("a", Result.SUCCEEDED);
+    PeriodicRun success = run("a", Result.SUCCEEDED);
     now = NIGHT.plus(DAY);
-    JobRun failure = success;
+    PeriodicRun failure = success;
     for (int i = 0; i < 40; i++) {
       failure = run("b", Result.FAILED);
     }
@@ -81,7 +81,7 @@ class JobStatusTest {
     run("a", Result.FAILED);
     end("b", EndReason.EXPIRED, "");
     assertThat(status().failuresAt(now).map(FailedRuns::count)).contains(2);
-    assertThat(status().lastFailure().map(JobRun::outcome)).contains("cut short");
+    assertThat(status().lastFailure().map(PeriodicRun::outcome)).contains("cut short");
 
     now = NIGHT.plus(DAY);
     assertThat(status().failuresAt(now)).isEmpty();
@@ -105,7 +105,7 @@ class JobStatusTest {
     end("old", EndReason.RESIGNED, "");
     lastRun = Optional.of(new ElectionView.Run(new FencingToken(token), began.toEpochMilli()));
 
-    assertThat(status().lastSuccess()).contains(JobRun.unrecorded("old", began, Result.SUCCEEDED));
+    assertThat(status().lastSuccess()).contains(PeriodicRun.unrecorded("old", began, Result.SUCCEEDED));
     assertThat(status().isFailed()).isFalse();
     assertThat(status().dueAt()).contains(NIGHT.plus(DAY));
   }
@@ -116,8 +116,8 @@ class JobStatusTest {
         schedule
             .at(LocalTime.of(2, 0, 30), ZoneId.of("America/Argentina/ComodRivadavia"))
             .overdueAfter(Duration.ofDays(365));
-    JobRun success = run("ü] [job ,=".repeat(23), Result.SUCCEEDED);
-    JobRun failure = run("😀".repeat(63), Result.CUT_SHORT);
+    PeriodicRun success = run("ü] [job ,=".repeat(23), Result.SUCCEEDED);
+    PeriodicRun failure = run("😀".repeat(63), Result.CUT_SHORT);
     String detail = JobRecord.detail(status(), status());
     end("c", EndReason.CLOSED, "'run' got SIGTERM " + detail);
 
@@ -145,9 +145,9 @@ class JobStatusTest {
     assertThat(status()).isEqualTo(JobStatus.NONE);
   }
 
-  private JobRun run(String host, Result result) {
-    JobRun run =
-        new JobRun(host, now, Optional.of(Duration.ofMinutes(1)), result, OptionalInt.of(143));
+  private PeriodicRun run(String host, Result result) {
+    PeriodicRun run =
+        new PeriodicRun(host, now, Optional.of(Duration.ofMinutes(1)), result, OptionalInt.of(143));
     JobStatus before = status();
     String detail = JobRecord.detail(before.scheduled(schedule, now).after(run, now), before);
     end(host, EndReason.RESIGNED, detail);

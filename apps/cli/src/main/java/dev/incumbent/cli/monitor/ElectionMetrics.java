@@ -1,7 +1,7 @@
 package dev.incumbent.cli.monitor;
 
 import dev.incumbent.cli.http.PrometheusText;
-import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.JobStatus;
 import java.time.Duration;
 import java.time.Instant;
@@ -84,7 +84,7 @@ final class ElectionMetrics {
     seconds(
         "job_last_success_duration_seconds",
         "How long the last successful run took.",
-        job.lastSuccess().flatMap(JobRun::duration).map(Duration::toMillis));
+        job.lastSuccess().flatMap(PeriodicRun::duration).map(Duration::toMillis));
     seconds(
         "job_last_failure_timestamp_seconds",
         "When the last unsuccessful run started.",

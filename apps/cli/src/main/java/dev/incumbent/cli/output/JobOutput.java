@@ -1,7 +1,7 @@
 package dev.incumbent.cli.output;
 
 import com.google.gson.JsonObject;
-import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
 import java.time.Duration;
@@ -62,7 +62,7 @@ final class JobOutput {
     return state + (due.isEmpty() ? "" : (isDue ? "; due since " : "; next run due at ") + due);
   }
 
-  private static String line(JobRun run) {
+  private static String line(PeriodicRun run) {
     return JobStatus.text(run.start())
         + (run.host().isEmpty() ? "" : " on " + run.host())
         + ", "
@@ -94,7 +94,7 @@ final class JobOutput {
     return object;
   }
 
-  static JsonObject json(JobRun run) {
+  static JsonObject json(PeriodicRun run) {
     JsonObject object = new JsonObject();
     object.addProperty("host", run.host().isEmpty() ? null : run.host());
     object.addProperty("startedAtMillis", run.start().toEpochMilli());

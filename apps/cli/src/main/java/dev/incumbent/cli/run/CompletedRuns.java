@@ -8,7 +8,7 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.JobRun;
+import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.election.ElectionName;
@@ -193,7 +193,7 @@ final class CompletedRuns {
                         election,
                         failed.count(),
                         repetition.maxAttempts().orElseThrow(),
-                        status.lastFailure().map(JobRun::outcome).orElse("is unknown"),
+                        status.lastFailure().map(PeriodicRun::outcome).orElse("is unknown"),
                         text(repetition.schedule().orElseThrow().nextStart(failed.first())),
                         cron.isPresent() ? "" : "; use --force to run it now"))
         .map(why -> new Settled(why, false, ExitCode.NO));
@@ -210,7 +210,7 @@ final class CompletedRuns {
    * @param view the election when the leadership started, if it could be read
    * @param run the leadership's run, if it had one
    */
-  void annotate(Leadership leadership, Optional<ElectionView> view, Optional<JobRun> run) {
+  void annotate(Leadership leadership, Optional<ElectionView> view, Optional<PeriodicRun> run) {
     JobStatus before = view.map(CronTimes::statusOf).orElse(JobStatus.NONE);
     JobStatus status =
         run.map(it -> scheduled(before).after(it, askedAt())).orElse(scheduled(before));
@@ -310,7 +310,7 @@ final class CompletedRuns {
   /** A hand-over or a failed health check passes the run on, so it is never skipped. */
   private static boolean isCutShort(ElectionView.Past past) {
     boolean stopped =
-        JobRecord.runOf(past).filter(run -> run.result() == JobRun.Result.CUT_SHORT).isPresent();
+        JobRecord.runOf(past).filter(run -> run.result() == PeriodicRun.Result.CUT_SHORT).isPresent();
     return JobStatus.isCutShort(past.reason())
         || (stopped && (past.reason() == EndReason.CLOSED || past.reason() == EndReason.RESIGNED));
   }

@@ -7,8 +7,8 @@ import dev.incumbent.cli.supervisor.StopCause;
 import dev.incumbent.cli.supervisor.Supervisor;
 import dev.incumbent.cli.supervisor.SupervisorConfig;
 import dev.incumbent.cli.supervisor.TimeReading;
-import dev.incumbent.client.job.JobRun;
-import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.PeriodicRun;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
@@ -92,7 +92,7 @@ final class LeaderCommand implements LeaderTask {
   }
 
   /** A completed run, and the time that is recorded as its beginning. */
-  private record Completion(JobRun run, Instant began) {}
+  private record Completion(PeriodicRun run, Instant began) {}
 
   /**
    * @param settled receives the reason when there is nothing to run
@@ -251,7 +251,7 @@ final class LeaderCommand implements LeaderTask {
     CommandEnd end = watched.end();
     boolean bySignal = isEndedBySignal(end);
     boolean isJob = config.repetition().isLimited();
-    JobRun run = watched.run(config.candidate(), bySignal);
+    PeriodicRun run = watched.run(config.candidate(), bySignal);
     // Once the command has done its work, the leadership's end matters to the record only.
     boolean completed = isJob && run.result() == Result.SUCCEEDED;
     Optional<StopSignal.Cause> cause = leadership.stopSignal().cause();
@@ -386,11 +386,11 @@ final class LeaderCommand implements LeaderTask {
    */
   private record Watched(
       CommandEnd end, TimeReading clocks, Instant start, Duration duration, boolean timedOut) {
-    JobRun run(CandidateName host, boolean bySignal) {
+    PeriodicRun run(CandidateName host, boolean bySignal) {
       boolean stopped =
           bySignal || end.stopCause().filter(it -> it != StopCause.LEFTOVER).isPresent();
       Result exited = end.exitCode() == 0 ? Result.SUCCEEDED : Result.FAILED;
-      return new JobRun(
+      return new PeriodicRun(
           host.value(),
           start,
           Optional.of(duration),

@@ -6,8 +6,8 @@ import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.run.CompletedRuns.Settled;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.JobRun;
-import dev.incumbent.client.job.JobRun.Result;
+import dev.incumbent.client.job.PeriodicRun;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
@@ -234,7 +234,7 @@ class CronCursorTest {
         runs.add(instant);
         after =
             after.after(
-                new JobRun(
+                new PeriodicRun(
                     "a", now.plus(offset), Optional.of(Duration.ZERO), result, OptionalInt.of(0)),
                 instant);
         crashes = result == Result.CUT_SHORT;

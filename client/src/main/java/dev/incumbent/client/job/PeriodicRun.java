@@ -13,7 +13,7 @@ import java.util.OptionalInt;
  * @param duration empty if the host did not record it
  * @param exitCode empty for Java work, and if the host did not record it
  */
-public record JobRun(
+public record PeriodicRun(
     String host, Instant start, Optional<Duration> duration, Result result, OptionalInt exitCode) {
 
   /** How a run ended. The names are stored. */
@@ -27,8 +27,8 @@ public record JobRun(
   }
 
   /** A run of which the election knows only the start. */
-  static JobRun unrecorded(String host, Instant start, Result result) {
-    return new JobRun(host, start, Optional.empty(), result, OptionalInt.empty());
+  static PeriodicRun unrecorded(String host, Instant start, Result result) {
+    return new PeriodicRun(host, start, Optional.empty(), result, OptionalInt.empty());
   }
 
   /** For example {@code failed with exit code 3 after 2m5s}. */
