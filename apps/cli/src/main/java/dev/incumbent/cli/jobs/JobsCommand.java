@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
       JobsCommand.ShowHistory.class,
       RunJobCommand.class,
       JobsCommand.PauseJob.class,
-      JobsCommand.ResumeJob.class
+      JobsCommand.ResumeJob.class,
+      JobsCommand.RemoveJob.class
     })
 public final class JobsCommand {
   /** What the subcommands share. */
@@ -134,6 +135,34 @@ public final class JobsCommand {
     @Override
     public void run() {
       setPaused(job, false);
+    }
+  }
+
+  /** {@code jobs remove}. */
+  @Command(
+      name = "remove",
+      description = "Deletes a retired job and its history. A replica that has it adds it again.")
+  public static final class RemoveJob extends JobsSubcommand implements Runnable {
+    @Parameters(paramLabel = "NAME", description = "The job.")
+    private String job = "";
+
+    public RemoveJob(GlobalOptions options) {
+      super(options);
+    }
+
+    @Override
+    public void run() {
+      JobInfo unused = database.read(store -> store.get(job));
+      JsonObject object = new JsonObject();
+      object.addProperty("job", job);
+      object.addProperty(
+          "removed",
+          database.<Boolean>write(
+              store -> {
+                store.remove(job);
+                return true;
+              }));
+      options.output().answer(() -> "job '" + job + "' is removed", () -> object);
     }
   }
 }

@@ -83,6 +83,9 @@ class JobsCommandTest {
     assertThat(json("list").get("paused").getAsBoolean()).isFalse();
     assertThat(json("history invoices --limit 1").get("state").getAsString())
         .isEqualTo("succeeded");
+
+    assertThat(jobs("remove invoices").out()).contains("is removed");
+    assertThat(jobs("history invoices").out()).doesNotContain("succeeded");
   }
 
   @Test
