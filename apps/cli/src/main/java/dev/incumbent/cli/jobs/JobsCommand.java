@@ -157,7 +157,7 @@ public final class JobsCommand {
       object.addProperty("job", job);
       object.addProperty(
           "removed",
-          database.<Boolean>write(
+          database.write(
               store -> {
                 store.remove(job);
                 return true;
