@@ -25,7 +25,7 @@ import java.util.function.IntConsumer;
  * A member's part in the shard elections: it campaigns for what is assigned to it, and hands over
  * what is not. The elections alone decide who owns a shard (H-1).
  *
- * <p>Threads: {@link #find}, {@link #serving}, {@link #failures} and {@link #isInTransaction} by
+ * <p>Threads: {@link #find}, {@link #serving}, the failure count and {@link #isInTransaction} by
  * any thread, the rest on the member's loop.
  */
 final class ShardCandidacies {
@@ -83,6 +83,10 @@ final class ShardCandidacies {
     return failures.get();
   }
 
+  void countFailure() {
+    failures.incrementAndGet();
+  }
+
   boolean isInTransaction() {
     return fences.stream().anyMatch(Fence::isInTransaction);
   }
@@ -123,6 +127,10 @@ final class ShardCandidacies {
         entries.put(shard, new Entry(shard));
       }
     }
+  }
+
+  void close(int shard) {
+    Optional.ofNullable(entries.get(shard)).ifPresent(Entry::close);
   }
 
   void closeAll() {
@@ -176,7 +184,7 @@ final class ShardCandidacies {
               (done, failure) -> {
                 started.remove(number, shard);
                 if (failure != null && shard.isServing()) {
-                  failures.incrementAndGet();
+                  countFailure();
                   loop.run(() -> failed(System.nanoTime() - startNanos));
                 }
               });

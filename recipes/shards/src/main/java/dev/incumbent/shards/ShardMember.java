@@ -90,6 +90,18 @@ final class ShardMember {
         });
   }
 
+  void giveUp(int shard) {
+    loop.run(
+        () -> {
+          if (candidacies.find(shard).isPresent()) {
+            fail(shard, "its work keeps failing");
+            if (peers.stream().anyMatch(it -> it.state() == State.ACTIVE)) {
+              candidacies.close(shard);
+            }
+          }
+        });
+  }
+
   CompletableFuture<Void> drain() {
     CompletableFuture<Void> done = new CompletableFuture<>();
     loop.run(

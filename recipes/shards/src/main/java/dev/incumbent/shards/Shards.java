@@ -176,6 +176,26 @@ public final class Shards implements AutoCloseable {
     return member.candidacies().serving().stream().boxed().toList();
   }
 
+  /**
+   * Adds one to {@link ShardStatus#failures}, for background work that runs in {@link #call}.
+   * Failures of the work passed to {@link Builder#start(ShardWork)} are counted without this.
+   */
+  public void countFailure() {
+    member.candidacies().countFailure();
+  }
+
+  /**
+   * Reports that this member keeps failing to do a shard's work in {@link #call}. It releases the
+   * shard if a healthy member can take it, and gets no new shards for 1 to 16 min. Never blocks,
+   * and does nothing if this member does not own the shard.
+   *
+   * @throws IllegalArgumentException if there is no such shard
+   */
+  public void giveUp(int shard) {
+    requireShard(shard);
+    member.giveUp(shard);
+  }
+
   /** What this member knows of the group, at most about a second old. Never blocks. */
   public ShardStatus status() {
     return member.status();

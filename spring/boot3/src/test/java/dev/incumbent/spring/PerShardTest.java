@@ -14,18 +14,29 @@ import io.micrometer.core.instrument.MeterRegistry;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.Semaphore;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.RegisterExtension;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.springframework.boot.ApplicationArguments;
+import org.springframework.boot.ApplicationRunner;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
 import org.springframework.transaction.annotation.Transactional;
 import org.springframework.transaction.support.TransactionTemplate;
 
 @Tag("spring")
+@Isolated
 class PerShardTest {
   private static final String COUNT = "incumbent.shards.tenants.count=4";
+
+  @RegisterExtension final ConsoleLog log = new ConsoleLog();
 
   private final TestCoordinator coordinator = TestCoordinator.start();
   private final String url = Replica.memory("shards" + UUID.randomUUID());
@@ -76,6 +87,54 @@ class PerShardTest {
       assertThatThrownBy(relay::run).isInstanceOf(StaleTokenException.class);
       wake.run();
       assertThat(shardsOf(a, "a")).containsExactly(0, 2, 3);
+    }
+  }
+
+  @Test
+  void catchesUpOnShardsThatArriveAfterTheLatestCall() {
+    List<Class<?>> beans = List.of(Hourly.class, Replica.Scheduling.class);
+    try (Replica a = start(beans, "a", COUNT)) {
+      Hourly old = a.bean(Hourly.class);
+      Await.until(() -> old.ticks().size() >= 4 && old.startups().size() >= 4);
+      try (Replica b = start(beans, "b", COUNT)) {
+        Hourly next = b.bean(Hourly.class);
+        Await.until(() -> next.ticks().size() >= 2);
+        assertThat(old.ticks()).containsExactlyInAnyOrder(0, 1, 2, 3);
+        a.stop();
+
+        Await.until(() -> next.ticks().size() >= 4 && next.startups().size() >= 4);
+        assertThat(next.ticks()).containsExactlyInAnyOrder(0, 1, 2, 3);
+        assertThat(next.startups()).containsExactlyInAnyOrder(0, 1, 2, 3);
+      }
+    }
+  }
+
+  @Test
+  void movesShardsAwayFromAReplicaWhoseMethodKeepsFailing() {
+    try (Replica a = start(List.of(Broken.class, Replica.Scheduling.class), "a", COUNT)) {
+      Shards broken = a.bean(Shards.class);
+      Await.until(() -> broken.status().failures() > 20);
+      assertThat(broken.owned()).as("without another member").hasSize(4);
+      assertThat(a.bean(Broken.class).tried()).as("despite an Error").hasSize(4);
+      assertThat(log.text()).contains("Broken.run() failed for");
+
+      try (Replica b = start(List.of(Relay.class, Replica.Scheduling.class), "b", COUNT)) {
+        Await.until(() -> shardsOf(b, "b").size() == 4);
+      }
+    }
+  }
+
+  @Test
+  void warnsAboutARunThatHoldsUpTheOtherShards() {
+    try (Replica a = start(List.of(Hangs.class, Replica.Scheduling.class), "a", COUNT)) {
+      Semaphore gate = a.bean(Hangs.class).gate();
+      try {
+        Await.until(gate::hasQueuedThreads);
+        a.bean(PerShardPostProcessor.class).check(System.nanoTime() + 61_000_000_000L);
+        assertThat(log.text()).contains("Hangs.run() has been running for shard");
+      } finally {
+        gate.release(1_000_000);
+      }
     }
   }
 
@@ -135,6 +194,60 @@ class PerShardTest {
       if (Shard.current().number() == shard) {
         throw new IllegalStateException("shard " + shard);
       }
+    }
+  }
+
+  static class Hourly implements ApplicationRunner {
+    private final List<Integer> ticks = new CopyOnWriteArrayList<>();
+    private final List<Integer> startups = new CopyOnWriteArrayList<>();
+
+    @Scheduled(fixedDelay = 3_600_000)
+    @PerShard("tenants")
+    public void tick() {
+      ticks.add(Shard.current().number());
+    }
+
+    @Override
+    @PerShard("tenants")
+    public void run(ApplicationArguments arguments) {
+      startups.add(Shard.current().number());
+    }
+
+    List<Integer> ticks() {
+      return ticks;
+    }
+
+    List<Integer> startups() {
+      return startups;
+    }
+  }
+
+  static class Broken {
+    private final Set<Integer> tried = ConcurrentHashMap.newKeySet();
+
+    @Scheduled(fixedDelay = 500)
+    @PerShard("tenants")
+    public void run() {
+      tried.add(Shard.current().number());
+      throw new NoClassDefFoundError("planted");
+    }
+
+    Set<Integer> tried() {
+      return tried;
+    }
+  }
+
+  static class Hangs {
+    private final Semaphore gate = new Semaphore(0);
+
+    @Scheduled(fixedDelay = 100)
+    @PerShard("tenants")
+    public void run() throws InterruptedException {
+      gate.acquire();
+    }
+
+    Semaphore gate() {
+      return gate;
     }
   }
 

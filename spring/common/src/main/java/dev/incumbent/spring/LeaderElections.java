@@ -81,13 +81,17 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
         election,
         it ->
             new ElectionCandidate(
-                it, properties, new SkippedCalls(this::findScheduler, System::nanoTime)));
+                it, properties, newSkippedCalls()));
   }
 
   /** Only to learn the scheduler, which the application's own configurers can still replace. */
   @Override
   public void configureTasks(ScheduledTaskRegistrar tasks) {
     registrar = Optional.of(tasks);
+  }
+
+  SkippedCalls newSkippedCalls() {
+    return new SkippedCalls(this::findScheduler, System::nanoTime);
   }
 
   private Optional<TaskScheduler> findScheduler() {

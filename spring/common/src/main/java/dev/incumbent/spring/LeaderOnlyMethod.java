@@ -104,22 +104,27 @@ record LeaderOnlyMethod(
     requireOverridable(method, "@LeaderOnly");
     requireDoneOnReturn(method, beans);
     String election = beans.resolveEmbeddedValue(annotation.value());
+    return Optional.of(of(method, election == null ? annotation.value() : election, beans));
+  }
+
+  /** Also describes a {@link PerShard} method, with its group as the election. */
+  static LeaderOnlyMethod of(
+      Method method, String election, ConfigurableListableBeanFactory beans) {
     Set<Scheduled> declared =
         AnnotatedElementUtils.findMergedRepeatableAnnotations(
             method, Scheduled.class, Schedules.class);
     List<Scheduled> active = active(declared, beans);
     Schedule schedule =
         declared.isEmpty() ? Schedule.NONE : active.isEmpty() ? Schedule.OFF : Schedule.ON;
-    return Optional.of(
-        new LeaderOnlyMethod(
+    return new LeaderOnlyMethod(
             name(method),
-            election == null ? annotation.value() : election,
+            election,
             schedule,
             method.getReturnType() == void.class || schedule != Schedule.NONE,
             method.getParameterCount() == 0,
             catchUp(method, active, beans),
             active.isEmpty() ? "" : active.get(0).scheduler(),
-            listener(method)));
+            listener(method));
   }
 
   static String name(Method method) {

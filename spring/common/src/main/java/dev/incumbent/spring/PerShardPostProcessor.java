@@ -1,11 +1,13 @@
 package dev.incumbent.spring;
 
-import dev.incumbent.shards.NotOwnerException;
 import dev.incumbent.shards.Shards;
 import java.lang.reflect.Method;
 import java.util.Map;
 import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.aopalliance.intercept.MethodInterceptor;
 import org.aopalliance.intercept.MethodInvocation;
@@ -15,29 +17,34 @@ import org.springframework.aop.framework.autoproxy.AbstractBeanFactoryAwareAdvis
 import org.springframework.aop.support.AopUtils;
 import org.springframework.aop.support.DefaultPointcutAdvisor;
 import org.springframework.aop.support.annotation.AnnotationMatchingPointcut;
+import org.springframework.beans.factory.DisposableBean;
 import org.springframework.beans.factory.SmartInitializingSingleton;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
 import org.springframework.core.MethodIntrospector;
 import org.springframework.core.annotation.AnnotatedElementUtils;
 import org.springframework.scheduling.annotation.Async;
+import org.springframework.scheduling.concurrent.CustomizableThreadFactory;
 import org.springframework.util.ReflectionUtils;
 
 /**
  * Repeats each call of a {@link PerShard} method for the owned shards, outside all other advice.
  */
 final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostProcessor
-    implements SmartInitializingSingleton {
+    implements SmartInitializingSingleton, DisposableBean {
   private static final long serialVersionUID = 1L;
-
-  /** One outage fails thousands of shards in the same way. */
-  private static final int MAX_SUPPRESSED = 10;
 
   private final transient ConfigurableListableBeanFactory beans;
   private final transient Map<Method, String> names = new ConcurrentHashMap<>();
   private final transient Map<String, Shards> groups = new ConcurrentHashMap<>();
+  private final transient Map<Method, PerShardMethod> methods = new ConcurrentHashMap<>();
+  private final transient AtomicBoolean isChecking = new AtomicBoolean();
+  private final transient ScheduledExecutorService timer;
 
   PerShardPostProcessor(ConfigurableListableBeanFactory beans) {
     this.beans = beans;
+    CustomizableThreadFactory threads = new CustomizableThreadFactory("incumbent-per-shard-");
+    threads.setDaemon(true);
+    timer = Executors.newSingleThreadScheduledExecutor(threads);
     advisor =
         new DefaultPointcutAdvisor(
             new AnnotationMatchingPointcut(null, PerShard.class, true),
@@ -99,52 +106,34 @@ final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
     return shards;
   }
 
-  private @Nullable Object invoke(MethodInvocation invocation) throws Exception {
+  private @Nullable Object invoke(MethodInvocation invocation) throws Throwable {
     Class<?> type = AopUtils.getTargetClass(Objects.requireNonNull(invocation.getThis()));
-    Shards shards = group(AopUtils.getMostSpecificMethod(invocation.getMethod(), type));
-    Exception first = null;
-    for (int shard : shards.owned()) {
-      try {
-        run(shards, shard, ((ProxyMethodInvocation) invocation).invocableClone());
-      } catch (InterruptedException e) {
-        throw e;
-      } catch (Exception e) {
-        if (first == null) {
-          first = e;
-        } else if (!first.equals(e) && first.getSuppressed().length < MAX_SUPPRESSED) {
-          first.addSuppressed(e);
-        }
-      }
-    }
-    if (first != null) {
-      throw first;
-    }
+    Method method = AopUtils.getMostSpecificMethod(invocation.getMethod(), type);
+    PerShardMethod known = methods.get(method);
+    (known == null ? register(method) : known).invoke((ProxyMethodInvocation) invocation);
     return null;
   }
 
-  /** Skips a shard that has moved since the list was taken. */
-  private static void run(Shards shards, int shard, MethodInvocation rest) throws Exception {
-    AtomicBoolean begun = new AtomicBoolean();
-    try {
-      shards.call(
-          shard,
-          () -> {
-            begun.set(true);
-            proceed(rest);
-            return shard;
-          });
-    } catch (NotOwnerException e) {
-      if (begun.get()) {
-        throw e;
-      }
+  private PerShardMethod register(Method method) {
+    PerShardMethod created =
+        new PerShardMethod(
+            LeaderOnlyMethod.of(method, groupName(method), beans),
+            group(method),
+            beans.getBean(IncumbentProperties.class).maxFailures(),
+            beans.getBean(LeaderElections.class).newSkippedCalls());
+    if (isChecking.compareAndSet(false, true)) {
+      var unused =
+          timer.scheduleWithFixedDelay(() -> check(System.nanoTime()), 1, 1, TimeUnit.SECONDS);
     }
+    return methods.computeIfAbsent(method, it -> created);
   }
 
-  private static void proceed(MethodInvocation rest) throws Exception {
-    try {
-      Object unused = rest.proceed();
-    } catch (Throwable t) {
-      ReflectionUtils.rethrowException(t);
-    }
+  synchronized void check(long nowNanos) {
+    methods.values().forEach(it -> it.check(nowNanos));
+  }
+
+  @Override
+  public void destroy() {
+    timer.shutdownNow();
   }
 }

@@ -1,0 +1,208 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.shards.NotOwnerException;
+import dev.incumbent.shards.Shard;
+import dev.incumbent.shards.Shards;
+import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.UndeclaredThrowableException;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.IdentityHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import org.springframework.aop.ProxyMethodInvocation;
+import org.springframework.util.ReflectionUtils;
+
+/**
+ * Runs one {@link PerShard} method for the owned shards. It catches up on shards that arrive
+ * between two calls, leaves shards that keep failing to other replicas, and reports slow runs.
+ *
+ * <p>Threads: thread-safe; {@link #check} by one thread at a time.
+ */
+final class PerShardMethod {
+  private static final Logger LOG = System.getLogger(PerShard.class.getName());
+
+  /** One outage fails thousands of shards in the same way. */
+  private static final int MAX_REPORTED = 10;
+
+  private static final long SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private final LeaderOnlyMethod method;
+  private final Shards shards;
+  private final int maxFailures;
+  private final SkippedCalls skipped;
+  private final Map<Integer, Integer> failuresInARow = new ConcurrentHashMap<>();
+  private final Set<Run> running = ConcurrentHashMap.newKeySet();
+
+  /** By bean, for a method that catches up. */
+  private final Map<Object, Call> latest = Collections.synchronizedMap(new IdentityHashMap<>());
+
+  PerShardMethod(LeaderOnlyMethod method, Shards shards, int maxFailures, SkippedCalls skipped) {
+    this.method = method;
+    this.shards = shards;
+    this.maxFailures = maxFailures;
+    this.skipped = skipped;
+  }
+
+  void invoke(ProxyMethodInvocation invocation) throws Throwable {
+    Call call = new Call(invocation);
+    if (method.catchUp() != CatchUp.NEVER) {
+      latest.put(call.bean, call);
+      skipped.awaitTurn(call.bean, method);
+    }
+    call.run();
+  }
+
+  /** Starts the catch-up calls that are due, and warns about runs that hold up other shards. */
+  void check(long nowNanos) {
+    running.forEach(it -> it.warnIfSlow(nowNanos));
+    for (Call call : new ArrayList<>(latest.values())) {
+      if (!call.busy && !call.visited.containsAll(shards.owned())) {
+        call.busy = true;
+        skipped.keep(call.bean, method, call::catchUp);
+        skipped.catchUp();
+      }
+    }
+  }
+
+  /** One call of the method, which runs at most once for each shard. */
+  private final class Call {
+    private final ProxyMethodInvocation invocation;
+    private final Object bean;
+    private final Set<Integer> visited = ConcurrentHashMap.newKeySet();
+    private volatile boolean busy = true;
+
+    Call(ProxyMethodInvocation invocation) {
+      this.invocation = invocation;
+      this.bean = Objects.requireNonNull(invocation.getThis());
+    }
+
+    void catchUp() {
+      try {
+        // A newer call replaces this one, and must not overlap with it.
+        if (equals(latest.get(bean))) {
+          run();
+        }
+      } catch (RuntimeException e) {
+        throw e;
+      } catch (Throwable t) {
+        if (t instanceof InterruptedException) {
+          Thread.currentThread().interrupt();
+        }
+        throw new UndeclaredThrowableException(t);
+      }
+    }
+
+    void run() throws Throwable {
+      Throwable first = null;
+      List<Integer> newlyFailing = new ArrayList<>();
+      for (int shard : shards.owned()) {
+        try {
+          runOnce(shard, newlyFailing);
+        } catch (InterruptedException e) {
+          throw e;
+        } catch (Throwable t) {
+          if (first == null) {
+            first = t;
+          } else if (!first.equals(t) && first.getSuppressed().length < MAX_REPORTED) {
+            first.addSuppressed(t);
+          }
+        }
+      }
+      busy = false;
+      if (!newlyFailing.isEmpty()) {
+        LOG.log(
+            Level.WARNING,
+            "%s failed for %d more of the shards of '%s', starting with %s."
+                .formatted(
+                    method.name(),
+                    newlyFailing.size(),
+                    shards.name(),
+                    newlyFailing.stream().limit(MAX_REPORTED).toList()));
+      }
+      if (first != null) {
+        throw first;
+      }
+    }
+
+    /** Skips a shard that has moved since the list was taken. */
+    private void runOnce(int shard, List<Integer> newlyFailing) throws Exception {
+      if (visited.contains(shard)) {
+        return;
+      }
+      AtomicBoolean begun = new AtomicBoolean();
+      try {
+        shards.call(
+            shard,
+            () -> {
+              begun.set(true);
+              visited.add(shard);
+              proceed(Shard.current(), newlyFailing);
+              return shard;
+            });
+      } catch (NotOwnerException e) {
+        if (begun.get()) {
+          throw e;
+        }
+      }
+    }
+
+    private void proceed(Shard shard, List<Integer> newlyFailing) throws Exception {
+      Run run = new Run(shard.number());
+      running.add(run);
+      try {
+        Object unused = invocation.invocableClone().proceed();
+        failuresInARow.remove(shard.number());
+      } catch (Throwable t) {
+        if (method.isJob() && shard.stopSignal().cause().isEmpty()) {
+          failed(shard.number(), newlyFailing);
+        }
+        ReflectionUtils.rethrowException(t);
+      } finally {
+        running.remove(run);
+      }
+    }
+  }
+
+  private void failed(int shard, List<Integer> newlyFailing) {
+    shards.countFailure();
+    int failures = failuresInARow.merge(shard, 1, Integer::sum);
+    if (failures == 1) {
+      newlyFailing.add(shard);
+    }
+    if (maxFailures > 0 && failures >= maxFailures) {
+      shards.giveUp(shard);
+    }
+  }
+
+  /** The method while it runs for one shard. */
+  private final class Run {
+    private final int shard;
+    private final long startNanos = System.nanoTime();
+    private long limitNanos = SLOW_NANOS;
+
+    Run(int shard) {
+      this.shard = shard;
+    }
+
+    void warnIfSlow(long nowNanos) {
+      long nanos = nowNanos - startNanos;
+      if (nanos >= limitNanos) {
+        limitNanos = 2 * nanos;
+        LOG.log(
+            Level.WARNING,
+            ("%s has been running for shard %d of '%s' for %d s. This replica's other shards wait"
+                    + " until it returns, so give its remote calls a timeout.")
+                .formatted(
+                    method.name(), shard, shards.name(), TimeUnit.NANOSECONDS.toSeconds(nanos)));
+      }
+    }
+  }
+}
