@@ -78,10 +78,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
 
   ElectionCandidate candidate(String election) {
     return candidates.computeIfAbsent(
-        election,
-        it ->
-            new ElectionCandidate(
-                it, properties, newSkippedCalls()));
+        election, it -> new ElectionCandidate(it, properties, newSkippedCalls()));
   }
 
   /** Only to learn the scheduler, which the application's own configurers can still replace. */

@@ -117,14 +117,14 @@ record LeaderOnlyMethod(
     Schedule schedule =
         declared.isEmpty() ? Schedule.NONE : active.isEmpty() ? Schedule.OFF : Schedule.ON;
     return new LeaderOnlyMethod(
-            name(method),
-            election,
-            schedule,
-            method.getReturnType() == void.class || schedule != Schedule.NONE,
-            method.getParameterCount() == 0,
-            catchUp(method, active, beans),
-            active.isEmpty() ? "" : active.get(0).scheduler(),
-            listener(method));
+        name(method),
+        election,
+        schedule,
+        method.getReturnType() == void.class || schedule != Schedule.NONE,
+        method.getParameterCount() == 0,
+        catchUp(method, active, beans),
+        active.isEmpty() ? "" : active.get(0).scheduler(),
+        listener(method));
   }
 
   static String name(Method method) {

@@ -17,11 +17,10 @@ import java.lang.annotation.Target;
  * }</pre>
  *
  * <p>If it throws for one shard, the others still run, and the first exception is thrown at the
- * end. If a method without parameters keeps failing for a shard ({@code
- * incumbent.max-failures}), another replica takes the shard. A {@code @Scheduled} method without
- * {@code cron}, a runner and a startup listener catch up on shards that arrive after their latest
- * call. As with {@code @Transactional}, a call from within the
- * same bean bypasses the annotation.
+ * end. If a method without parameters keeps failing for a shard ({@code incumbent.max-failures}),
+ * another replica takes the shard. A {@code @Scheduled} method without {@code cron}, a runner and a
+ * startup listener catch up on shards that arrive after their latest call. As with
+ * {@code @Transactional}, a call from within the same bean bypasses the annotation.
  *
  * <p>Guarantees: those of {@link dev.incumbent.shards.Shards#call}. NOT guaranteed: one run per
  * shard and tick. A shard that is moving can miss a tick or get it twice, so process whatever is
