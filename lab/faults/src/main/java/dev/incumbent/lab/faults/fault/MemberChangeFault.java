@@ -58,19 +58,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   public Injected inject(LabCluster stage, Random random) throws InterruptedException {
     Change change = Change.values()[random.nextInt(moment == Moment.JOINT ? 3 : 2)];
     LabProcess subject = stage.nodes().get(random.nextInt(stage.nodes().size()));
-    if (change == Change.ADD) {
-      remove(stage, subject);
-    }
-    if (change != Change.REMOVE) {
-      restartEmpty(stage, subject);
-    }
-    Optional<PowerLossFault.Powered> power = Optional.empty();
-    if (strike == Strike.POWER_LOSS) {
-      power = Optional.of(PowerLossFault.follow(stage));
-      for (LabProcess node : PartitionFault.others(stage.nodes(), List.of(subject))) {
-        node.awaitReady();
-      }
-    }
+    Optional<PowerLossFault.Powered> power = prepare(stage, subject, change);
     stage.awaitWrite(PATIENCE);
     LabProcess victim =
         random.nextBoolean()
@@ -78,6 +66,10 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
             : stage.nodes().get(random.nextInt(stage.nodes().size()));
     long jointBefore = count(stage.nodes(), ENTERED);
     stage.nodes().forEach(node -> node.bend().delaySyncs(SYNC_MILLIS));
+    var unused = HostTraffic.unfilter(subject.host());
+    if (change == Change.ADD) {
+      awaitWaiting(subject);
+    }
     Optional<ChildProcess> command =
         change == Change.LOST_DISK
             ? Optional.empty()
@@ -107,6 +99,27 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         undo,
         target,
         reached ? joint + " nodes were in the joint state" : "");
+  }
+
+  /** Does everything that precedes the change. */
+  private Optional<PowerLossFault.Powered> prepare(
+      LabCluster stage, LabProcess subject, Change change) throws InterruptedException {
+    if (change == Change.ADD) {
+      remove(stage, subject);
+      restartEmpty(stage, subject);
+    } else if (change == Change.LOST_DISK) {
+      // Until the strike is ready, or the leader could replace the node too early.
+      HostTraffic.lossy(subject.host(), 1);
+      restartEmpty(stage, subject);
+    }
+    if (strike != Strike.POWER_LOSS) {
+      return Optional.empty();
+    }
+    PowerLossFault.Powered power = PowerLossFault.follow(stage);
+    for (LabProcess node : PartitionFault.others(stage.nodes(), List.of(subject))) {
+      node.awaitReady();
+    }
+    return Optional.of(power);
   }
 
   private Undo strikeOne(LabCluster stage, LabProcess victim) throws InterruptedException {
@@ -169,6 +182,9 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     Folders.make(stage.dataFolder(node.host()));
     node.options().add("--join");
     node.restart();
+  }
+
+  private static void awaitWaiting(LabProcess node) throws InterruptedException {
     if (!await(() -> node.said().contains("waiting to join"))) {
       throw new IllegalStateException(node + " does not wait to join: " + node.said());
     }
