@@ -58,13 +58,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   public Injected inject(LabCluster stage, Random random) throws InterruptedException {
     Change change = Change.values()[random.nextInt(moment == Moment.JOINT ? 3 : 2)];
     LabProcess subject = stage.nodes().get(random.nextInt(stage.nodes().size()));
-    if (change == Change.ADD) {
-      remove(stage, subject);
-    }
-    if (change != Change.REMOVE) {
-      restartEmpty(stage, subject);
-    }
-    Optional<PowerLossFault.Powered> power = followPower(stage, subject);
+    Optional<PowerLossFault.Powered> power = prepare(stage, subject, change);
     stage.awaitWrite(PATIENCE);
     LabProcess victim =
         random.nextBoolean()
@@ -72,6 +66,10 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
             : stage.nodes().get(random.nextInt(stage.nodes().size()));
     long jointBefore = count(stage.nodes(), ENTERED);
     stage.nodes().forEach(node -> node.bend().delaySyncs(SYNC_MILLIS));
+    var unused = HostTraffic.unfilter(subject.host());
+    if (change == Change.ADD) {
+      awaitWaiting(subject);
+    }
     Optional<ChildProcess> command =
         change == Change.LOST_DISK
             ? Optional.empty()
@@ -103,9 +101,17 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         reached ? joint + " nodes were in the joint state" : "");
   }
 
-  /** For a power loss, restarts the nodes so that their syncs are recorded. */
-  private Optional<PowerLossFault.Powered> followPower(LabCluster stage, LabProcess subject)
-      throws InterruptedException {
+  /** Does everything that precedes the change. */
+  private Optional<PowerLossFault.Powered> prepare(
+      LabCluster stage, LabProcess subject, Change change) throws InterruptedException {
+    if (change == Change.ADD) {
+      remove(stage, subject);
+      restartEmpty(stage, subject);
+    } else if (change == Change.LOST_DISK) {
+      // Until the strike is ready, or the leader could replace the node too early.
+      HostTraffic.lossy(subject.host(), 1);
+      restartEmpty(stage, subject);
+    }
     if (strike != Strike.POWER_LOSS) {
       return Optional.empty();
     }
@@ -176,6 +182,9 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     Folders.make(stage.dataFolder(node.host()));
     node.options().add("--join");
     node.restart();
+  }
+
+  private static void awaitWaiting(LabProcess node) throws InterruptedException {
     if (!await(() -> node.said().contains("waiting to join"))) {
       throw new IllegalStateException(node + " does not wait to join: " + node.said());
     }
