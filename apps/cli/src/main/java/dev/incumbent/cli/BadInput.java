@@ -11,11 +11,13 @@ import java.util.regex.Pattern;
  *
  * <p>{@code WHAT 'VALUE' …: allowed RANGE}, {@code WHAT 'VALUE' …: expected FORM}, or {@code WHAT
  * VALUE is out of range: allowed RANGE}, where the unquoted value is a number with an optional
- * unit.
+ * unit. The option parser's own form is {@code …: expected FORM but was 'VALUE'}.
  */
 final class BadInput {
   private static final Pattern ALLOWED =
       Pattern.compile("(?s)(.*)(?: allowed:?|[:;] expected) (.*)");
+  private static final Pattern BUT_WAS =
+      Pattern.compile("(?s)Invalid value for [^:]*: expected (.*?) but was '(.*)'");
   private static final Pattern QUOTED = Pattern.compile("'(.*?)'");
   private static final Pattern NUMBER =
       Pattern.compile(
@@ -25,6 +27,10 @@ final class BadInput {
 
   /** Returns the message with its parts. A missing part is empty. */
   static Failure of(String message) {
+    Matcher butWas = BUT_WAS.matcher(message);
+    if (butWas.matches()) {
+      return new Failure(FailureCode.REJECTED, message, butWas.group(2), butWas.group(1));
+    }
     Matcher parts = ALLOWED.matcher(message);
     boolean hasAllowed = parts.matches();
     String before = hasAllowed ? parts.group(1) : message;
