@@ -23,7 +23,7 @@ public record Preference(Duration after, Duration interval) {
   private static final Duration MAX = Duration.ofDays(30);
 
   public Preference {
-    Ranges.require("preferred after", after, Duration.ZERO, MAX);
-    Ranges.require("preferred once in", interval, Duration.ofSeconds(1), MAX);
+    Ranges.require("preference delay", after, Duration.ZERO, MAX);
+    Ranges.require("preference interval", interval, Duration.ofSeconds(1), MAX);
   }
 }

@@ -236,6 +236,9 @@ class BadInputTest {
         + " zookeeper:'",
     "revoke e --token x, x, an integer from 1 to 9007199254740991",
     "dev --nodes 2, 2, '1, 3, 5 or 7; a two-node cluster cannot survive a crash'",
+    "run e --on-unknown maybe -- true, maybe, 'one of [RUN, SKIP] (case-insensitive)'",
+    "run e --on-loss stay -- true, stay, 'one of [CAMPAIGN, EXIT] (case-insensitive)'",
+    "completion fish, fish, 'one of [BASH, ZSH] (case-insensitive)'",
     "run e --priority 1001 -- true, 1001, -1000 to 1000"
   })
   void tellsProgramsTheValueAndWhatIsAllowed(String line, String value, String allowed) {
@@ -284,7 +287,7 @@ class BadInputTest {
     "--health-period, 50ms, health check period 50 ms is out of range",
     "--health-timeout, 6s, health check timeout 6000 ms is out of range",
     "--health-hold, 25h, hold time 90000000 ms is out of range",
-    "--prefer-interval, 500ms, preferred once in 500 ms is out of range"
+    "--prefer-interval, 500ms, preference interval 500 ms is out of range"
   })
   void refusesHowACandidateStandsWhenItIsOutOfRange(String option, String value, String word) {
     assertRefused(

@@ -149,7 +149,10 @@ final class ClientLease {
     if (now != inJeopardy) {
       inJeopardy = now;
       step.act(new ClientAction.Jeopardy(generation, now));
-      String told = now ? "is in jeopardy: its deadline is in " + leftMillis() + " ms" : "is safe";
+      String told =
+          now
+              ? "is in jeopardy: its deadline is in " + leftMillis() + " ms"
+              : "is no longer in jeopardy";
       ClientAction.Log.Kind kind =
           now ? ClientAction.Log.Kind.OUTAGE : ClientAction.Log.Kind.OUTAGE_OVER;
       step.act(new ClientAction.Log(kind, "the session " + told));

@@ -47,7 +47,7 @@ final class Replica implements AutoCloseable {
     addUnlessSet(settings, "incumbent.ttl", "20s");
     settings.add("incumbent.candidate=" + name);
     settings.add("spring.datasource.url=" + url);
-    settings.add("spring.datasource.username=sa");
+    addUnlessSet(settings, "spring.datasource.username", "sa");
     settings.add("spring.main.banner-mode=off");
     // Hibernate is there for one test, which starts it itself.
     settings.add(

@@ -10,6 +10,10 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StaleTokenException;
 import io.micrometer.core.instrument.MeterRegistry;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -190,6 +194,23 @@ class StarterTest {
                 + "classpath:incumbent/fence/flyway/h2/R__incumbent_fence.sql")) {
       a.awaitLeading();
       Replica.await(() -> a.writers().contains("a"), "its writes pass the fence");
+    }
+  }
+
+  @Test
+  void namesTheRemedyIfTheUserCannotCreateTheFencesTable() throws SQLException {
+    String url = "jdbc:h2:mem:unprivileged" + System.nanoTime();
+    try (Connection admin = DriverManager.getConnection(url);
+        Statement sql = admin.createStatement()) {
+      sql.execute("CREATE USER app PASSWORD 'secret'");
+      String[] unprivileged = {
+        "incumbent.coordinator=mem:unprivileged",
+        "spring.datasource.username=app",
+        "spring.datasource.password=secret"
+      };
+      assertThatThrownBy(() -> Replica.start("a", url, unprivileged).close())
+          .hasMessageContaining("Cannot create the table incumbent_fence (Not enough rights")
+          .hasMessageContaining("incumbent.create-tables=false");
     }
   }
 

@@ -130,7 +130,7 @@ public class IncumbentAutoConfiguration {
     Incumbent incumbent = connect(properties, database, fenced);
     if (properties.createTables() && fenced.isPresent()) {
       try {
-        fenced.get().create();
+        createTable(fenced.get());
       } catch (SQLException | RuntimeException e) {
         incumbent.close();
         throw e;
@@ -138,6 +138,21 @@ public class IncumbentAutoConfiguration {
     }
     var unused = incumbent.observe(setup);
     return incumbent;
+  }
+
+  private static void createTable(FencedDataSource fenced) throws SQLException {
+    try {
+      fenced.create();
+    } catch (SQLException e) {
+      throw new SQLException(
+          "Cannot create the table incumbent_fence ("
+              + String.valueOf(e.getMessage()).lines().findFirst().orElse("")
+              + "). If this database user cannot create tables, create it with a migration and"
+              + " set incumbent.create-tables=false.",
+          e.getSQLState(),
+          e.getErrorCode(),
+          e);
+    }
   }
 
   private static Incumbent connect(

@@ -12,7 +12,7 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "raise-floor",
     description = {
-      "Raises the coordinator's token counter, so that every later token is greater than N.",
+      "Raises the token counter, so that every later token of the election is greater than N.",
       "Use it if a fenced resource has seen tokens so far ahead of the coordinator's "
           + "that a leader cannot raise the counter itself.",
       "First make sure that no other cluster has the same id.",

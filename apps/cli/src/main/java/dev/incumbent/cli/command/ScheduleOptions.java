@@ -67,7 +67,7 @@ public final class ScheduleOptions {
       names = "--cron",
       paramLabel = "EXPRESSION",
       description = {
-        "Stay up, and run the command on one host at each instant of this cron expression: "
+        "Keep running, and start the command on one host at each instant of this cron expression: "
             + "[second] minute hour day month weekday.",
         "The instant is in $INCUMBENT_SCHEDULED_FOR. Missed instants cause one run."
       })
@@ -101,7 +101,7 @@ public final class ScheduleOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period plus twice the last run's duration.")
+          "Report the job as overdue if no run has succeeded D after it became due. Default: a tenth of the period plus twice the duration of the last success.")
   private @Nullable Duration overdueAfter;
 
   RunConfig.Repetition repetition(Optional<JobSchedule> schedule) {

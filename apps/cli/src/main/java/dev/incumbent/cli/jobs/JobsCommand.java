@@ -80,7 +80,7 @@ public final class JobsCommand {
     @Parameters(paramLabel = "NAME", description = "The job.")
     private String job = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "The most runs. Default: 20.")
+    @Option(names = "--limit", paramLabel = "N", description = "List at most N runs. Default: 20.")
     private int limit = 20;
 
     public ShowHistory(GlobalOptions options) {
@@ -122,7 +122,7 @@ public final class JobsCommand {
   /** {@code jobs resume}. */
   @Command(
       name = "resume",
-      description = "Ends a pause. By default, the instants that it missed cause one run.")
+      description = "Resumes a paused job. By default, it runs once if it missed any runs.")
   public static final class ResumeJob extends JobsSubcommand implements Runnable {
     @Parameters(paramLabel = "NAME", description = "The job.")
     private String job = "";

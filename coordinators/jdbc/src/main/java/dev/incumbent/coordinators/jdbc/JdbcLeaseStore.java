@@ -376,8 +376,9 @@ final class JdbcLeaseStore implements LeaseStore {
   }
 
   private StoreDeniedException denied(SQLException e) {
+    String cause = address.explain(e).replaceFirst("\\.$", "");
     return new StoreDeniedException(
-        address.explain(e) + ". Check the URL, the password and the database user's privileges", e);
+        cause + ". Check the URL, the password and the database user's privileges", e);
   }
 
   private UnavailableException unreadable(String what, SQLException e) {

@@ -86,6 +86,21 @@ final class PostgresStoreTest extends StoreContract {
   }
 
   @Test
+  void doesNotDoubleTheFullStopOfTheDatabasesMessage() throws Exception {
+    String url = emptyDatabase();
+    try (JdbcLeaseStore store = Stores.open(url)) {
+      assertThat(store.read(ORDERS)).isEmpty();
+      Stores.execute(
+          url,
+          "CREATE FUNCTION deny() RETURNS trigger LANGUAGE plpgsql"
+              + " AS $$BEGIN RAISE insufficient_privilege USING MESSAGE = 'Denied.'; END$$",
+          "CREATE TRIGGER deny BEFORE INSERT ON incumbent_election EXECUTE FUNCTION deny()");
+      assertThatThrownBy(() -> store.compareAndSet(ORDERS, 0, Stores.record(1, "first")))
+          .hasMessageContaining("Denied. Check the URL");
+    }
+  }
+
+  @Test
   void reportsARejectedLoginAndAReadOnlyUserAsFinal() throws Exception {
     String url = emptyDatabase();
     String reader = "reader" + UUID.randomUUID().toString().replace('-', '_');

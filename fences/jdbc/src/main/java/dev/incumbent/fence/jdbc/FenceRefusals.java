@@ -118,8 +118,11 @@ final class FenceRefusals {
   }
 
   static Failure otherSpace(FenceRecord fence, TokenSpace offered) {
-    return Failure.rejected(
-        "token space of fence scope '" + fence.scope() + "'",
+    return new Failure(
+        FailureCode.REJECTED,
+        ("fence scope '%s' belongs to the token space %s, not to %s: check the coordinator's URI,"
+                + " or run 'incumbent fence move'")
+            .formatted(fence.scope(), fence.space(), offered),
         offered.toString(),
         fence.space().toString());
   }

@@ -78,7 +78,9 @@ abstract class ClaimContract {
     assertThatThrownBy(
             () -> scene.fence().createScope(new TokenSpace("cluster-1", new ElectionName("stock"))))
         .isInstanceOf(RejectedException.class)
-        .hasMessageContaining("cluster-1/stock");
+        .hasMessageContaining(
+            "belongs to the token space " + Scene.SPACE + ", not to cluster-1/stock")
+        .hasMessageContaining("incumbent fence move");
   }
 
   @Test
