@@ -14,6 +14,7 @@ import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.List;
 import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
@@ -208,7 +209,7 @@ class StarterTest {
         "spring.datasource.username=app",
         "spring.datasource.password=secret"
       };
-      assertThatThrownBy(() -> Replica.start("a", url, unprivileged).close())
+      assertThatThrownBy(() -> Replica.start(List.of(), "a", url, unprivileged).close())
           .hasMessageContaining("Cannot create the table incumbent_fence (Not enough rights")
           .hasMessageContaining("incumbent.create-tables=false");
     }
