@@ -113,8 +113,14 @@ public record FenceState(
   }
 
   private Failure otherSpace(TokenSpace offered) {
-    return Failure.rejected(
-        "token space of fence scope '" + scope + "'", offered.toString(), space.toString());
+    String message =
+        "fence scope '%s' belongs to the token space %s, not to %s: check the coordinator's URI,"
+            + " or run 'incumbent fence move'";
+    return new Failure(
+        FailureCode.REJECTED,
+        message.formatted(scope, space, offered),
+        offered.toString(),
+        space.toString());
   }
 
   private Failure stale(long offered) {
