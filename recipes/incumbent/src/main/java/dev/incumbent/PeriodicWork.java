@@ -1,11 +1,11 @@
 package dev.incumbent;
 
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.PeriodicRun;
-import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
 import dev.incumbent.client.job.JobStatus.FailedRuns;
+import dev.incumbent.client.job.PeriodicRun;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionView;

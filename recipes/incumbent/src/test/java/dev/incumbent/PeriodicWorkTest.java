@@ -3,8 +3,8 @@ package dev.incumbent;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CoordinatorHealth;
@@ -164,7 +164,8 @@ final class PeriodicWorkTest {
     Await.until(() -> hasLogged("WARNING job 'report' has failed 1 times"));
 
     assertThat(hasLogged("WARNING job 'report' exceeded its run time limit of 100ms")).isTrue();
-    assertThat(status().lastFailure().map(PeriodicRun::result)).contains(PeriodicRun.Result.TIMED_OUT);
+    assertThat(status().lastFailure().map(PeriodicRun::result))
+        .contains(PeriodicRun.Result.TIMED_OUT);
     assertThat(view().orElseThrow().lastRun()).isEmpty();
   }
 
@@ -178,7 +179,8 @@ final class PeriodicWorkTest {
 
     Await.until(() -> status().lastSuccess().isPresent() && !status().isFailed());
 
-    assertThat(status().lastFailure().map(PeriodicRun::result)).contains(PeriodicRun.Result.TIMED_OUT);
+    assertThat(status().lastFailure().map(PeriodicRun::result))
+        .contains(PeriodicRun.Result.TIMED_OUT);
   }
 
   @Test

@@ -95,7 +95,10 @@ final class TourRules {
     int number = 0;
     for (String line : text.lines().toList()) {
       number++;
-      String counted = line.startsWith("|") || line.endsWith("\\") ? UNCUTTABLE.matcher(line).replaceAll("") : line;
+      String counted =
+          line.startsWith("|") || line.endsWith("\\")
+              ? UNCUTTABLE.matcher(line).replaceAll("")
+              : line;
       int length = counted.codePointCount(0, counted.length());
       if (length > MAX_LINE) {
         faults.add(file + ":" + number + " characters: " + length + ", allowed " + MAX_LINE);

@@ -28,8 +28,8 @@ final class CommandProcesses implements AutoCloseable {
   private final String uri;
   private final AtomicInteger started = new AtomicInteger();
 
-  CommandProcesses(Path folder, String uri) {
-    this.children = new ChildProcesses(folder);
+  CommandProcesses(Path directory, String uri) {
+    this.children = new ChildProcesses(directory);
     this.uri = uri;
   }
 

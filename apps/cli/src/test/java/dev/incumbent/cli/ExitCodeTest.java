@@ -30,7 +30,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cli")
 @Timeout(180)
 class ExitCodeTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void saysNoToWhatIsStaleMissingOrDiffers() throws Exception {
@@ -102,7 +102,7 @@ class ExitCodeTest {
   private Node start() throws Exception {
     Node node =
         Node.start(
-            NodeConfig.of("127.0.0.1:" + port(), folder.resolve("node"))
+            NodeConfig.of("127.0.0.1:" + port(), directory.resolve("node"))
                 .raftPort(port())
                 .bootstrap(true)
                 .build());

@@ -20,13 +20,13 @@ import org.sqlite.SQLiteDataSource;
 class FenceMoveTest {
   private static final TokenSpace OLD = new TokenSpace("cluster-1", new ElectionName("orders"));
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final SQLiteDataSource database = new SQLiteDataSource();
 
   @BeforeEach
   void claim() throws Exception {
-    database.setUrl("jdbc:sqlite:" + folder.resolve("fence.db"));
+    database.setUrl("jdbc:sqlite:" + directory.resolve("fence.db"));
     JdbcFence fence = fence();
     fence.create();
     fence.createScope(OLD);
@@ -73,7 +73,7 @@ class FenceMoveTest {
             "--to-election",
             "Cafe\u0301",
             "--coordinator",
-            "jdbc:sqlite:" + folder.resolve("elections.db"));
+            "jdbc:sqlite:" + directory.resolve("elections.db"));
     assertThat(run.exitCode()).as(run.err()).isZero();
     assertThat(fence().findRecord().orElseThrow().space().election())
         .isEqualTo(new ElectionName("Caf\u00e9"));

@@ -31,16 +31,16 @@ class FenceMoveUrlTest {
   }
 
   @Test
-  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path folder)
+  void takesThePasswordFromTheEnvironmentIfTheUserIsInTheUrl(@TempDir Path directory)
       throws Exception {
-    String url = "jdbc:h2:" + folder.resolve("fence") + ";USER=app";
+    String url = "jdbc:h2:" + directory.resolve("fence") + ";USER=app";
     createScope(url + ";PASSWORD=secret", "");
     assertMoves(url, Map.of("INCUMBENT_JDBC_PASSWORD", "secret"));
   }
 
   @Test
-  void movesAFenceInTheNamedSchema(@TempDir Path folder) throws Exception {
-    String url = "jdbc:h2:" + folder.resolve("fence");
+  void movesAFenceInTheNamedSchema(@TempDir Path directory) throws Exception {
+    String url = "jdbc:h2:" + directory.resolve("fence");
     JdbcFence fence =
         JdbcFence.of(
             JdbcFenceConfig.of(new DriverDataSource(url, "", ""), "orders", "db")

@@ -25,20 +25,20 @@ class HostNamesTest {
   /** What the JVM does by itself, less what a loaded machine may take. */
   private static final Duration TOO_LONG = Duration.ofSeconds(20);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void looksAHostUpAgainSoonWhileItCannotConnect() throws Exception {
     int port = Ports.free(1).get(0);
-    Path hosts = Files.writeString(folder.resolve("hosts"), "127.0.0.9 " + NAME + "\n");
+    Path hosts = Files.writeString(directory.resolve("hosts"), "127.0.0.9 " + NAME + "\n");
     NodeConfig config =
-        NodeConfig.of("127.0.0.1:" + port, folder.resolve("data"))
+        NodeConfig.of("127.0.0.1:" + port, directory.resolve("data"))
             .raftPort(Ports.free(1).get(0))
             .bootstrap(true)
             .build();
     try (Node node = Node.start(config);
         CommandProcesses commands =
-            new CommandProcesses(folder, "incumbent://" + NAME + ":" + port)) {
+            new CommandProcesses(directory, "incumbent://" + NAME + ":" + port)) {
       assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
       CommandProcesses.Running status;
       try (ServerSocket old = new ServerSocket(port, 1, InetAddress.getByName("127.0.0.9"))) {

@@ -20,12 +20,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @ExtendWith(ClassArchive.class)
 class HostsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void givesEachNodeANetworkOfItsOwnAndLeavesNothingWhenKilled() throws Exception {
-    try (ChildProcesses children = new ChildProcesses(folder)) {
-      DevOnHosts dev = DevOnHosts.start(children, folder);
+    try (ChildProcesses children = new ChildProcesses(directory)) {
+      DevOnHosts dev = DevOnHosts.start(children, directory);
 
       CommandLineRun status = CommandLineRun.at(dev.uri(), "status", "--wait=60s");
       assertThat(status.exitCode()).as(status.out() + status.err()).isZero();
@@ -37,7 +37,7 @@ class HostsTest {
 
       Await.until(() -> dev.networkParts().isEmpty());
       Await.until(() -> dev.nodes().stream().noneMatch(HostsTest::isThere));
-      Await.until(() -> folder.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
+      Await.until(() -> directory.toFile().list((in, name) -> name.endsWith(".sh")).length == 0);
     }
   }
 

@@ -22,7 +22,7 @@ final class LocaleTest {
       launched() (. "$java_sh"; read_arguments "$@"; exec_java dev.incumbent.cli.Main "$@")
       """;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private String sh(String script) throws Exception {
     ProcessBuilder builder = new ProcessBuilder("/bin/sh", "-c", PRELUDE + script);
@@ -36,7 +36,7 @@ final class LocaleTest {
                 "java_home", System.getProperty("java.home"),
                 "java_sh", Path.of("../../bin/java.sh").toAbsolutePath().toString(),
                 "INCUMBENT_COORDINATOR", "jdbc:sqlite:e.db"));
-    Process process = builder.directory(folder.toFile()).redirectErrorStream(true).start();
+    Process process = builder.directory(directory.toFile()).redirectErrorStream(true).start();
     try {
       return new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
     } finally {

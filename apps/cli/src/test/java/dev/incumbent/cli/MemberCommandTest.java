@@ -17,14 +17,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("members")
 @Timeout(300)
 class MemberCommandTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final List<Integer> ports = Ports.free(4);
 
   @Test
   void addsListsAndRemovesANode() throws Exception {
     String uri = "incumbent://" + address(0);
-    try (CommandProcesses commands = new CommandProcesses(folder, uri)) {
+    try (CommandProcesses commands = new CommandProcesses(directory, uri)) {
       CommandProcesses.Running first = server(commands, 0, "--bootstrap");
       CommandProcesses.Running second = server(commands, 1, "--join");
       assertThat(first.line()).startsWith("ready ");
@@ -82,7 +82,7 @@ class MemberCommandTest {
         "server",
         "--listen=" + address(node),
         "--raft-port=" + ports.get(2 + node),
-        "--data=" + folder.resolve("data" + node),
+        "--data=" + directory.resolve("data" + node),
         mode);
   }
 

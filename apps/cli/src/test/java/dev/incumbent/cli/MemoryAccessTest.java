@@ -21,14 +21,14 @@ import org.junit.jupiter.api.io.TempDir;
 class MemoryAccessTest {
   private static final int FIRST_THAT_DENIES = 24;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void aNodeThatCouldNeverElectSaysSoAtTheStartAndMakesNothing() throws Exception {
     Optional<Path> java = newerJava();
     assumeTrue(java.isPresent(), "no JDK 24 or later beside this one");
-    Path data = folder.resolve("data");
-    Path said = folder.resolve("said");
+    Path data = directory.resolve("data");
+    Path said = directory.resolve("said");
     Process server =
         new ProcessBuilder(
                 java.get().toString(),

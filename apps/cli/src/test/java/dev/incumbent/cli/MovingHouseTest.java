@@ -25,18 +25,21 @@ import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.sqlite.SQLiteDataSource;
 
-/** A live election goes from one coordinator to another, by the steps of {@code docs/operations/changing-coordinators.md}. */
+/**
+ * A live election goes from one coordinator to another, by the steps of {@code
+ * docs/operations/changing-coordinators.md}.
+ */
 @Tag("cli")
 @Timeout(180)
 class MovingHouseTest {
   private static final ElectionName ORDERS = new ElectionName("orders");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final SQLiteDataSource ledger = new SQLiteDataSource();
 
   private String uri(String name) {
-    return "jdbc:sqlite:" + folder.resolve(name + ".db");
+    return "jdbc:sqlite:" + directory.resolve(name + ".db");
   }
 
   private JdbcFence fence() {

@@ -32,7 +32,7 @@ class NoQuorumTest {
   /** For calls that are to be answered: on a busy machine an election can outlast the default. */
   private static final String PATIENT = "--timeout=60s";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private ChildProcesses nodes;
   private LocalCluster cluster;
   private CommandProcesses commands;
@@ -40,13 +40,13 @@ class NoQuorumTest {
 
   @BeforeEach
   void startThreeAndWrite() throws Exception {
-    nodes = new ChildProcesses(folder);
+    nodes = new ChildProcesses(directory);
     List<Integer> ports = Ports.free(6);
     cluster =
         new LocalCluster(
-            nodes, CommandProcesses.SMALL, ports.subList(0, 3), ports.subList(3, 6), folder);
+            nodes, CommandProcesses.SMALL, ports.subList(0, 3), ports.subList(3, 6), directory);
     cluster.startAll();
-    commands = new CommandProcesses(folder, cluster.uri());
+    commands = new CommandProcesses(directory, cluster.uri());
     String script = "echo $INCUMBENT_TOKEN $INCUMBENT_GRANT; exec sleep 600";
     String[] leads =
         commands

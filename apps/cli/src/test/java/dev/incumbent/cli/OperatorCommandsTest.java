@@ -34,7 +34,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cli")
 @Timeout(180)
 class OperatorCommandsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void pausesAndResumesAnElection() throws Exception {
@@ -162,14 +162,14 @@ class OperatorCommandsTest {
       done(run(node, "status"), "NO TOKENS ARE LEFT");
       done(run(node, "show", "last"), "attention  only 0 tokens are left");
       assertThat(json(run(node, "status", "--json")).get("tokensLeft").getAsLong()).isZero();
-      done(run(node, "backup", folder.resolve("backup").toString()), "bytes");
+      done(run(node, "backup", directory.resolve("backup").toString()), "bytes");
     }
     CommandLineRun restored =
         CommandLineRun.of(
             "restore",
-            folder.resolve("backup").toString(),
+            directory.resolve("backup").toString(),
             "--data",
-            folder.resolve("new").toString());
+            directory.resolve("new").toString());
     done(restored, "last token 9007199254740991");
     assertThat(restored.err()).contains("in the restored cluster, NO TOKENS ARE LEFT");
   }
@@ -228,9 +228,9 @@ class OperatorCommandsTest {
 
   @Test
   void restoresABackupIntoANewNode() throws Exception {
-    Path file = folder.resolve("backup");
+    Path file = directory.resolve("backup");
     String cluster = backUpLedAndFencedOrders(file);
-    String data = folder.resolve("new").toString();
+    String data = directory.resolve("new").toString();
 
     done(
         CommandLineRun.of("restore", file.toString(), "--data", data),
@@ -265,7 +265,7 @@ class OperatorCommandsTest {
       assertThat(tooLong.exitCode()).isEqualTo(ExitCode.NO);
       refused(
           CommandLineRun.of(
-              "server", "--check", "--listen=127.0.0.1:1", "--data=" + folder.resolve("node")),
+              "server", "--check", "--listen=127.0.0.1:1", "--data=" + directory.resolve("node")),
           ExitCode.BAD_INPUT,
           "belongs to node " + node.id());
 
@@ -276,7 +276,7 @@ class OperatorCommandsTest {
 
   @Test
   void writesABackupToStdout() throws Exception {
-    Path file = folder.resolve("backup");
+    Path file = directory.resolve("backup");
     try (Node node = start("node")) {
       PrintStream out = new PrintStream(Files.newOutputStream(file));
       Surroundings piped = new Surroundings(System.in, out, System.err, Map.of());
@@ -285,14 +285,14 @@ class OperatorCommandsTest {
       out.close();
       assertThat(Main.execute(piped, backup)).isEqualTo(ExitCode.FAILED);
     }
-    String data = folder.resolve("new").toString();
+    String data = directory.resolve("new").toString();
     done(CommandLineRun.of("restore", file.toString(), "--data", data), "from a backup");
   }
 
   private Node start(String name) throws Exception {
     Node node =
         Node.start(
-            NodeConfig.of("127.0.0.1:" + port(), folder.resolve(name))
+            NodeConfig.of("127.0.0.1:" + port(), directory.resolve(name))
                 .raftPort(port())
                 .bootstrap(true)
                 .build());

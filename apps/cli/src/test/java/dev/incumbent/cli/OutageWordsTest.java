@@ -28,20 +28,20 @@ class OutageWordsTest {
   private static final String SERVES_NOT = "incumbent: no coordinator is available: ";
   private static final String SERVES = "incumbent: the coordinator is available again";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private ChildProcesses nodes;
   private LocalCluster cluster;
   private CommandProcesses commands;
 
   @BeforeEach
   void startThree() throws Exception {
-    nodes = new ChildProcesses(folder);
+    nodes = new ChildProcesses(directory);
     List<Integer> ports = Ports.free(6);
     cluster =
         new LocalCluster(
-            nodes, CommandProcesses.SMALL, ports.subList(0, 3), ports.subList(3, 6), folder);
+            nodes, CommandProcesses.SMALL, ports.subList(0, 3), ports.subList(3, 6), directory);
     cluster.startAll();
-    commands = new CommandProcesses(folder, cluster.uri());
+    commands = new CommandProcesses(directory, cluster.uri());
   }
 
   @AfterEach

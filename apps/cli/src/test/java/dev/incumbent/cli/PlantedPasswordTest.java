@@ -50,7 +50,7 @@ final class PlantedPasswordTest {
 
   private final String nobody = "127.0.0.1:" + Ports.free(1).get(0);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static Stream<String> everyCommand() {
     return Stream.concat(
@@ -72,7 +72,8 @@ final class PlantedPasswordTest {
 
   @Test
   void everyCommandHidesThePasswordOfAWorkingUri() {
-    String uri = "jdbc:h2:" + folder.resolve("db") + ";USER=app;PASSWORD=Sesame;DB_CLOSE_DELAY=5";
+    String uri =
+        "jdbc:h2:" + directory.resolve("db") + ";USER=app;PASSWORD=Sesame;DB_CLOSE_DELAY=5";
     assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
     everyCommand().forEach(line -> assertHidden(run(uri, line)));
     CommandLineRun observed = CommandLineRun.at(uri, "observe", "--timeout", "2s");
@@ -139,7 +140,7 @@ final class PlantedPasswordTest {
   @Test
   void aProcessLogsNoPassword() throws Exception {
     String uri = "jdbc:postgresql://" + nobody + "/db?password=Sesame";
-    try (CommandProcesses processes = new CommandProcesses(folder, uri)) {
+    try (CommandProcesses processes = new CommandProcesses(directory, uri)) {
       CommandLineRun waited = processes.run("run", "e", "--wait", "1s", "--", "true");
       assertThat(waited.err()).contains(nobody);
       assertHidden(waited);

@@ -33,14 +33,14 @@ class ServerRefusalsTest {
   /** Of a file of the log; its first entry begins there. */
   private static final int HEADER_BYTES = 8;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private CommandProcesses commands;
   private List<Integer> ports = List.of();
 
   @BeforeEach
   void setUp() {
     ports = Ports.free(6);
-    commands = new CommandProcesses(folder, "incumbent://127.0.0.1:" + ports.get(0));
+    commands = new CommandProcesses(directory, "incumbent://127.0.0.1:" + ports.get(0));
   }
 
   @AfterEach
@@ -59,7 +59,7 @@ class ServerRefusalsTest {
       "--json",
       "--listen=" + address(node),
       "--raft-port=" + ports.get(raft),
-      "--data=" + folder.resolve(data)
+      "--data=" + directory.resolve(data)
     };
     return Stream.of(call, more).flatMap(Arrays::stream).toArray(String[]::new);
   }
@@ -116,9 +116,9 @@ class ServerRefusalsTest {
       assertThat(node.line()).contains("\"ready\":");
     }
     stop(third, "TERM");
-    copy(folder.resolve("n2"), folder.resolve("copy"));
+    copy(directory.resolve("n2"), directory.resolve("copy"));
     stop(started(node(2, peers)), "TERM");
-    copy(folder.resolve("copy"), folder.resolve("n2"));
+    copy(directory.resolve("copy"), directory.resolve("n2"));
 
     refused(node(2, peers), "copy");
   }
@@ -151,7 +151,7 @@ class ServerRefusalsTest {
     Files.write(log, Arrays.copyOf(bytes, end(bytes) - 3));
     refused(server(0, 1, "data"), "had committed entry");
     // An entry that a power loss tears is not recorded as committed.
-    Files.delete(folder.resolve("data/raft.committed"));
+    Files.delete(directory.resolve("data/raft.committed"));
     CommandProcesses.Running torn = started(server(0, 1, "data"));
     assertThat(
             commands
@@ -172,13 +172,13 @@ class ServerRefusalsTest {
   void backsUpTheDirectoryOfAKilledNodeButNotOfARunningOne() throws Exception {
     CommandProcesses.Running node = started(server(0, 1, "data", "--bootstrap"));
     assertThat(commands.run("run", "orders", "--", "true").exitCode()).isZero();
-    String file = folder.resolve("backup").toString();
-    String[] backup = {"backup", file, "--data=" + folder.resolve("data"), "--json"};
+    String file = directory.resolve("backup").toString();
+    String[] backup = {"backup", file, "--data=" + directory.resolve("data"), "--json"};
     refused(backup, "is in use by process");
     stop(node, "KILL");
 
     assertThat(commands.run(backup).out()).contains("\"term\":", "\"index\":");
-    assertThat(commands.run("restore", file, "--data=" + folder.resolve("new")).out())
+    assertThat(commands.run("restore", file, "--data=" + directory.resolve("new")).out())
         .contains("1 elections, last token 1");
   }
 
@@ -199,7 +199,7 @@ class ServerRefusalsTest {
 
   /** The files of the log, the oldest first: each term begins another. */
   private List<Path> logs() throws IOException {
-    try (Stream<Path> files = Files.walk(folder.resolve("data/raft"))) {
+    try (Stream<Path> files = Files.walk(directory.resolve("data/raft"))) {
       return files
           .filter(f -> f.getFileName().toString().matches("log_(inprogress_)?\\d+(-\\d+)?"))
           .sorted(Comparator.comparingLong(ServerRefusalsTest::firstIndex))

@@ -29,7 +29,7 @@ final class ServiceTest {
   private static final int OK = 200;
   private static final int UNAVAILABLE = 503;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final HttpClient client = HttpClient.newHttpClient();
   private List<Integer> ports = List.of();
   private CommandProcesses commands;
@@ -37,7 +37,7 @@ final class ServiceTest {
   @BeforeEach
   void setUp() {
     ports = Ports.free(5);
-    commands = new CommandProcesses(folder, "incumbent://" + address(0));
+    commands = new CommandProcesses(directory, "incumbent://" + address(0));
   }
 
   @AfterEach
@@ -69,9 +69,9 @@ final class ServiceTest {
   private CommandProcesses.Running startServer() throws Exception {
     Path file =
         Files.writeString(
-            folder.resolve("server.yaml"),
+            directory.resolve("server.yaml"),
             "listen: 127.0.0.1:1\nraft-port: %d\ndata: %s\nbootstrap: Yes\nhttp: %s\n"
-                .formatted(ports.get(1), folder.resolve("data"), address(2)));
+                .formatted(ports.get(1), directory.resolve("data"), address(2)));
     return commands.start(
         List.of("-Duser.language=ar", "-Duser.country=EG"),
         "server",

@@ -16,7 +16,7 @@ import picocli.CommandLine;
 
 /** Input as people type it is taken as meant, or rejected with the form to use. */
 final class TypedInputTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static CommandLineRun run(String line) {
     return CommandLineRun.of(line.split(" ", -1));
@@ -85,7 +85,7 @@ final class TypedInputTest {
 
   @Test
   void serverCheckValidatesWithoutCreatingAnything() {
-    Path data = folder.resolve("data");
+    Path data = directory.resolve("data");
     CommandLineRun run =
         CommandLineRun.of(
             "server",
@@ -108,8 +108,8 @@ final class TypedInputTest {
     "--listen 0.0.0.0:1 --data DIR/new --bootstrap, wildcard"
   })
   void serverCheckRejectsWhatWouldNotStart(String options, String cause) throws IOException {
-    Files.createFile(folder.resolve("file"));
-    CommandLineRun run = run("server --check " + options.replace("DIR", folder.toString()));
+    Files.createFile(directory.resolve("file"));
+    CommandLineRun run = run("server --check " + options.replace("DIR", directory.toString()));
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(run.err()).contains(cause);
   }
@@ -117,12 +117,12 @@ final class TypedInputTest {
   /** The file is sparse, and larger than an array can be. */
   @Test
   void rejectsAHugeWrongFileWithoutReadingIt() throws IOException {
-    Path huge = folder.resolve("huge");
+    Path huge = directory.resolve("huge");
     try (RandomAccessFile file = new RandomAccessFile(huge.toFile(), "rw")) {
       file.setLength(3L << 30);
     }
     assertThat(run("server --config " + huge).err()).contains("is too large");
-    assertThat(run("restore " + huge + " --data " + folder.resolve("d")).err())
+    assertThat(run("restore " + huge + " --data " + directory.resolve("d")).err())
         .contains("is not a complete, unmodified backup");
   }
 }

@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 class UnansweredChangeTest {
   private static final String HOST = "node.incumbent.test";
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
   private static int port;
   private static ChildProcesses nodes;
   private static ChildProcess node;
@@ -54,10 +54,10 @@ class UnansweredChangeTest {
     watched = hosts("watched", "127.0.0.2");
     List<Integer> ports = Ports.free(2);
     port = ports.get(0);
-    nodes = new ChildProcesses(folder);
+    nodes = new ChildProcesses(directory);
     CompletableFuture<String> ready = new CompletableFuture<>();
     String listen = "server --bootstrap --listen " + address() + " --raft-port " + ports.get(1);
-    String call = Main.class.getName() + " " + listen + " --data " + folder.resolve("data");
+    String call = Main.class.getName() + " " + listen + " --data " + directory.resolve("data");
     List<String> options = Stream.concat(CommandProcesses.SMALL.stream(), direct.stream()).toList();
     node = nodes.java("node", options, List.of(call.split(" ", -1)), ready::complete);
     assertThat(ready.get(90, TimeUnit.SECONDS)).startsWith("ready " + address());
@@ -69,7 +69,7 @@ class UnansweredChangeTest {
 
   /** What tells a JVM which address the node's name means. */
   private static List<String> hosts(String name, String address) throws Exception {
-    Path file = Files.writeString(folder.resolve(name), address + " " + HOST + "\n");
+    Path file = Files.writeString(directory.resolve(name), address + " " + HOST + "\n");
     return List.of("-Djdk.net.hosts.file=" + file);
   }
 
@@ -80,7 +80,7 @@ class UnansweredChangeTest {
 
   @BeforeEach
   void setUp() {
-    commands = new CommandProcesses(folder, "incumbent://" + address());
+    commands = new CommandProcesses(directory, "incumbent://" + address());
   }
 
   @AfterEach

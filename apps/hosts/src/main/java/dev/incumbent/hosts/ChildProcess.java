@@ -74,9 +74,9 @@ public final class ChildProcess {
 
   /** Many systems clean temporary directories periodically. */
   private static String cause(Path errors, IOException failure) {
-    Path folder = errors.toAbsolutePath().getParent();
-    return folder != null && Files.notExists(folder)
-        ? "its directory " + folder + " was deleted while it was in use"
+    Path directory = errors.toAbsolutePath().getParent();
+    return directory != null && Files.notExists(directory)
+        ? "its directory " + directory + " was deleted while it was in use"
         : String.valueOf(failure.getMessage());
   }
 

@@ -24,39 +24,39 @@ public final class LabRegistry implements AutoCloseable {
   private static final String OWNER = "owner";
   private static final String SCRIPT = "teardown.sh";
 
-  private final Path folder;
+  private final Path directory;
   private final Path script;
   private final Process companion;
   private final Watchdog watchdog = new Watchdog();
 
-  private LabRegistry(Path folder, Path script, Process companion) {
-    this.folder = folder;
+  private LabRegistry(Path directory, Path script, Process companion) {
+    this.directory = directory;
     this.script = script;
     this.companion = companion;
   }
 
   /** Begins a run's folder, and starts its companion. */
   static LabRegistry open(String run) {
-    Path folder = root().resolve(run);
+    Path directory = root().resolve(run);
     try {
-      Files.createDirectories(folder);
+      Files.createDirectories(directory);
       long own = ProcessHandle.current().pid();
-      Files.writeString(folder.resolve(OWNER), own + " " + startOf(own).orElse(""));
-      Files.writeString(folder.resolve(RESOURCES), "");
+      Files.writeString(directory.resolve(OWNER), own + " " + startOf(own).orElse(""));
+      Files.writeString(directory.resolve(RESOURCES), "");
       Path script = writeScript();
       Process companion =
-          new ProcessBuilder("setsid", "sh", script.toString(), folder.toString(), "watch")
+          new ProcessBuilder("setsid", "sh", script.toString(), directory.toString(), "watch")
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
-      return new LabRegistry(folder, script, companion);
+      return new LabRegistry(directory, script, companion);
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot create the run's directory " + folder, e);
+      throw new UncheckedIOException("cannot create the run's directory " + directory, e);
     }
   }
 
   public Path folder() {
-    return folder;
+    return directory;
   }
 
   /** Sends signals to the processes on the hosts. */
@@ -79,7 +79,7 @@ public final class LabRegistry implements AutoCloseable {
 
   private synchronized void note(String line) {
     try {
-      Files.writeString(folder.resolve(RESOURCES), line + "\n", StandardOpenOption.APPEND);
+      Files.writeString(directory.resolve(RESOURCES), line + "\n", StandardOpenOption.APPEND);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot record " + line, e);
     }

@@ -18,7 +18,7 @@ import org.junit.jupiter.api.io.TempDir;
 class ChildProcessTest {
   private static final Duration PATIENCE = Duration.ofSeconds(20);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final Watchdog watchdog = new Watchdog();
   private final List<String> lines = new ArrayList<>();
 
@@ -28,7 +28,7 @@ class ChildProcessTest {
   }
 
   private ChildProcess start(String... command) {
-    Path errors = folder.resolve("errors");
+    Path errors = directory.resolve("errors");
     return ChildProcess.start(
         "child", List.of(command), Map.of("GIVEN", "it"), errors, watchdog, lines::add);
   }

@@ -1,7 +1,7 @@
 package dev.incumbent.client.job;
 
-import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobStatus.FailedRuns;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;

@@ -133,7 +133,8 @@ public record JobStatus(
   }
 
   /** Of two records of one run the first is kept, because a copy may have a shortened host. */
-  private static Optional<PeriodicRun> newest(Optional<PeriodicRun> known, Optional<PeriodicRun> newer) {
+  private static Optional<PeriodicRun> newest(
+      Optional<PeriodicRun> known, Optional<PeriodicRun> newer) {
     return known
         .filter(it -> it.duration().isPresent())
         .filter(it -> newer.filter(copy -> copy.start().equals(it.start())).isPresent())

@@ -2,8 +2,8 @@ package dev.incumbent.client.job;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.client.job.JobStatus.FailedRuns;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionName;
@@ -105,7 +105,8 @@ class JobStatusTest {
     end("old", EndReason.RESIGNED, "");
     lastRun = Optional.of(new ElectionView.Run(new FencingToken(token), began.toEpochMilli()));
 
-    assertThat(status().lastSuccess()).contains(PeriodicRun.unrecorded("old", began, Result.SUCCEEDED));
+    assertThat(status().lastSuccess())
+        .contains(PeriodicRun.unrecorded("old", began, Result.SUCCEEDED));
     assertThat(status().isFailed()).isFalse();
     assertThat(status().dueAt()).contains(NIGHT.plus(DAY));
   }

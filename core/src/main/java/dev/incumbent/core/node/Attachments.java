@@ -37,11 +37,11 @@ final class Attachments {
     }
   }
 
-  private final HostState situation;
+  private final HostState state;
   private final LinkedHashMap<SessionId, Row> rows = new LinkedHashMap<>();
 
-  Attachments(HostState situation) {
-    this.situation = situation;
+  Attachments(HostState state) {
+    this.state = state;
   }
 
   /** Returns false if a newer attachment is known: this one stays superseded. */
@@ -100,7 +100,7 @@ final class Attachments {
   /** The session is not in the state (any more): nothing of it is kept beyond its stream. */
   void forgetIfUnknown(SessionId session) {
     Row row = rows.get(session);
-    if (row != null && row.stream.isEmpty() && situation.state().summary(session).isEmpty()) {
+    if (row != null && row.stream.isEmpty() && state.state().summary(session).isEmpty()) {
       rows.remove(session);
     }
   }

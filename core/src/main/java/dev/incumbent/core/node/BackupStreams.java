@@ -20,23 +20,23 @@ final class BackupStreams {
   private record UnderWay(
       Iterator<Bytes> pieces, long index, boolean linearizable, OptionalLong ageMillis) {}
 
-  private final HostState situation;
+  private final HostState state;
   private final HostPorts ports;
-  private final HostActionList outbox;
+  private final HostActionList actions;
   private final ClientStreamTable streams;
   private final TreeMap<StreamKey, UnderWay> underWay = new TreeMap<>();
 
   BackupStreams(
-      HostState situation, HostPorts ports, HostActionList outbox, ClientStreamTable streams) {
-    this.situation = situation;
+      HostState state, HostPorts ports, HostActionList actions, ClientStreamTable streams) {
+    this.state = state;
     this.ports = ports;
-    this.outbox = outbox;
+    this.actions = actions;
     this.streams = streams;
   }
 
   void begin(StreamKey key, boolean linearizable, OptionalLong ageMillis) {
     if (underWay.size() >= MAX_UNDER_WAY) {
-      outbox.send(
+      actions.send(
           key.stream(),
           new ServerMessage.ReadFailed(
               key.id(),
@@ -47,10 +47,7 @@ final class BackupStreams {
     underWay.put(
         key,
         new UnderWay(
-            ports.backups().pieces(situation.state()),
-            situation.state().index(),
-            linearizable,
-            ageMillis));
+            ports.backups().pieces(state.state()), state.state().index(), linearizable, ageMillis));
   }
 
   void streamGone(long stream) {
@@ -78,7 +75,7 @@ final class BackupStreams {
     } else {
       underWay.remove(key);
     }
-    outbox.send(
+    actions.send(
         key.stream(),
         new ServerMessage.ReadAnswer(
             key.id(),
@@ -96,7 +93,7 @@ final class BackupStreams {
   OptionalLong next() {
     for (StreamKey key : underWay.keySet()) {
       if (isFlowing(key)) {
-        return OptionalLong.of(situation.now());
+        return OptionalLong.of(state.now());
       }
     }
     return OptionalLong.empty();

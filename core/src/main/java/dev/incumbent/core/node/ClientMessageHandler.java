@@ -62,7 +62,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
     }
     if (roles.attachments.attach(message.session(), message.attachment(), stream.id())) {
       roles.attachments.find(message.session()).ifPresent(roles.peers::changed);
-      if (roles.situation.leads()) {
+      if (roles.hostState.leads()) {
         roles.sessions.attached(message, stream.id());
       }
     }
@@ -72,10 +72,10 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
   @Override
   public Optional<Failure> open(ClientMessage.Open message) {
     Place place = place(message.session());
-    if (place == Place.MAIN && roles.situation.quorum()) {
+    if (place == Place.MAIN && roles.hostState.quorum()) {
       roles.sessions.open(message, stream.id());
     } else if (place == Place.MAIN || place == Place.ELSEWHERE) {
-      roles.outbox.send(stream.id(), new ServerMessage.OpenRefused(message.session(), whyNot()));
+      roles.actions.send(stream.id(), new ServerMessage.OpenRefused(message.session(), whyNot()));
     }
     return arrived(message.session(), place);
   }
@@ -93,10 +93,10 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
   @Override
   public Optional<Failure> request(ClientMessage.Request message) {
     Place place = place(message.session());
-    if (place == Place.MAIN && roles.situation.quorum()) {
+    if (place == Place.MAIN && roles.hostState.quorum()) {
       roles.requests.arrived(message);
     } else if (place == Place.MAIN || place == Place.ELSEWHERE) {
-      roles.outbox.send(
+      roles.actions.send(
           stream.id(),
           new ServerMessage.RequestRefused(message.session(), message.sequence(), whyNot()));
     }
@@ -104,7 +104,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
   }
 
   private Failure whyNot() {
-    return roles.situation.quorum() ? NodeReads.notLeader() : NodeReads.noQuorum();
+    return roles.hostState.quorum() ? NodeReads.notLeader() : NodeReads.noQuorum();
   }
 
   @Override
@@ -123,7 +123,7 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
     if (!roles.attachments.isNewest(session, stream.id())) {
       return Place.SUPERSEDED;
     }
-    return roles.situation.leads() && roles.attachments.mainStream(session).isPresent()
+    return roles.hostState.leads() && roles.attachments.mainStream(session).isPresent()
         ? Place.MAIN
         : Place.ELSEWHERE;
   }
@@ -140,9 +140,9 @@ final class ClientMessageHandler implements ClientMessage.Cases<Optional<Failure
 
   @Override
   public Optional<Failure> read(ClientMessage.Read message) {
-    roles.reads.arrived(stream, message, roles.freshness.ageMillis());
-    if (message.stale() && roles.freshness.isOlderThan(PeerReports.MAX_STALE_MILLIS)) {
-      if (roles.situation.leads()) {
+    roles.reads.arrived(stream, message, roles.stateAge.ageMillis());
+    if (message.stale() && roles.stateAge.isOlderThan(PeerReports.MAX_STALE_MILLIS)) {
+      if (roles.hostState.leads()) {
         roles.proposals.waiters().confirm();
       } else {
         roles.peers.refresh();

@@ -68,21 +68,21 @@ final class ClientStreamTable {
     }
   }
 
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private final LinkedHashMap<Long, Stream> streams = new LinkedHashMap<>();
   private ServerMessage.Leader told;
 
-  ClientStreamTable(HostState situation, HostActionList outbox) {
-    this.situation = situation;
-    this.outbox = outbox;
-    this.told = situation.leaderMessage();
+  ClientStreamTable(HostState state, HostActionList actions) {
+    this.state = state;
+    this.actions = actions;
+    this.told = state.leaderMessage();
   }
 
   void opened(long id) {
-    if (situation.stopping()) {
-      outbox.send(id, new ServerMessage.Moving());
-      outbox.add(new HostAction.CloseStream(id));
+    if (state.stopping()) {
+      actions.send(id, new ServerMessage.Moving());
+      actions.add(new HostAction.CloseStream(id));
       return;
     }
     streams.put(id, new Stream(id));
@@ -103,7 +103,7 @@ final class ClientStreamTable {
 
   /** Returns why the stream is refused, if it is. */
   Optional<Failure> greet(Stream stream, ClientMessage.Hello hello) {
-    HostConfig config = situation.config();
+    HostConfig config = state.config();
     if (stream.greeted) {
       return Optional.of(
           Failure.of(FailureCode.REJECTED, "only the first message of a stream can be a Hello"));
@@ -119,14 +119,14 @@ final class ClientStreamTable {
       return Optional.of(Failure.rejected("cluster", hello.cluster().get(), config.cluster()));
     }
     stream.greeted = true;
-    outbox.send(stream.id, welcome());
+    actions.send(stream.id, welcome());
     tellLeader(stream);
     return Optional.empty();
   }
 
   private ServerMessage.Welcome welcome() {
-    HostConfig config = situation.config();
-    List<String> addresses = situation.members().stream().map(HostEvent.Member::address).toList();
+    HostConfig config = state.config();
+    List<String> addresses = state.members().stream().map(HostEvent.Member::address).toList();
     return new ServerMessage.Welcome(
         config.formatVersion(), config.cluster(), config.node(), addresses);
   }
@@ -137,12 +137,12 @@ final class ClientStreamTable {
    * true Leader message; neither changes which node a client takes for the ready leader.
    */
   void changeMembers(List<HostEvent.Member> members) {
-    List<HostEvent.Member> before = situation.members();
+    List<HostEvent.Member> before = state.members();
     if (before.equals(members)) {
       return;
     }
-    situation.members(members);
-    ServerMessage.Leader leader = situation.leaderMessage();
+    state.members(members);
+    ServerMessage.Leader leader = state.leaderMessage();
     List<ServerMessage> news = new ArrayList<>(List.of(welcome()));
     members.stream()
         // A node that knows no leader may be in an old term, which clients would take for a
@@ -156,23 +156,23 @@ final class ClientStreamTable {
     news.add(leader);
     for (Stream stream : streams.values()) {
       if (stream.greeted()) {
-        news.forEach(message -> outbox.send(stream.id, message));
+        news.forEach(message -> actions.send(stream.id, message));
       }
     }
   }
 
   void refuse(Stream stream, Failure failure) {
-    outbox.send(stream.id, new ServerMessage.Refused(failure));
-    outbox.add(new HostAction.CloseStream(stream.id));
+    actions.send(stream.id, new ServerMessage.Refused(failure));
+    actions.add(new HostAction.CloseStream(stream.id));
   }
 
   void tellLeader(Stream stream) {
-    outbox.send(stream.id, situation.leaderMessage());
+    actions.send(stream.id, state.leaderMessage());
   }
 
   /** Tells every client who leads, if that has changed since it was last told. */
   void tellLeaderChange() {
-    ServerMessage.Leader now = situation.leaderMessage();
+    ServerMessage.Leader now = state.leaderMessage();
     if (Objects.equals(now, told)) {
       return;
     }
@@ -187,8 +187,8 @@ final class ClientStreamTable {
   /** Ends every stream in good order, and returns them: they are to be forgotten. */
   List<Long> stop() {
     for (Stream stream : streams.values()) {
-      outbox.send(stream.id, new ServerMessage.Moving());
-      outbox.add(new HostAction.CloseStream(stream.id));
+      actions.send(stream.id, new ServerMessage.Moving());
+      actions.add(new HostAction.CloseStream(stream.id));
     }
     return List.copyOf(streams.keySet());
   }

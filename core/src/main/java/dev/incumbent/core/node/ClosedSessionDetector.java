@@ -33,11 +33,11 @@ import java.util.TreeSet;
  * </pre>
  */
 final class ClosedSessionDetector {
-  private final HostState situation;
+  private final HostState state;
   private final HostPorts ports;
   private final ProposalQueue proposals;
   private final Attachments own;
-  private final PeerLiveness hearing;
+  private final PeerLiveness liveness;
   private final TreeMap<String, TreeMap<SessionId, Attachment>> told = new TreeMap<>();
 
   /** The leaderships whose end is proposed, and whose they are. */
@@ -46,16 +46,16 @@ final class ClosedSessionDetector {
   private List<String> heardBefore = List.of();
 
   ClosedSessionDetector(
-      HostState situation,
+      HostState state,
       HostPorts ports,
       ProposalQueue proposals,
       Attachments own,
-      PeerLiveness hearing) {
-    this.situation = situation;
+      PeerLiveness liveness) {
+    this.state = state;
     this.ports = ports;
     this.proposals = proposals;
     this.own = own;
-    this.hearing = hearing;
+    this.liveness = liveness;
   }
 
   void begin() {
@@ -83,7 +83,7 @@ final class ClosedSessionDetector {
 
   /** A session that is not open here, yet or any more, may have streams; nothing else is kept. */
   private boolean isUnknown(SessionId session) {
-    return situation.state().summary(session).isEmpty();
+    return state.state().summary(session).isEmpty();
   }
 
   /** What a node told is no longer kept up to date: it tells in full again. */
@@ -106,7 +106,7 @@ final class ClosedSessionDetector {
   /** An end that was proposed did not get into the log: it is judged anew. */
   void failed(Command.EndLeadership command) {
     SessionId session = proposed.remove(command.token());
-    boolean held = situation.state().isSuspectable(command.election(), command.token());
+    boolean held = state.state().isSuspectable(command.election(), command.token());
     if (session != null && held && isClosed(session)) {
       end(session, new Suspectable(command.election(), command.token()));
     }
@@ -114,8 +114,8 @@ final class ClosedSessionDetector {
 
   /** Judges every session if other nodes are heard than before. */
   void reviewIfHearingChanged() {
-    List<String> heard = hearing.heard();
-    if (situation.leads() && !heard.equals(heardBefore)) {
+    List<String> heard = liveness.heard();
+    if (state.leads() && !heard.equals(heardBefore)) {
       heardBefore = heard;
       reviewAll();
     }
@@ -134,10 +134,10 @@ final class ClosedSessionDetector {
 
   /** Something happened to a session by which it may count as closed. */
   void review(SessionId session) {
-    if (!situation.leads() || !isClosed(session)) {
+    if (!state.leads() || !isClosed(session)) {
       return;
     }
-    Optional<SessionView> view = situation.state().session(session);
+    Optional<SessionView> view = state.state().session(session);
     for (Suspectable one : view.map(SessionView::suspectable).orElse(List.of())) {
       end(session, one);
     }
@@ -147,15 +147,14 @@ final class ClosedSessionDetector {
     if (proposed.putIfAbsent(one.token(), session) == null) {
       ports.counters().add("suspicions.closed", 1);
       proposals.propose(
-          new Command.EndLeadership(
-              one.election(), one.token(), EndReason.CRASHED, situation.term()));
+          new Command.EndLeadership(one.election(), one.token(), EndReason.CRASHED, state.term()));
     }
   }
 
   private boolean isClosed(SessionId session) {
     int closed = 0;
     long newestClosed = 0;
-    for (String node : hearing.heard()) {
+    for (String node : liveness.heard()) {
       Optional<Attachment> attachment = at(node, session);
       if (attachment.isPresent()) {
         if (!attachment.get().closed()) {
@@ -165,12 +164,12 @@ final class ClosedSessionDetector {
         newestClosed = Math.max(newestClosed, attachment.get().attachment());
       }
     }
-    int majority = situation.members().size() / 2 + 1;
+    int majority = state.members().size() / 2 + 1;
     return closed >= majority && newestClosed >= newestKnown(session);
   }
 
   private Optional<Attachment> at(String node, SessionId session) {
-    if (node.equals(situation.config().node())) {
+    if (node.equals(state.config().node())) {
       return own.find(session);
     }
     return Optional.ofNullable(told.getOrDefault(node, new TreeMap<>()).get(session));

@@ -27,18 +27,18 @@ import java.util.OptionalLong;
 final class DelayTimers {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final HostState situation;
+  private final HostState state;
   private final ProposalQueue proposals;
   private final Deadlines<Delay> deadlines = new Deadlines<>();
 
-  DelayTimers(HostState situation, ProposalQueue proposals) {
-    this.situation = situation;
+  DelayTimers(HostState state, ProposalQueue proposals) {
+    this.state = state;
     this.proposals = proposals;
   }
 
   void begin() {
     end();
-    situation.state().delays().forEach(this::count);
+    state.state().delays().forEach(this::count);
   }
 
   void end() {
@@ -52,14 +52,14 @@ final class DelayTimers {
   }
 
   private void count(Delay.Running running) {
-    deadlines.set(running.delay(), situation.now() + running.millis() * NANOS_PER_MILLI);
+    deadlines.set(running.delay(), state.now() + running.millis() * NANOS_PER_MILLI);
   }
 
   void endDue() {
-    for (Optional<Delay> due = deadlines.pollDue(situation.now());
+    for (Optional<Delay> due = deadlines.pollDue(state.now());
         due.isPresent();
-        due = deadlines.pollDue(situation.now())) {
-      proposals.propose(new Command.Elapsed(due.get(), situation.term()));
+        due = deadlines.pollDue(state.now())) {
+      proposals.propose(new Command.Elapsed(due.get(), state.term()));
     }
   }
 
@@ -68,14 +68,14 @@ final class DelayTimers {
    * this node does not count it, 0 if nothing is held off.
    */
   long holdOffLeftMillis() {
-    Optional<Delay.Running> holdOff = situation.state().holdOff();
+    Optional<Delay.Running> holdOff = state.state().holdOff();
     if (holdOff.isEmpty()) {
       return 0;
     }
     OptionalLong until = deadlines.of(holdOff.get().delay());
     return until.isEmpty()
         ? holdOff.get().millis()
-        : Math.max(0, (until.getAsLong() - situation.now()) / NANOS_PER_MILLI);
+        : Math.max(0, (until.getAsLong() - state.now()) / NANOS_PER_MILLI);
   }
 
   OptionalLong next() {

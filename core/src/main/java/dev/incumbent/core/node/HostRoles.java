@@ -12,12 +12,12 @@ import java.util.OptionalLong;
 /** The roles of one session host, wired to one another, and what concerns several of them. */
 final class HostRoles {
   final HostPorts ports;
-  final HostState situation;
-  final HostActionList outbox = new HostActionList();
+  final HostState hostState;
+  final HostActionList actions = new HostActionList();
   final ClientStreamTable streams;
   final Attachments attachments;
-  final PeerLiveness hearing;
-  final StateAge freshness;
+  final PeerLiveness liveness;
+  final StateAge stateAge;
   final ProposalQueue proposals;
   final SessionLeases leases;
   final WithdrawalTimers withdrawals;
@@ -34,25 +34,25 @@ final class HostRoles {
 
   HostRoles(HostConfig config, HostPorts ports, StateView state) {
     this.ports = ports;
-    situation = new HostState(config, state);
-    streams = new ClientStreamTable(situation, outbox);
-    attachments = new Attachments(situation);
-    hearing = new PeerLiveness(situation);
-    freshness = new StateAge(situation);
-    proposals = new ProposalQueue(situation, ports, outbox);
-    leases = new SessionLeases(situation, ports, proposals);
-    withdrawals = new WithdrawalTimers(situation, proposals);
-    delays = new DelayTimers(situation, proposals);
-    closings = new ClosedSessionDetector(situation, ports, proposals, attachments, hearing);
-    silences = new SilentSessionDetector(situation, ports, outbox, proposals);
-    sessions = new SessionLifecycle(situation, outbox, attachments, proposals, leases);
-    requests = new RequestTable(situation, outbox, attachments, proposals);
-    peers = new PeerReports(situation, outbox, attachments, hearing, freshness);
-    backups = new BackupStreams(situation, ports, outbox, streams);
-    QueryAnswers answers = new QueryAnswers(situation, ports, leases, withdrawals, freshness);
-    reads = new NodeReads(situation, outbox, proposals, answers, backups);
-    observers = new SubscriptionTable(situation, ports, outbox, streams);
-    wake = new NextWakeUp(situation, outbox);
+    hostState = new HostState(config, state);
+    streams = new ClientStreamTable(hostState, actions);
+    attachments = new Attachments(hostState);
+    liveness = new PeerLiveness(hostState);
+    stateAge = new StateAge(hostState);
+    proposals = new ProposalQueue(hostState, ports, actions);
+    leases = new SessionLeases(hostState, ports, proposals);
+    withdrawals = new WithdrawalTimers(hostState, proposals);
+    delays = new DelayTimers(hostState, proposals);
+    closings = new ClosedSessionDetector(hostState, ports, proposals, attachments, liveness);
+    silences = new SilentSessionDetector(hostState, ports, actions, proposals);
+    sessions = new SessionLifecycle(hostState, actions, attachments, proposals, leases);
+    requests = new RequestTable(hostState, actions, attachments, proposals);
+    peers = new PeerReports(hostState, actions, attachments, liveness, stateAge);
+    backups = new BackupStreams(hostState, ports, actions, streams);
+    QueryAnswers answers = new QueryAnswers(hostState, ports, leases, withdrawals, stateAge);
+    reads = new NodeReads(hostState, actions, proposals, answers, backups);
+    observers = new SubscriptionTable(hostState, ports, actions, streams);
+    wake = new NextWakeUp(hostState, actions);
   }
 
   /** Forgets a stream and what hung on it. */
@@ -79,20 +79,20 @@ final class HostRoles {
    * leader is told in full.
    */
   void notTold() {
-    hearing.forget();
+    liveness.forget();
     closings.forgetAll();
   }
 
   void woken() {
     wake.woken();
-    if (situation.leads()) {
+    if (hostState.leads()) {
       silences.woken();
     }
   }
 
   /** After each event: everything whose time has come, and then what is to be submitted. */
   void settle() {
-    if (situation.leads()) {
+    if (hostState.leads()) {
       leases.expireDue();
       withdrawals.endDue();
       delays.endDue();
@@ -103,15 +103,15 @@ final class HostRoles {
     observers.settle();
     backups.settle();
     proposals.flush();
-    ports.counters().set("sessions", situation.state().sessionCount());
+    ports.counters().set("sessions", hostState.state().sessionCount());
     ports.counters().set("streams", streams.count());
     ports.counters().set("grants.held.off.millis", delays.holdOffLeftMillis());
-    ports.counters().set("tokens.left", FencingToken.left(situation.state().lastToken()));
+    ports.counters().set("tokens.left", FencingToken.left(hostState.state().lastToken()));
     wake.at(times());
   }
 
   private List<OptionalLong> times() {
-    return situation.leads()
+    return hostState.leads()
         ? List.of(
             peers.next(),
             observers.next(),
@@ -120,7 +120,7 @@ final class HostRoles {
             leases.next(),
             withdrawals.next(),
             delays.next(),
-            hearing.next(),
+            liveness.next(),
             silences.next())
         : List.of(peers.next(), observers.next(), backups.next(), proposals.next());
   }

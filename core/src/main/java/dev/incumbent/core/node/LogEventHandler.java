@@ -38,26 +38,26 @@ final class LogEventHandler {
    * every session its full TTL from the moment it is ready.
    */
   void ready(long term) {
-    if (roles.situation.leads()) {
+    if (roles.hostState.leads()) {
       lost();
     }
-    roles.situation.ready(term);
+    roles.hostState.ready(term);
     roles.leases.end();
     roles.silences.begin();
-    for (StateView.SessionView one : roles.situation.state().sessions()) {
+    for (StateView.SessionView one : roles.hostState.state().sessions()) {
       roles.leases.opened(one.session(), one.ttlMillis());
       roles.silences.open(one);
     }
     roles.withdrawals.begin();
     roles.delays.begin();
     roles.closings.begin();
-    roles.outbox.note("became the Raft leader in term " + term);
+    roles.actions.note("became the Raft leader in term " + term);
   }
 
   /** The term has ended for this node: nothing of it is acknowledged any more (rule 1). */
   void lost() {
-    roles.outbox.note("stopped being the Raft leader of term " + roles.situation.term());
-    roles.situation.deposed();
+    roles.actions.note("stopped being the Raft leader of term " + roles.hostState.term());
+    roles.hostState.deposed();
     refuseQueued(NodeReads.notLeader());
     roles.proposals.clear();
     roles.leases.end();
@@ -83,24 +83,24 @@ final class LogEventHandler {
   }
 
   void installed(StateView state) {
-    if (roles.situation.leads()) {
+    if (roles.hostState.leads()) {
       lost();
     }
-    roles.situation.state(state);
+    roles.hostState.state(state);
     roles.attachments.forgetAllUnknown();
     roles.observers.installed();
-    roles.freshness.caughtUp();
+    roles.stateAge.caughtUp();
   }
 
   void applied(ApplyResult applied, StateView state) {
-    if (roles.situation.leads() && applied.term() > roles.situation.term()) {
+    if (roles.hostState.leads() && applied.term() > roles.hostState.term()) {
       lost();
     }
-    roles.situation.state(state);
+    roles.hostState.state(state);
     Optional<ProposalQueue.InFlight> own =
         roles.proposals.take(ProposalQueue.EntryId.of(applied.entry()));
     answer(applied);
-    if (roles.situation.leads()) {
+    if (roles.hostState.leads()) {
       for (ApplyResult.Told told : applied.sessionEvents()) {
         tell(told);
       }
@@ -112,11 +112,11 @@ final class LogEventHandler {
     }
     if (own.isPresent()
         && own.get().term() == applied.term()
-        && roles.situation.leads(applied.term())) {
+        && roles.hostState.leads(applied.term())) {
       confirm(applied, own.get());
     }
     roles.observers.applied(applied.electionEvents());
-    roles.freshness.caughtUp();
+    roles.stateAge.caughtUp();
   }
 
   private void answer(ApplyResult applied) {
@@ -127,7 +127,7 @@ final class LogEventHandler {
       if (request.isPresent()) {
         roles.requests.applied(request.get(), result);
       }
-      if (roles.situation.leads() && isStale(result)) {
+      if (roles.hostState.leads() && isStale(result)) {
         roles.ports.counters().add("writes.stale.refused", 1);
       }
     }
@@ -142,7 +142,7 @@ final class LogEventHandler {
     OptionalLong stream = roles.attachments.mainStream(told.session());
     stream.ifPresent(
         id ->
-            roles.outbox.send(
+            roles.actions.send(
                 id, new ServerMessage.Event(told.session(), told.change(), told.event())));
     roles.withdrawals.applied(told);
     roles.silences.applied(told);
@@ -182,7 +182,7 @@ final class LogEventHandler {
 
   private void opened(Command.OpenSession command) {
     roles.sessions.opened(command);
-    if (roles.situation.state().summary(command.session()).isPresent()) {
+    if (roles.hostState.state().summary(command.session()).isPresent()) {
       roles.silences.opened(command.session());
     }
   }
@@ -207,11 +207,11 @@ final class LogEventHandler {
       roles.reads.confirmed(read);
     }
     for (Map.Entry<String, Long> probe : entry.waiters().probes().entrySet()) {
-      roles.outbox.sendPeer(
+      roles.actions.sendPeer(
           probe.getKey(),
           new PeerMessage.Confirmed(probe.getValue(), entry.term(), applied.index()));
     }
-    roles.freshness.confirmedMyself(entry.submittedNanos());
+    roles.stateAge.confirmedMyself(entry.submittedNanos());
   }
 
   private void acknowledge(ConfirmationWaiters.Renewal renewal) {
@@ -219,7 +219,7 @@ final class LogEventHandler {
     roles
         .leases
         .confirmed(renewal)
-        .ifPresent(message -> stream.ifPresent(id -> roles.outbox.send(id, message)));
+        .ifPresent(message -> stream.ifPresent(id -> roles.actions.send(id, message)));
   }
 
   void failed(HostEvent.SubmitFailed failed) {
@@ -228,7 +228,7 @@ final class LogEventHandler {
     if (own.isEmpty()) {
       return;
     }
-    boolean current = roles.situation.leads(own.get().term());
+    boolean current = roles.hostState.leads(own.get().term());
     List<Command.Sequenced> requests =
         own.get().commands().stream().flatMap(one -> CommandKinds.sequenced(one).stream()).toList();
     if (failed.surelyNot()) {
@@ -244,7 +244,7 @@ final class LogEventHandler {
   }
 
   private Failure whyNot(boolean current) {
-    if (!roles.situation.quorum()) {
+    if (!roles.hostState.quorum()) {
       return NodeReads.noQuorum();
     }
     return current

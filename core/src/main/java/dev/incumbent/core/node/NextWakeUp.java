@@ -5,13 +5,13 @@ import java.util.OptionalLong;
 
 /** The one time at which the host must be woken, if nothing happens before. */
 final class NextWakeUp {
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private OptionalLong asked = OptionalLong.empty();
 
-  NextWakeUp(HostState situation, HostActionList outbox) {
-    this.situation = situation;
-    this.outbox = outbox;
+  NextWakeUp(HostState state, HostActionList actions) {
+    this.state = state;
+    this.actions = actions;
   }
 
   /** The time asked for has come. */
@@ -24,7 +24,7 @@ final class NextWakeUp {
    * for has come and the host is about to be woken anyway.
    */
   void at(List<OptionalLong> times) {
-    long now = situation.now();
+    long now = state.now();
     long left = Long.MAX_VALUE;
     for (OptionalLong time : times) {
       if (time.isPresent()) {
@@ -35,7 +35,7 @@ final class NextWakeUp {
     boolean asBefore = asked.isPresent() && asked.getAsLong() == now + left;
     if (left < Long.MAX_VALUE && !underWay && !asBefore) {
       asked = OptionalLong.of(now + left);
-      outbox.add(new HostAction.WakeAt(now + left));
+      actions.add(new HostAction.WakeAt(now + left));
     }
   }
 }

@@ -31,21 +31,21 @@ import java.util.TreeMap;
 final class NodeReads {
   private static final int MAX_LIMIT = 1_000;
 
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private final ProposalQueue proposals;
   private final QueryAnswers answers;
   private final BackupStreams backups;
   private final TreeMap<StreamKey, Query> waiting = new TreeMap<>();
 
   NodeReads(
-      HostState situation,
-      HostActionList outbox,
+      HostState state,
+      HostActionList actions,
       ProposalQueue proposals,
       QueryAnswers answers,
       BackupStreams backups) {
-    this.situation = situation;
-    this.outbox = outbox;
+    this.state = state;
+    this.actions = actions;
     this.proposals = proposals;
     this.answers = answers;
     this.backups = backups;
@@ -84,13 +84,13 @@ final class NodeReads {
   }
 
   private Optional<Failure> linearizableRefusal() {
-    if (!situation.quorum()) {
+    if (!state.quorum()) {
       return Optional.of(noQuorum());
     }
-    if (!situation.leads()) {
+    if (!state.leads()) {
       return Optional.of(notLeader());
     }
-    return waiting.size() >= situation.config().limits().maxWaitingReads()
+    return waiting.size() >= state.config().limits().maxWaitingReads()
         ? unavailable(waiting.size() + " reads are already waiting")
         : Optional.empty();
   }
@@ -144,13 +144,13 @@ final class NodeReads {
       backups.begin(key, linearizable, ageMillis);
       return;
     }
-    outbox.send(
+    actions.send(
         key.stream(),
         new ServerMessage.ReadAnswer(
-            key.id(), answer.get(), situation.state().index(), linearizable, ageMillis));
+            key.id(), answer.get(), state.state().index(), linearizable, ageMillis));
   }
 
   private void fail(StreamKey key, Failure failure) {
-    outbox.send(key.stream(), new ServerMessage.ReadFailed(key.id(), failure));
+    actions.send(key.stream(), new ServerMessage.ReadFailed(key.id(), failure));
   }
 }

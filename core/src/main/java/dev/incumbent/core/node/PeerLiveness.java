@@ -24,7 +24,7 @@ import java.util.TreeMap;
 final class PeerLiveness {
   static final long SILENCE_NANOS = 3_000_000_000L;
 
-  private final HostState situation;
+  private final HostState state;
   private final TreeMap<String, Optional<Long>> heardAt = new TreeMap<>();
 
   /** Whether {@code heardAt} has changed since {@link #review} last looked. */
@@ -34,8 +34,8 @@ final class PeerLiveness {
   private List<String> heard = List.of();
   private OptionalLong nextSilence = OptionalLong.empty();
 
-  PeerLiveness(HostState situation) {
-    this.situation = situation;
+  PeerLiveness(HostState state) {
+    this.state = state;
   }
 
   void connected(String node, boolean connected) {
@@ -56,13 +56,13 @@ final class PeerLiveness {
   void probe(String node) {
     changed = true;
     if (heardAt.containsKey(node)) {
-      heardAt.put(node, Optional.of(situation.now()));
+      heardAt.put(node, Optional.of(state.now()));
     }
   }
 
   void attachments(String node) {
     changed = true;
-    heardAt.computeIfPresent(node, (n, at) -> at.map(before -> situation.now()));
+    heardAt.computeIfPresent(node, (n, at) -> at.map(before -> state.now()));
   }
 
   boolean isConnected(String node) {
@@ -83,23 +83,23 @@ final class PeerLiveness {
 
   /** Both are asked for at each event, and change with a sign, the members or a silence only. */
   private void review() {
-    boolean silence = nextSilence.isPresent() && nextSilence.getAsLong() - situation.now() <= 0;
-    if (!changed && !silence && Objects.equals(members, situation.members())) {
+    boolean silence = nextSilence.isPresent() && nextSilence.getAsLong() - state.now() <= 0;
+    if (!changed && !silence && Objects.equals(members, state.members())) {
       return;
     }
     changed = false;
-    members = situation.members();
+    members = state.members();
     heard = members.stream().map(HostEvent.Member::node).filter(this::isHeard).sorted().toList();
     nextSilence = nextSilence();
   }
 
   private boolean isHeard(String node) {
     Optional<Long> at = heardAt.getOrDefault(node, Optional.empty());
-    return node.equals(situation.config().node()) || at.filter(this::isRecent).isPresent();
+    return node.equals(state.config().node()) || at.filter(this::isRecent).isPresent();
   }
 
   private boolean isRecent(long at) {
-    return situation.now() - at < SILENCE_NANOS;
+    return state.now() - at < SILENCE_NANOS;
   }
 
   private OptionalLong nextSilence() {
@@ -107,8 +107,8 @@ final class PeerLiveness {
         heardAt.values().stream()
             .flatMap(Optional::stream)
             .filter(this::isRecent)
-            .mapToLong(at -> at + SILENCE_NANOS - situation.now())
+            .mapToLong(at -> at + SILENCE_NANOS - state.now())
             .min();
-    return left.isEmpty() ? left : OptionalLong.of(situation.now() + left.getAsLong());
+    return left.isEmpty() ? left : OptionalLong.of(state.now() + left.getAsLong());
   }
 }

@@ -20,15 +20,15 @@ final class PeerMessageHandler implements PeerMessage.Cases<Boolean> {
 
   @Override
   public Boolean attachments(PeerMessage.Attachments message) {
-    roles.hearing.attachments(node);
+    roles.liveness.attachments(node);
     roles.closings.told(node, message.attachments());
     return true;
   }
 
   @Override
   public Boolean probe(PeerMessage.Probe message) {
-    roles.hearing.probe(node);
-    if (roles.situation.leads()) {
+    roles.liveness.probe(node);
+    if (roles.hostState.leads()) {
       roles.proposals.waiters().probe(node, message.number());
     }
     return true;
@@ -36,7 +36,7 @@ final class PeerMessageHandler implements PeerMessage.Cases<Boolean> {
 
   @Override
   public Boolean confirmed(PeerMessage.Confirmed message) {
-    roles.freshness.confirmed(message.number(), message.index());
+    roles.stateAge.confirmed(message.number(), message.index());
     return false;
   }
 }

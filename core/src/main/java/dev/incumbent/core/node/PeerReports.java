@@ -30,25 +30,25 @@ final class PeerReports {
   /** Whom this node has told everything, in which term. */
   private record Told(String node, long term) {}
 
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private final Attachments attachments;
-  private final PeerLiveness hearing;
-  private final StateAge freshness;
+  private final PeerLiveness liveness;
+  private final StateAge stateAge;
   private Optional<Told> told = Optional.empty();
   private OptionalLong nextProbe = OptionalLong.empty();
 
   PeerReports(
-      HostState situation,
-      HostActionList outbox,
+      HostState state,
+      HostActionList actions,
       Attachments attachments,
-      PeerLiveness hearing,
-      StateAge freshness) {
-    this.situation = situation;
-    this.outbox = outbox;
+      PeerLiveness liveness,
+      StateAge stateAge) {
+    this.state = state;
+    this.actions = actions;
     this.attachments = attachments;
-    this.hearing = hearing;
-    this.freshness = freshness;
+    this.liveness = liveness;
+    this.stateAge = stateAge;
   }
 
   void disconnected(String node) {
@@ -60,21 +60,22 @@ final class PeerReports {
   /** An attachment was made or closed here. */
   void changed(Attachment attachment) {
     told.ifPresent(
-        leader -> outbox.sendPeer(leader.node(), new PeerMessage.Attachments(List.of(attachment))));
+        leader ->
+            actions.sendPeer(leader.node(), new PeerMessage.Attachments(List.of(attachment))));
   }
 
   /** Tells a leader that was not told yet, and probes when it is time. */
   void settle() {
-    Optional<String> leader = situation.otherLeader();
-    boolean connected = leader.isPresent() && hearing.isConnected(leader.get());
+    Optional<String> leader = state.otherLeader();
+    boolean connected = leader.isPresent() && liveness.isConnected(leader.get());
     if (connected && !isTold(leader.get())) {
-      told = Optional.of(new Told(leader.get(), situation.knownTerm()));
+      told = Optional.of(new Told(leader.get(), state.knownTerm()));
       tellAll(leader.get());
     } else if (!connected && told.isPresent()) {
       told = Optional.empty();
       nextProbe = OptionalLong.empty();
     }
-    if (nextProbe.isPresent() && nextProbe.getAsLong() - situation.now() <= 0) {
+    if (nextProbe.isPresent() && nextProbe.getAsLong() - state.now() <= 0) {
       probe();
     }
   }
@@ -82,27 +83,27 @@ final class PeerReports {
   private boolean isTold(String leader) {
     return told.isPresent()
         && told.get().node().equals(leader)
-        && told.get().term() == situation.knownTerm();
+        && told.get().term() == state.knownTerm();
   }
 
   private void tellAll(String node) {
     List<Attachment> all = attachments.all();
     for (int from = 0; from < all.size(); from += PIECE) {
       List<Attachment> piece = all.subList(from, Math.min(from + PIECE, all.size()));
-      outbox.sendPeer(node, new PeerMessage.Attachments(piece));
+      actions.sendPeer(node, new PeerMessage.Attachments(piece));
     }
     probe();
   }
 
   private void probe() {
     told.ifPresent(
-        leader -> outbox.sendPeer(leader.node(), new PeerMessage.Probe(freshness.probe())));
-    nextProbe = OptionalLong.of(situation.now() + PROBE_NANOS);
+        leader -> actions.sendPeer(leader.node(), new PeerMessage.Probe(stateAge.probe())));
+    nextProbe = OptionalLong.of(state.now() + PROBE_NANOS);
   }
 
   /** A stale read was answered from a state that is old: the next one shall be younger. */
   void refresh() {
-    if (told.isPresent() && !freshness.isAsking(PROBE_NANOS)) {
+    if (told.isPresent() && !stateAge.isAsking(PROBE_NANOS)) {
       probe();
     }
   }

@@ -73,9 +73,9 @@ final class ProposalQueue {
   /** A command, and the bytes that it takes in an entry. */
   private record Queued(Command command, int bytes) {}
 
-  private final HostState situation;
+  private final HostState hostState;
   private final HostPorts ports;
-  private final HostActionList outbox;
+  private final HostActionList actions;
   private final ArrayDeque<Queued> queue = new ArrayDeque<>();
   private final TreeMap<EntryId, InFlight> inFlight = new TreeMap<>();
   private ConfirmationWaiters waiters = new ConfirmationWaiters();
@@ -86,15 +86,15 @@ final class ProposalQueue {
 
   private OptionalLong pausedUntil = OptionalLong.empty();
 
-  ProposalQueue(HostState situation, HostPorts ports, HostActionList outbox) {
-    this.situation = situation;
+  ProposalQueue(HostState hostState, HostPorts ports, HostActionList actions) {
+    this.hostState = hostState;
     this.ports = ports;
-    this.outbox = outbox;
+    this.actions = actions;
   }
 
   /** Whether one more request may wait. The coordinator's own commands always may. */
   boolean hasRoomFor(Command command) {
-    long most = situation.config().limits().maxQueuedBytes();
+    long most = hostState.config().limits().maxQueuedBytes();
     return queuedBytes + LogEntryCodec.size(command) <= most;
   }
 
@@ -102,10 +102,10 @@ final class ProposalQueue {
     Queued queued = new Queued(command, LogEntryCodec.size(command));
     queue.add(queued);
     queuedBytes += queued.bytes();
-    if (CommandKinds.isAwaited(command, situation.state())) {
+    if (CommandKinds.isAwaited(command, hostState.state())) {
       hurries = true;
     } else {
-      waiters.submitBy(situation.now() + PATIENCE_MILLIS * NANOS_PER_MILLI);
+      waiters.submitBy(hostState.now() + PATIENCE_MILLIS * NANOS_PER_MILLI);
     }
   }
 
@@ -131,7 +131,7 @@ final class ProposalQueue {
 
   /** Nothing is submitted for a while: the log has refused something. */
   void pause() {
-    pausedUntil = OptionalLong.of(situation.now() + PAUSE_MILLIS * NANOS_PER_MILLI);
+    pausedUntil = OptionalLong.of(hostState.now() + PAUSE_MILLIS * NANOS_PER_MILLI);
   }
 
   /** Takes out what clients wait for and what is still queued; the leader's own commands stay. */
@@ -166,26 +166,26 @@ final class ProposalQueue {
 
   /** Submits what is to be submitted now. */
   void flush() {
-    if (pausedUntil.isPresent() && pausedUntil.getAsLong() - situation.now() <= 0) {
+    if (pausedUntil.isPresent() && pausedUntil.getAsLong() - hostState.now() <= 0) {
       pausedUntil = OptionalLong.empty();
     }
-    while (maySubmit() && (hurries || waiters.isDue(situation.now()))) {
+    while (maySubmit() && (hurries || waiters.isDue(hostState.now()))) {
       submit(nextBatch());
     }
     ports.counters().set("queue.proposals", queue.size());
   }
 
   private boolean maySubmit() {
-    return situation.leads()
+    return hostState.leads()
         && pausedUntil.isEmpty()
-        && underWay() < situation.config().limits().maxInFlight();
+        && underWay() < hostState.config().limits().maxInFlight();
   }
 
   /** How many entries of this term are in flight. */
   private int underWay() {
     int count = 0;
     for (InFlight entry : inFlight.values()) {
-      count += situation.leads(entry.term()) ? 1 : 0;
+      count += hostState.leads(entry.term()) ? 1 : 0;
     }
     return count;
   }
@@ -195,7 +195,7 @@ final class ProposalQueue {
     long bytes = 0;
     while (!queue.isEmpty() && batch.size() < HostLimits.MAX_BATCH) {
       int size = queue.element().bytes();
-      if (!batch.isEmpty() && bytes + size > situation.config().limits().maxBatchBytes()) {
+      if (!batch.isEmpty() && bytes + size > hostState.config().limits().maxBatchBytes()) {
         break;
       }
       batch.add(queue.remove().command());
@@ -214,14 +214,14 @@ final class ProposalQueue {
             ports.wall().epochMillis(),
             commands);
     inFlight.put(
-        EntryId.of(entry), new InFlight(situation.term(), situation.now(), commands, waiters));
+        EntryId.of(entry), new InFlight(hostState.term(), hostState.now(), commands, waiters));
     waiters = new ConfirmationWaiters();
-    outbox.add(new HostAction.Submit(entry));
+    actions.add(new HostAction.Submit(entry));
   }
 
   /** When {@link #flush()} has something to do though nothing happens; empty if never. */
   OptionalLong next() {
-    if (!situation.leads() || pausedUntil.isPresent()) {
+    if (!hostState.leads() || pausedUntil.isPresent()) {
       return pausedUntil;
     }
     return maySubmit() ? waiters.due() : OptionalLong.empty();

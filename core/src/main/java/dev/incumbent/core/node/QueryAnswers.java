@@ -16,35 +16,35 @@ import java.util.OptionalLong;
  * <p>The result is empty for a backup, which does not fit in one message.
  */
 final class QueryAnswers implements Query.Cases<Optional<Answer>> {
-  private final HostState situation;
+  private final HostState state;
   private final HostPorts ports;
   private final SessionLeases leases;
   private final WithdrawalTimers withdrawals;
-  private final StateAge freshness;
+  private final StateAge stateAge;
 
   QueryAnswers(
-      HostState situation,
+      HostState state,
       HostPorts ports,
       SessionLeases leases,
       WithdrawalTimers withdrawals,
-      StateAge freshness) {
-    this.situation = situation;
+      StateAge stateAge) {
+    this.state = state;
     this.ports = ports;
     this.leases = leases;
     this.withdrawals = withdrawals;
-    this.freshness = freshness;
+    this.stateAge = stateAge;
   }
 
   @Override
   public Optional<Answer> election(Query.Election query) {
     List<ElectionView> views =
-        situation.state().election(query.name()).map(ViewPages::fitting).stream().toList();
+        state.state().election(query.name()).map(ViewPages::fitting).stream().toList();
     return Optional.of(elections(views, false));
   }
 
   @Override
   public Optional<Answer> elections(Query.Elections query) {
-    ViewPages pages = new ViewPages(situation.state(), query.prefix(), query.after());
+    ViewPages pages = new ViewPages(state.state(), query.prefix(), query.after());
     List<ElectionView> views = new ArrayList<>();
     long bytes = 0;
     while (views.size() < query.limit() && bytes < ViewPages.PIECE_BYTES && pages.hasNext()) {
@@ -58,7 +58,7 @@ final class QueryAnswers implements Query.Cases<Optional<Answer>> {
   @Override
   public Optional<Answer> notable(Query.Notable query) {
     List<ElectionView> views = new ArrayList<>();
-    List<ElectionView> notable = situation.state().notable(query.limit() + 1);
+    List<ElectionView> notable = state.state().notable(query.limit() + 1);
     long bytes = 0;
     while (views.size() < Math.min(query.limit(), notable.size())
         && bytes < ViewPages.PIECE_BYTES) {
@@ -85,7 +85,7 @@ final class QueryAnswers implements Query.Cases<Optional<Answer>> {
 
   @Override
   public Optional<Answer> key(Query.Key query) {
-    return Optional.of(new Answer.Value(situation.state().value(query.key())));
+    return Optional.of(new Answer.Value(state.state().value(query.key())));
   }
 
   @Override
@@ -98,14 +98,14 @@ final class QueryAnswers implements Query.Cases<Optional<Answer>> {
                 view.node(),
                 view.address(),
                 view.role(),
-                situation.leads(),
-                situation.quorum(),
+                state.leads(),
+                state.quorum(),
                 view.term(),
                 view.leader(),
                 view.lastApplied(),
                 view.lastCommitted(),
                 view.snapshotIndex(),
-                freshness.ageMillis(),
+                stateAge.ageMillis(),
                 view.insecure(),
                 view.voters(),
                 view.counters())));

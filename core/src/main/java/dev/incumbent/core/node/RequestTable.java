@@ -40,8 +40,8 @@ final class RequestTable {
   /** Under way in the term with this number, or of unknown outcome. */
   private static final long UNKNOWN = 0;
 
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private final Attachments attachments;
   private final ProposalQueue proposals;
 
@@ -49,12 +49,9 @@ final class RequestTable {
   private final TreeMap<SessionId, TreeMap<Long, Long>> pending = new TreeMap<>();
 
   RequestTable(
-      HostState situation,
-      HostActionList outbox,
-      Attachments attachments,
-      ProposalQueue proposals) {
-    this.situation = situation;
-    this.outbox = outbox;
+      HostState state, HostActionList actions, Attachments attachments, ProposalQueue proposals) {
+    this.state = state;
+    this.actions = actions;
     this.attachments = attachments;
     this.proposals = proposals;
   }
@@ -64,10 +61,10 @@ final class RequestTable {
     SessionId session = request.session();
     TreeMap<Long, Long> ofSession = pending.getOrDefault(session, new TreeMap<>());
     Long term = ofSession.get(request.sequence());
-    if (term != null && situation.leads(term)) {
+    if (term != null && state.leads(term)) {
       return;
     }
-    Optional<OperationResult> known = situation.state().answered(session, request.sequence());
+    Optional<OperationResult> known = state.state().answered(session, request.sequence());
     if (known.isPresent()) {
       respond(session, request.sequence(), known.get());
       return;
@@ -75,15 +72,13 @@ final class RequestTable {
     Command.Sequenced command = command(request);
     Optional<Failure> refused =
         refusal(command, ofSession.size())
-            .or(() -> situation.state().refuses(session, request.operation()))
+            .or(() -> state.state().refuses(session, request.operation()))
             .or(() -> readsLikeAnother(request.operation()));
     if (refused.isPresent()) {
       refuse(session, request.sequence(), refused.get());
       return;
     }
-    pending
-        .computeIfAbsent(session, s -> new TreeMap<>())
-        .put(request.sequence(), situation.term());
+    pending.computeIfAbsent(session, s -> new TreeMap<>()).put(request.sequence(), state.term());
     proposals.propose(command);
   }
 
@@ -117,11 +112,11 @@ final class RequestTable {
     ElectionName name = operation.election();
     if (!(operation instanceof Operation.Campaign)
         || name.forms().size() == 1
-        || situation.state().election(name).isPresent()) {
+        || state.state().election(name).isPresent()) {
       return Optional.empty();
     }
     for (ElectionName other : name.forms().subList(1, name.forms().size())) {
-      if (situation.state().election(other).isPresent()) {
+      if (state.state().election(other).isPresent()) {
         return Optional.of(
             Failure.rejected(
                 "Unicode form of election name '" + name + "'",
@@ -190,7 +185,7 @@ final class RequestTable {
   private void respond(SessionId session, long sequence, OperationResult result) {
     OptionalLong stream = attachments.stream(session);
     if (stream.isPresent()) {
-      outbox.send(stream.getAsLong(), new ServerMessage.Response(session, sequence, result));
+      actions.send(stream.getAsLong(), new ServerMessage.Response(session, sequence, result));
     }
   }
 
@@ -198,7 +193,7 @@ final class RequestTable {
     attachments.stream(session)
         .ifPresent(
             stream ->
-                outbox.send(stream, new ServerMessage.RequestRefused(session, sequence, failure)));
+                actions.send(stream, new ServerMessage.RequestRefused(session, sequence, failure)));
   }
 
   /** It was surely not submitted, or surely not appended. */

@@ -40,16 +40,16 @@ public final class SessionHost {
 
   /** Something happened at that time: what is to be done now, in this order. */
   public List<HostAction> on(HostEvent event, long nowNanos) {
-    roles.situation.time(nowNanos);
+    roles.hostState.time(nowNanos);
     roles.silences.at();
     event.match(dispatch);
     roles.settle();
-    return roles.outbox.drain();
+    return roles.actions.drain();
   }
 
   /** Returns the label of a session's client, if this node knows the session. */
   public Optional<String> label(SessionId session) {
-    return roles.situation.state().session(session).map(StateView.SessionView::client);
+    return roles.hostState.state().session(session).map(StateView.SessionView::client);
   }
 
   private final class Dispatch implements HostEvent.Cases {
@@ -60,25 +60,25 @@ public final class SessionHost {
 
     @Override
     public void lostLeadership(HostEvent.LostLeadership event) {
-      if (roles.situation.leads()) {
+      if (roles.hostState.leads()) {
         log.lost();
       }
     }
 
     @Override
     public void leaderKnown(HostEvent.LeaderKnown event) {
-      if (roles.situation.leads() && event.term() > roles.situation.term()) {
+      if (roles.hostState.leads() && event.term() > roles.hostState.term()) {
         log.lost();
       }
-      roles.situation.leader(event.term(), event.leader());
-      if (roles.situation.otherLeader().isPresent()) {
+      roles.hostState.leader(event.term(), event.leader());
+      if (roles.hostState.otherLeader().isPresent()) {
         roles.notTold();
       }
     }
 
     @Override
     public void quorumSeen(HostEvent.QuorumSeen event) {
-      roles.situation.quorum(event.quorum());
+      roles.hostState.quorum(event.quorum());
       if (!event.quorum()) {
         log.quorumLost();
       }
@@ -130,7 +130,7 @@ public final class SessionHost {
 
     @Override
     public void peerConnected(HostEvent.PeerConnected event) {
-      roles.hearing.connected(event.node(), event.connected());
+      roles.liveness.connected(event.node(), event.connected());
       roles.closings.forget(event.node());
       roles.peers.disconnected(event.node());
     }
@@ -148,7 +148,7 @@ public final class SessionHost {
 
     @Override
     public void stopping(HostEvent.Stopping event) {
-      roles.situation.stop();
+      roles.hostState.stop();
       List<Long> ended = roles.streams.stop();
       ended.forEach(stream -> roles.streamGone(stream, false));
     }

@@ -50,14 +50,14 @@ final class SessionLeases {
     }
   }
 
-  private final HostState situation;
+  private final HostState state;
   private final HostPorts ports;
   private final ProposalQueue proposals;
   private final LinkedHashMap<SessionId, Lease> leases = new LinkedHashMap<>();
   private final Deadlines<SessionId> deadlines = new Deadlines<>();
 
-  SessionLeases(HostState situation, HostPorts ports, ProposalQueue proposals) {
-    this.situation = situation;
+  SessionLeases(HostState state, HostPorts ports, ProposalQueue proposals) {
+    this.state = state;
     this.ports = ports;
     this.proposals = proposals;
   }
@@ -110,7 +110,7 @@ final class SessionLeases {
   }
 
   private void await(ClientMessage.Renew renew, long patienceMillis) {
-    long now = situation.now();
+    long now = state.now();
     ConfirmationWaiters.Renewal renewal =
         new ConfirmationWaiters.Renewal(renew.session(), renew.renewal(), now);
     proposals.waiters().renewal(renewal, fromNow(patienceMillis));
@@ -119,11 +119,10 @@ final class SessionLeases {
   /** L-5: logged once a session and term, so that grants go to it. */
   private void proposePresence(SessionId session, Lease lease) {
     boolean present =
-        situation.state().summary(session).stream()
-            .anyMatch(one -> one.presentTerm() == situation.term());
+        state.state().summary(session).stream().anyMatch(one -> one.presentTerm() == state.term());
     if (!present && !lease.presenceProposed) {
       lease.presenceProposed = true;
-      proposals.propose(new Command.SessionPresent(session, situation.term()));
+      proposals.propose(new Command.SessionPresent(session, state.term()));
     }
   }
 
@@ -132,7 +131,7 @@ final class SessionLeases {
    * acknowledgement, or that the session is gone, or nothing.
    */
   Optional<ServerMessage> confirmed(ConfirmationWaiters.Renewal renewal) {
-    Optional<SessionSummary> session = situation.state().summary(renewal.session());
+    Optional<SessionSummary> session = state.state().summary(renewal.session());
     if (session.isEmpty()) {
       refused();
       return Optional.of(new ServerMessage.SessionGone(renewal.session()));
@@ -152,10 +151,10 @@ final class SessionLeases {
 
   /** Proposes the end of every session whose TTL has run out. */
   void expireDue() {
-    Optional<SessionId> due = deadlines.pollDue(situation.now());
+    Optional<SessionId> due = deadlines.pollDue(state.now());
     while (due.isPresent()) {
       expire(due.get());
-      due = deadlines.pollDue(situation.now());
+      due = deadlines.pollDue(state.now());
     }
   }
 
@@ -163,7 +162,7 @@ final class SessionLeases {
     Lease lease = leases.get(session);
     if (lease != null) {
       lease.expiring = true;
-      proposals.propose(new Command.ExpireSession(session, situation.term()));
+      proposals.propose(new Command.ExpireSession(session, state.term()));
     }
   }
 
@@ -172,7 +171,7 @@ final class SessionLeases {
     if (!leases.containsKey(session)) {
       return OptionalLong.empty();
     }
-    long left = deadlines.of(session).orElse(situation.now()) - situation.now();
+    long left = deadlines.of(session).orElse(state.now()) - state.now();
     return OptionalLong.of(Math.max(0, left / NANOS_PER_MILLI));
   }
 
@@ -181,6 +180,6 @@ final class SessionLeases {
   }
 
   private long fromNow(long millis) {
-    return situation.now() + millis * NANOS_PER_MILLI;
+    return state.now() + millis * NANOS_PER_MILLI;
   }
 }

@@ -41,8 +41,8 @@ import java.util.TreeSet;
 final class SessionLifecycle {
   private record Opening(long renewal, long term) {}
 
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private final Attachments attachments;
   private final ProposalQueue proposals;
   private final SessionLeases leases;
@@ -50,13 +50,13 @@ final class SessionLifecycle {
   private final TreeSet<SessionId> closing = new TreeSet<>();
 
   SessionLifecycle(
-      HostState situation,
-      HostActionList outbox,
+      HostState state,
+      HostActionList actions,
       Attachments attachments,
       ProposalQueue proposals,
       SessionLeases leases) {
-    this.situation = situation;
-    this.outbox = outbox;
+    this.state = state;
+    this.actions = actions;
     this.attachments = attachments;
     this.proposals = proposals;
     this.leases = leases;
@@ -69,9 +69,9 @@ final class SessionLifecycle {
 
   /** The newest attachment of a session was made at the leader. */
   void attached(ClientMessage.Attach attach, long stream) {
-    Optional<SessionView> session = situation.state().session(attach.session());
+    Optional<SessionView> session = state.state().session(attach.session());
     if (session.isPresent() && session.get().change() < attach.processedChange()) {
-      outbox.warn(
+      actions.warn(
           "session "
               + attach.session()
               + " has seen a later change than this Raft leader has: the leader's state is"
@@ -81,7 +81,7 @@ final class SessionLifecycle {
     attachments.makeMain(attach.session());
     session.ifPresent(
         view ->
-            outbox.send(
+            actions.send(
                 stream,
                 new ServerMessage.SessionState(
                     view.session(), view.change(), view.held(), view.queued())));
@@ -94,15 +94,15 @@ final class SessionLifecycle {
       return;
     }
     Optional<Failure> refused =
-        situation.state().summary(session).isPresent()
+        state.state().summary(session).isPresent()
             ? Optional.empty()
-            : situation.state().refusesOpen(open.ttlMillis(), open.client());
+            : state.state().refusesOpen(open.ttlMillis(), open.client());
     if (refused.isPresent()) {
-      outbox.send(stream, new ServerMessage.OpenRefused(session, refused.get()));
+      actions.send(stream, new ServerMessage.OpenRefused(session, refused.get()));
       return;
     }
     leases.openedAgain(session);
-    opening.put(session, new Opening(open.renewal(), situation.term()));
+    opening.put(session, new Opening(open.renewal(), state.term()));
     proposals.propose(new Command.OpenSession(session, open.ttlMillis(), open.client()));
   }
 
@@ -123,7 +123,7 @@ final class SessionLifecycle {
   /** An OpenSession was applied while this node leads: its lease runs. */
   void opened(Command.OpenSession command) {
     SessionId session = command.session();
-    situation.state().summary(session).ifPresent(open -> leases.opened(session, open.ttlMillis()));
+    state.state().summary(session).ifPresent(open -> leases.opened(session, open.ttlMillis()));
   }
 
   /**
@@ -133,14 +133,14 @@ final class SessionLifecycle {
   void confirmed(Command.OpenSession command, OperationResult result) {
     SessionId session = command.session();
     Opening open = opening.remove(session);
-    if (open == null || !situation.leads(open.term()) || leases.isExpiring(session)) {
+    if (open == null || !state.leads(open.term()) || leases.isExpiring(session)) {
       return;
     }
     if (result instanceof OperationResult.Failed failed) {
       tell(session, new ServerMessage.OpenRefused(session, failed.failure()));
       return;
     }
-    situation
+    state
         .state()
         .summary(session)
         .ifPresent(
@@ -154,12 +154,12 @@ final class SessionLifecycle {
   /** A close was applied, whether or not there was a session. */
   void closed(SessionId session) {
     closing.remove(session);
-    if (situation.state().summary(session).isEmpty()) {
+    if (state.state().summary(session).isEmpty()) {
       tell(session, new ServerMessage.SessionGone(session));
     }
   }
 
   private void tell(SessionId session, ServerMessage message) {
-    attachments.mainStream(session).ifPresent(stream -> outbox.send(stream, message));
+    attachments.mainStream(session).ifPresent(stream -> actions.send(stream, message));
   }
 }

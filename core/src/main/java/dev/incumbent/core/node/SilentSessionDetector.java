@@ -47,9 +47,9 @@ final class SilentSessionDetector {
     private final TreeSet<FencingToken> held = new TreeSet<>();
   }
 
-  private final HostState situation;
+  private final HostState state;
   private final HostPorts ports;
-  private final HostActionList outbox;
+  private final HostActionList actions;
   private final ProposalQueue proposals;
   private final AwakeTime time = new AwakeTime();
   private final LinkedHashMap<SessionId, Counted> sessions = new LinkedHashMap<>();
@@ -64,17 +64,17 @@ final class SilentSessionDetector {
   private long held;
 
   SilentSessionDetector(
-      HostState situation, HostPorts ports, HostActionList outbox, ProposalQueue proposals) {
-    this.situation = situation;
+      HostState state, HostPorts ports, HostActionList actions, ProposalQueue proposals) {
+    this.state = state;
     this.ports = ports;
-    this.outbox = outbox;
+    this.actions = actions;
     this.proposals = proposals;
   }
 
   /** A term begins; the sessions that there are follow. */
   void begin() {
     end();
-    time.begin(situation.now());
+    time.begin(state.now());
   }
 
   void end() {
@@ -88,7 +88,7 @@ final class SilentSessionDetector {
 
   /** It is another time: told at each event. */
   void at() {
-    time.at(situation.now());
+    time.at(state.now());
   }
 
   /** Something of some client was read. */
@@ -128,7 +128,7 @@ final class SilentSessionDetector {
   /** An entry told a session something: perhaps that it holds, or no longer holds, a leadership. */
   void applied(ApplyResult.Told told) {
     if (told.event() instanceof SessionEvent.Granted grant
-        && situation.state().isSuspectable(grant.election(), grant.token())) {
+        && state.state().isSuspectable(grant.election(), grant.token())) {
       hold(told.session(), grant.token());
     } else if (told.event() instanceof SessionEvent.Ended ended) {
       proposed.remove(ended.token());
@@ -191,7 +191,7 @@ final class SilentSessionDetector {
       return;
     }
     silent.add(session);
-    outbox.warn(describe(session, counted, silence));
+    actions.warn(describe(session, counted, silence));
     suspect(session);
   }
 
@@ -213,7 +213,7 @@ final class SilentSessionDetector {
 
   private void suspect(SessionId session) {
     List<Suspectable> all =
-        situation.state().session(session).map(SessionView::suspectable).orElse(List.of());
+        state.state().session(session).map(SessionView::suspectable).orElse(List.of());
     for (Suspectable one : all) {
       end(session, one);
     }
@@ -223,15 +223,14 @@ final class SilentSessionDetector {
     if (proposed.putIfAbsent(one.token(), session) == null) {
       ports.counters().add("suspicions.silent", 1);
       proposals.propose(
-          new Command.EndLeadership(
-              one.election(), one.token(), EndReason.SILENT, situation.term()));
+          new Command.EndLeadership(one.election(), one.token(), EndReason.SILENT, state.term()));
     }
   }
 
   /** An end that was proposed did not get into the log: it is judged anew. */
   void failed(Command.EndLeadership command) {
     SessionId session = proposed.remove(command.token());
-    boolean holds = situation.state().isSuspectable(command.election(), command.token());
+    boolean holds = state.state().isSuspectable(command.election(), command.token());
     if (session != null && holds && silent.contains(session)) {
       end(session, new Suspectable(command.election(), command.token()));
     }

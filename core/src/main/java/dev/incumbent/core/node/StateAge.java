@@ -16,20 +16,20 @@ final class StateAge {
   static final int MAX_OUTSTANDING = 64;
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final HostState situation;
+  private final HostState state;
   private final TreeMap<Long, Long> sentAt = new TreeMap<>();
   private final TreeMap<Long, Long> byIndex = new TreeMap<>();
   private OptionalLong since = OptionalLong.empty();
   private long lastNumber;
 
-  StateAge(HostState situation) {
-    this.situation = situation;
+  StateAge(HostState state) {
+    this.state = state;
   }
 
   /** A probe is sent now; returns its number. */
   long probe() {
     lastNumber++;
-    sentAt.put(lastNumber, situation.now());
+    sentAt.put(lastNumber, state.now());
     if (sentAt.size() > MAX_OUTSTANDING) {
       sentAt.pollFirstEntry();
     }
@@ -56,7 +56,7 @@ final class StateAge {
 
   /** The state is newer than it was. */
   void caughtUp() {
-    while (!byIndex.isEmpty() && byIndex.firstKey() <= situation.state().index()) {
+    while (!byIndex.isEmpty() && byIndex.firstKey() <= state.state().index()) {
       fresh(byIndex.pollFirstEntry().getValue());
     }
   }
@@ -71,7 +71,7 @@ final class StateAge {
 
   /** Whether an answer is awaited to a probe sent within the last so many nanoseconds. */
   boolean isAsking(long withinNanos) {
-    return !sentAt.isEmpty() && situation.now() - sentAt.lastEntry().getValue() < withinNanos;
+    return !sentAt.isEmpty() && state.now() - sentAt.lastEntry().getValue() < withinNanos;
   }
 
   /** Whether it is, or may be. */
@@ -84,6 +84,6 @@ final class StateAge {
     return since.isEmpty()
         ? OptionalLong.empty()
         : OptionalLong.of(
-            (situation.now() - since.getAsLong() + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI);
+            (state.now() - since.getAsLong() + NANOS_PER_MILLI - 1) / NANOS_PER_MILLI);
   }
 }

@@ -86,7 +86,7 @@ final class Subscription implements Comparable<Subscription> {
   }
 
   /** Sends one piece; its stream flows, and there is work. */
-  void step(StateView state, HostActionList outbox) {
+  void step(StateView state, HostActionList actions) {
     if (phase == Phase.BEHIND) {
       begin(state);
     }
@@ -98,9 +98,9 @@ final class Subscription implements Comparable<Subscription> {
       piece.add(view);
     }
     boolean last = !views.hasNext();
-    outbox.send(key.stream(), new ServerMessage.Resync(key.id(), at, piece, last));
+    actions.send(key.stream(), new ServerMessage.Resync(key.id(), at, piece, last));
     if (last) {
-      finish(outbox);
+      finish(actions);
     }
   }
 
@@ -115,21 +115,21 @@ final class Subscription implements Comparable<Subscription> {
                 .iterator();
   }
 
-  private void finish(HostActionList outbox) {
+  private void finish(HostActionList actions) {
     phase = gap ? Phase.BEHIND : Phase.LIVE;
     if (!gap) {
-      send(kept, outbox);
+      send(kept, actions);
     }
     gap = false;
     kept.clear();
   }
 
   /** Events of these elections, in order. */
-  void events(List<ElectionEvent> events, boolean flowing, HostActionList outbox) {
+  void events(List<ElectionEvent> events, boolean flowing, HostActionList actions) {
     if (phase == Phase.COPYING) {
       keep(events);
     } else if (phase == Phase.LIVE && flowing) {
-      send(events, outbox);
+      send(events, actions);
     } else {
       phase = Phase.BEHIND;
     }
@@ -154,10 +154,10 @@ final class Subscription implements Comparable<Subscription> {
     }
   }
 
-  private void send(List<ElectionEvent> events, HostActionList outbox) {
+  private void send(List<ElectionEvent> events, HostActionList actions) {
     for (int from = 0; from < events.size(); from += MAX_EVENTS) {
       List<ElectionEvent> piece = events.subList(from, Math.min(from + MAX_EVENTS, events.size()));
-      outbox.send(key.stream(), new ServerMessage.Events(key.id(), piece));
+      actions.send(key.stream(), new ServerMessage.Events(key.id(), piece));
     }
   }
 }

@@ -16,9 +16,9 @@ import java.util.TreeSet;
 final class SubscriptionTable {
   private static final long NOTHING_SEEN = 0;
 
-  private final HostState situation;
+  private final HostState state;
   private final HostPorts ports;
-  private final HostActionList outbox;
+  private final HostActionList actions;
   private final ClientStreamTable streams;
   private final TreeMap<StreamKey, Subscription> subscriptions = new TreeMap<>();
   private final TreeMap<ElectionName, TreeSet<Subscription>> byElection = new TreeMap<>();
@@ -28,16 +28,16 @@ final class SubscriptionTable {
   private final TreeSet<Subscription> notLive = new TreeSet<>();
 
   SubscriptionTable(
-      HostState situation, HostPorts ports, HostActionList outbox, ClientStreamTable streams) {
-    this.situation = situation;
+      HostState state, HostPorts ports, HostActionList actions, ClientStreamTable streams) {
+    this.state = state;
     this.ports = ports;
-    this.outbox = outbox;
+    this.actions = actions;
     this.streams = streams;
   }
 
   void observe(long stream, ClientMessage.Observe observe) {
     StreamKey key = new StreamKey(stream, observe.id());
-    int most = situation.config().limits().maxSubscriptions();
+    int most = state.config().limits().maxSubscriptions();
     int have = ofStream(stream).size();
     if (have >= most) {
       refuse(key, Failure.rejected("number of subscriptions", "" + (have + 1), "up to " + most));
@@ -63,7 +63,7 @@ final class SubscriptionTable {
   }
 
   private void refuse(StreamKey key, Failure failure) {
-    outbox.send(key.stream(), new ServerMessage.ReadFailed(key.id(), failure));
+    actions.send(key.stream(), new ServerMessage.ReadFailed(key.id(), failure));
   }
 
   void unobserve(long stream, long id) {
@@ -113,7 +113,7 @@ final class SubscriptionTable {
     }
     concerned.forEach(
         (subscription, some) -> {
-          subscription.events(some, isFlowing(subscription), outbox);
+          subscription.events(some, isFlowing(subscription), actions);
           noteIfNotLive(subscription);
         });
   }
@@ -138,8 +138,8 @@ final class SubscriptionTable {
       return;
     }
     for (Subscription subscription : List.copyOf(notLive)) {
-      if (isFlowing(subscription) && subscription.hasWork(situation.state())) {
-        subscription.step(situation.state(), outbox);
+      if (isFlowing(subscription) && subscription.hasWork(state.state())) {
+        subscription.step(state.state(), actions);
       }
       if (subscription.isLive()) {
         notLive.remove(subscription);
@@ -157,8 +157,8 @@ final class SubscriptionTable {
   /** Now, if there is more to send. */
   OptionalLong next() {
     for (Subscription one : notLive) {
-      if (isFlowing(one) && one.hasWork(situation.state())) {
-        return OptionalLong.of(situation.now());
+      if (isFlowing(one) && one.hasWork(state.state())) {
+        return OptionalLong.of(state.now());
       }
     }
     return OptionalLong.empty();

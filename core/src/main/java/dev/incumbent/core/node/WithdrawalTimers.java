@@ -25,19 +25,19 @@ import java.util.TreeMap;
 final class WithdrawalTimers {
   private static final long NANOS_PER_MILLI = 1_000_000;
 
-  private final HostState situation;
+  private final HostState state;
   private final ProposalQueue proposals;
   private final Deadlines<FencingToken> deadlines = new Deadlines<>();
   private final TreeMap<FencingToken, SessionEvent.Withdrawn> withdrawn = new TreeMap<>();
 
-  WithdrawalTimers(HostState situation, ProposalQueue proposals) {
-    this.situation = situation;
+  WithdrawalTimers(HostState state, ProposalQueue proposals) {
+    this.state = state;
     this.proposals = proposals;
   }
 
   void begin() {
     end();
-    for (StateView.Withdrawn one : situation.state().withdrawn()) {
+    for (StateView.Withdrawn one : state.state().withdrawn()) {
       count(new SessionEvent.Withdrawn(one.election(), one.token(), one.reason()), one.ttlMillis());
     }
   }
@@ -50,10 +50,7 @@ final class WithdrawalTimers {
   /** An entry told a session something: perhaps that it holds a withdrawn leadership. */
   void applied(ApplyResult.Told told) {
     if (told.event() instanceof SessionEvent.Withdrawn event) {
-      situation
-          .state()
-          .summary(told.session())
-          .ifPresent(session -> count(event, session.ttlMillis()));
+      state.state().summary(told.session()).ifPresent(session -> count(event, session.ttlMillis()));
     }
     if (told.event() instanceof SessionEvent.Ended event) {
       deadlines.remove(event.token());
@@ -63,18 +60,18 @@ final class WithdrawalTimers {
 
   private void count(SessionEvent.Withdrawn event, long ttlMillis) {
     if (withdrawn.putIfAbsent(event.token(), event) == null) {
-      deadlines.set(event.token(), situation.now() + ttlMillis * NANOS_PER_MILLI);
+      deadlines.set(event.token(), state.now() + ttlMillis * NANOS_PER_MILLI);
     }
   }
 
   void endDue() {
-    for (var due = deadlines.pollDue(situation.now());
+    for (var due = deadlines.pollDue(state.now());
         due.isPresent();
-        due = deadlines.pollDue(situation.now())) {
+        due = deadlines.pollDue(state.now())) {
       SessionEvent.Withdrawn one = withdrawn.get(due.get());
       if (one != null) {
         proposals.propose(
-            new Command.EndLeadership(one.election(), one.token(), one.reason(), situation.term()));
+            new Command.EndLeadership(one.election(), one.token(), one.reason(), state.term()));
       }
     }
   }
@@ -84,7 +81,7 @@ final class WithdrawalTimers {
     if (!withdrawn.containsKey(token)) {
       return OptionalLong.empty();
     }
-    long left = deadlines.of(token).orElse(situation.now()) - situation.now();
+    long left = deadlines.of(token).orElse(state.now()) - state.now();
     return OptionalLong.of(Math.max(0, left / NANOS_PER_MILLI));
   }
 

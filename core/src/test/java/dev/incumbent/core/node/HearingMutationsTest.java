@@ -14,17 +14,17 @@ import org.junit.jupiter.params.provider.MethodSource;
 @Tag("long")
 class HearingMutationsTest {
   private static final String REVIEWED =
-      "!changed && !silence && Objects.equals(members, situation.members())";
+      "!changed && !silence && Objects.equals(members, state.members())";
 
   static Stream<Arguments> mutations() {
     return Stream.of(
         arguments(
             "overlooks a sign of life",
-            "!silence && Objects.equals(members, situation.members())",
+            "!silence && Objects.equals(members, state.members())",
             "aSignOfLifeMakesANodeHeard"),
         arguments(
             "overlooks a silence",
-            "!changed && Objects.equals(members, situation.members())",
+            "!changed && Objects.equals(members, state.members())",
             "aNodeFallsSilentThoughNothingHappens"),
         arguments(
             "overlooks other members", "!changed && !silence", "whoIsNoLongerAMemberIsNotHeard"));

@@ -15,14 +15,14 @@ class HostStateTest {
   private static final HostEvent.Member SELF = new HostEvent.Member("a", "a:1");
   private static final HostEvent.Member OTHER = new HostEvent.Member("b", "b:1");
 
-  private final HostState situation =
+  private final HostState state =
       new HostState(
           new HostConfig("a", "c1", 1, HostLimits.defaults()),
           CoordinatorState.empty(StateConfig.defaults()));
 
   private void assertLeader(String other, long term, boolean ready, String address) {
-    assertThat(situation.otherLeader().orElse("")).isEqualTo(other);
-    assertThat(situation.leaderMessage())
+    assertThat(state.otherLeader().orElse("")).isEqualTo(other);
+    assertThat(state.leaderMessage())
         .isEqualTo(
             new ServerMessage.Leader(
                 term, ready, Optional.of(address).filter(one -> !one.isEmpty())));
@@ -31,25 +31,25 @@ class HostStateTest {
   @Test
   void knowsTheLeadingNodeOnceItsAddressIsAMembers() {
     assertLeader("", 0, false, "");
-    situation.leader(3, Optional.of("b:1"));
+    state.leader(3, Optional.of("b:1"));
     assertLeader("", 3, false, "b:1");
 
-    situation.members(List.of(SELF, OTHER));
+    state.members(List.of(SELF, OTHER));
 
     assertLeader("b", 3, false, "b:1");
   }
 
   @Test
   void noOtherNodeLeadsWhileThisOneDoes() {
-    situation.members(List.of(SELF, OTHER));
-    situation.leader(3, Optional.of("b:1"));
+    state.members(List.of(SELF, OTHER));
+    state.leader(3, Optional.of("b:1"));
 
-    situation.ready(4);
+    state.ready(4);
     assertLeader("", 4, true, "a:1");
 
-    situation.deposed();
+    state.deposed();
     assertLeader("", 4, false, "");
-    situation.leader(5, Optional.of("b:1"));
+    state.leader(5, Optional.of("b:1"));
     assertLeader("b", 5, false, "b:1");
   }
 }

@@ -23,7 +23,7 @@ class LeaseMutationsTest {
         arguments(
             "S-10: makes a linearizable read wait for the quorum that is not there",
             tests,
-            mutation(tests, "NodeReads", "if (!situation.quorum()) {", "if (false) {"),
+            mutation(tests, "NodeReads", "if (!state.quorum()) {", "if (false) {"),
             "withoutAQuorumALinearizableReadFailsAtOnce"));
   }
 
@@ -80,8 +80,8 @@ class LeaseMutationsTest {
             mutation(
                 LeaseRule5Test.class,
                 "WithdrawalTimers",
-                "deadlines.set(event.token(), situation.now() + ttlMillis * NANOS_PER_MILLI);",
-                "deadlines.set(event.token(), situation.now());"),
+                "deadlines.set(event.token(), state.now() + ttlMillis * NANOS_PER_MILLI);",
+                "deadlines.set(event.token(), state.now());"),
             "rule5_aNewLeaderCountsTheFullTtlOfAWithdrawalAnew"));
   }
 

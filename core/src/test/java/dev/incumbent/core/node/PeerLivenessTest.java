@@ -12,68 +12,68 @@ import org.junit.jupiter.api.Test;
 
 /** Who is heard is worked out anew whenever it may have changed, though it is asked for always. */
 class PeerLivenessTest {
-  private final HostState situation =
+  private final HostState state =
       new HostState(
           new HostConfig("a", "c1", 1, HostLimits.defaults()),
           CoordinatorState.empty(StateConfig.defaults()));
-  private final PeerLiveness hearing = new PeerLiveness(situation);
+  private final PeerLiveness liveness = new PeerLiveness(state);
 
   PeerLivenessTest() {
     members("a", "b", "c");
-    hearing.connected("b", true);
-    hearing.connected("c", true);
-    hearing.probe("c");
-    assertThat(hearing.heard()).containsExactly("a", "c");
+    liveness.connected("b", true);
+    liveness.connected("c", true);
+    liveness.probe("c");
+    assertThat(liveness.heard()).containsExactly("a", "c");
   }
 
   private void members(String... nodes) {
-    situation.members(Stream.of(nodes).map(one -> new HostEvent.Member(one, one + ":1")).toList());
+    state.members(Stream.of(nodes).map(one -> new HostEvent.Member(one, one + ":1")).toList());
   }
 
   @Test
   void aSignOfLifeMakesANodeHeard() {
-    hearing.probe("b");
+    liveness.probe("b");
 
-    assertThat(hearing.heard()).containsExactly("a", "b", "c");
+    assertThat(liveness.heard()).containsExactly("a", "b", "c");
   }
 
   @Test
   void aSignOfLifeMovesTheNextSilence() {
-    assertThat(hearing.next()).isEqualTo(OptionalLong.of(PeerLiveness.SILENCE_NANOS));
-    situation.time(5);
+    assertThat(liveness.next()).isEqualTo(OptionalLong.of(PeerLiveness.SILENCE_NANOS));
+    state.time(5);
 
-    hearing.attachments("c");
+    liveness.attachments("c");
 
-    assertThat(hearing.next()).isEqualTo(OptionalLong.of(5 + PeerLiveness.SILENCE_NANOS));
+    assertThat(liveness.next()).isEqualTo(OptionalLong.of(5 + PeerLiveness.SILENCE_NANOS));
   }
 
   @Test
   void aNodeFallsSilentThoughNothingHappens() {
-    situation.time(PeerLiveness.SILENCE_NANOS - 1);
-    assertThat(hearing.heard()).containsExactly("a", "c");
+    state.time(PeerLiveness.SILENCE_NANOS - 1);
+    assertThat(liveness.heard()).containsExactly("a", "c");
 
-    situation.time(PeerLiveness.SILENCE_NANOS);
+    state.time(PeerLiveness.SILENCE_NANOS);
 
-    assertThat(hearing.heard()).containsExactly("a");
-    assertThat(hearing.next()).isEmpty();
+    assertThat(liveness.heard()).containsExactly("a");
+    assertThat(liveness.next()).isEmpty();
   }
 
   @Test
   void aNodeThatIsConnectedAnewOrNoLongerIsNotHeard() {
-    hearing.connected("c", true);
-    assertThat(hearing.heard()).isEqualTo(List.of("a"));
-    hearing.probe("c");
-    assertThat(hearing.heard()).containsExactly("a", "c");
+    liveness.connected("c", true);
+    assertThat(liveness.heard()).isEqualTo(List.of("a"));
+    liveness.probe("c");
+    assertThat(liveness.heard()).containsExactly("a", "c");
 
-    hearing.connected("c", false);
+    liveness.connected("c", false);
 
-    assertThat(hearing.heard()).containsExactly("a");
+    assertThat(liveness.heard()).containsExactly("a");
   }
 
   @Test
   void whoIsNoLongerAMemberIsNotHeard() {
     members("a", "b");
 
-    assertThat(hearing.heard()).containsExactly("a");
+    assertThat(liveness.heard()).containsExactly("a");
   }
 }

@@ -169,23 +169,23 @@ class SubscriptionTableTest {
   @Test
   void startsAgainIfMoreHappensThanIsKeptMeanwhile() {
     List<ElectionEvent> kept = new ArrayList<>();
-    HostActionList outbox = new HostActionList();
+    HostActionList actions = new HostActionList();
     Subscription subscription = new Subscription(new StreamKey(1, 1), List.of(), 0);
     for (int i = 0; i < 200; i++) {
       campaign("e" + i);
     }
-    subscription.step(node.machine().state(), outbox);
+    subscription.step(node.machine().state(), actions);
     assertThat(subscription.isLive()).isFalse();
 
     IntStream.range(0, Subscription.MAX_KEPT + 1).forEach(i -> kept.add(event(i)));
-    subscription.events(kept, true, outbox);
-    outbox.drain();
+    subscription.events(kept, true, actions);
+    actions.drain();
     for (int i = 0; i < 100 && !subscription.isLive(); i++) {
-      subscription.step(node.machine().state(), outbox);
+      subscription.step(node.machine().state(), actions);
     }
 
     assertThat(subscription.isLive()).isTrue();
-    List<HostAction> sent = outbox.drain();
+    List<HostAction> sent = actions.drain();
     assertThat(sent.stream().filter(SubscriptionTableTest::isLastPiece)).hasSize(2);
     assertThat(sent.stream().map(action -> ((HostAction.Send) action).message()))
         .noneMatch(Events.class::isInstance);

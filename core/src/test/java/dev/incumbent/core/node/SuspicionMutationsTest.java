@@ -43,7 +43,7 @@ class SuspicionMutationsTest {
             SeededMutation.of(
                 AwakeTimeTest.class,
                 "SilentSessionDetector",
-                "&& situation.state().isSuspectable(grant.election(), grant.token())",
+                "&& state.state().isSuspectable(grant.election(), grant.token())",
                 ""),
             "isWokenForTicksOnlyWhileSomebodyMayBeSuspected"));
   }
@@ -108,7 +108,7 @@ class SuspicionMutationsTest {
             SeededMutation.of(
                 SilentSessionDetectorTest.class,
                 "SilentSessionDetector",
-                "SILENT, situation.term()",
+                "SILENT, state.term()",
                 "SILENT, 0"),
             "l1_endsTheLeadershipOfASilentSessionLongBeforeItsTtl"),
         arguments(

@@ -34,10 +34,10 @@ public record BrokenTwin(String file) {
     }
   }
 
-  /** Writes the broken twin below {@code folder}; returns the class path entry that has it. */
-  public Path extractTo(Path folder) {
+  /** Writes the broken twin below {@code directory}; returns the class path entry that has it. */
+  public Path extractTo(Path directory) {
     List<URL> twins = twins();
-    Path entry = folder.resolve("broken");
+    Path entry = directory.resolve("broken");
     Path target = entry.resolve(file);
     try (InputStream twin = twins.get(twins.size() - 1).openStream()) {
       Files.createDirectories(target.getParent());

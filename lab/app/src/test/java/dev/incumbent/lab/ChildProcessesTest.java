@@ -11,17 +11,17 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("lab")
 class ChildProcessesTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void saysWhyAProcessCannotBeStarted() {
-    Path gone = folder.resolve("gone");
+    Path gone = directory.resolve("gone");
     try (ChildProcesses children = new ChildProcesses(gone)) {
       assertThatThrownBy(() -> children.start(List.of("true"), "program", line -> {}))
           .hasMessage(
               "cannot start true: its directory " + gone + " was deleted while it was in use");
     }
-    try (ChildProcesses children = new ChildProcesses(folder)) {
+    try (ChildProcesses children = new ChildProcesses(directory)) {
       assertThatThrownBy(() -> children.start(List.of("/none/program"), "program", line -> {}))
           .hasMessageContaining("cannot start /none/program: ")
           .hasMessageContaining("No such file");

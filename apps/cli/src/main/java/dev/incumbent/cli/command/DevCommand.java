@@ -87,8 +87,8 @@ public final class DevCommand implements Runnable {
                   temporary.close();
                 },
                 "incumbent-dev-stop"));
-    Path folder = data == null ? temporary.path() : data;
-    serve(lab.map(l -> onHosts(l, children, folder)).orElseGet(() -> here(children, folder)));
+    Path directory = data == null ? temporary.path() : data;
+    serve(lab.map(l -> onHosts(l, children, directory)).orElseGet(() -> here(children, directory)));
   }
 
   private void requireAllowed() {
@@ -114,12 +114,12 @@ public final class DevCommand implements Runnable {
     }
   }
 
-  private LocalCluster here(ChildProcesses children, Path folder) {
+  private LocalCluster here(ChildProcesses children, Path directory) {
     return new LocalCluster(
-        children, LocalCluster.VM_OPTIONS, ports(port), ports(port + RAFT_OFFSET), folder);
+        children, LocalCluster.VM_OPTIONS, ports(port), ports(port + RAFT_OFFSET), directory);
   }
 
-  private LocalCluster onHosts(Lab lab, ChildProcesses children, Path folder) {
+  private LocalCluster onHosts(Lab lab, ChildProcesses children, Path directory) {
     List<Host> own = IntStream.rangeClosed(1, nodes).mapToObj(n -> lab.host("n" + n)).toList();
     options
         .output()
@@ -127,7 +127,7 @@ public final class DevCommand implements Runnable {
             "the nodes listen on non-loopback addresses, so they run with "
                 + "--insecure-network: every process on this machine can reach them, but no "
                 + "other machine can");
-    return LocalCluster.onHosts(children, own, port, port + RAFT_OFFSET, folder);
+    return LocalCluster.onHosts(children, own, port, port + RAFT_OFFSET, directory);
   }
 
   private void serve(LocalCluster cluster) {

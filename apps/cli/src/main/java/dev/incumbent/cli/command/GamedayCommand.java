@@ -88,7 +88,7 @@ public final class GamedayCommand implements Callable<Integer> {
                 config,
                 coordinator,
                 plan,
-                mark -> output.note(GameDayText.mark(start, mark).trim()))
+                event -> output.note(GameDayText.mark(start, event).trim()))
             .play();
     how.html().ifPresent(file -> write(file, report));
     output.answer(() -> GameDayText.full(report), () -> GameDayJson.full(report));

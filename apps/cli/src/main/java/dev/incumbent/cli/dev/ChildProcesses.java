@@ -45,13 +45,13 @@ public final class ChildProcesses implements AutoCloseable {
 
   private final Watchdog watchdog = new Watchdog();
   private final List<ChildProcess> started = new CopyOnWriteArrayList<>();
-  private final Path folder;
+  private final Path directory;
   private final Consumer<ChildProcess> onStart;
   private String classPath = System.getProperty("java.class.path");
 
-  /** Appends each child's stderr to a file named after it in {@code folder}. */
-  public ChildProcesses(Path folder) {
-    this(folder, child -> {});
+  /** Appends each child's stderr to a file named after it in {@code directory}. */
+  public ChildProcesses(Path directory) {
+    this(directory, child -> {});
   }
 
   /**
@@ -59,8 +59,8 @@ public final class ChildProcesses implements AutoCloseable {
    *
    * @param onStart is handed each child that was started
    */
-  public ChildProcesses(Path folder, Consumer<ChildProcess> onStart) {
-    this.folder = folder;
+  public ChildProcesses(Path directory, Consumer<ChildProcess> onStart) {
+    this.directory = directory;
     this.onStart = onStart;
   }
 
@@ -147,7 +147,7 @@ public final class ChildProcesses implements AutoCloseable {
 
   /** The file that the stderr of the children of that name is appended to. */
   public Path log(String name) {
-    return folder.resolve(name + ".log");
+    return directory.resolve(name + ".log");
   }
 
   /** The last line that the children of that name wrote to stderr, or where they would have. */

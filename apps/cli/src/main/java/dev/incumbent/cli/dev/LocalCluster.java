@@ -44,42 +44,42 @@ public final class LocalCluster {
   private final ChildProcesses children;
   private final List<String> vmOptions;
   private final List<NodePlace> seats;
-  private final Path folder;
+  private final Path directory;
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   /**
    * A cluster on loopback that listens on these ports, one a node, with a data folder each below
-   * {@code folder}.
+   * {@code directory}.
    */
   public LocalCluster(
       ChildProcesses children,
       List<String> vmOptions,
       List<Integer> ports,
       List<Integer> raftPorts,
-      Path folder) {
+      Path directory) {
     this(
         children,
         vmOptions,
         IntStream.range(0, ports.size())
             .mapToObj(node -> NodePlace.onLoopback(ports.get(node), raftPorts.get(node)))
             .toList(),
-        folder);
+        directory);
   }
 
   private LocalCluster(
-      ChildProcesses children, List<String> vmOptions, List<NodePlace> seats, Path folder) {
+      ChildProcesses children, List<String> vmOptions, List<NodePlace> seats, Path directory) {
     this.children = children;
     this.vmOptions = List.copyOf(vmOptions);
     this.seats = List.copyOf(seats);
-    this.folder = folder;
+    this.directory = directory;
   }
 
   /** A cluster with a host of a lab for each node, and the same ports on each. */
   public static LocalCluster onHosts(
-      ChildProcesses children, List<Host> hosts, int port, int raftPort, Path folder) {
+      ChildProcesses children, List<Host> hosts, int port, int raftPort, Path directory) {
     List<NodePlace> seats =
         hosts.stream().map(h -> new NodePlace(h.address(), port, raftPort, h::inside)).toList();
-    return new LocalCluster(children, VM_OPTIONS, seats, folder);
+    return new LocalCluster(children, VM_OPTIONS, seats, directory);
   }
 
   /** Starts every node and waits until all are ready. */
@@ -120,14 +120,14 @@ public final class LocalCluster {
   }
 
   private List<String> call(int node) {
-    NodePlace seat = seats.get(node);
+    NodePlace place = seats.get(node);
     List<String> call = new ArrayList<>(List.of("dev.incumbent.cli.Main", "server"));
-    call.addAll(List.of("--listen", seat.address()));
-    call.addAll(List.of("--raft-port", Integer.toString(seat.raftPort())));
+    call.addAll(List.of("--listen", place.address()));
+    call.addAll(List.of("--raft-port", Integer.toString(place.raftPort())));
     call.addAll(List.of("--peers", peers()));
-    call.addAll(List.of("--data", folder.resolve(name(node)).toString()));
+    call.addAll(List.of("--data", directory.resolve(name(node)).toString()));
     call.add("--bootstrap");
-    if (!seat.onLoopback()) {
+    if (!place.onLoopback()) {
       call.add("--insecure-network");
     }
     return call;

@@ -66,9 +66,9 @@ public final class TemporaryFolder implements AutoCloseable {
     }
 
     @Override
-    public FileVisitResult postVisitDirectory(Path folder, @Nullable IOException failure)
+    public FileVisitResult postVisitDirectory(Path directory, @Nullable IOException failure)
         throws IOException {
-      Files.deleteIfExists(folder);
+      Files.deleteIfExists(directory);
       return FileVisitResult.CONTINUE;
     }
   }

@@ -17,8 +17,8 @@ public final class PageFile {
    * @throws CommandFailedException if it cannot, as bad input
    */
   public static void require(String option, Path file) {
-    Path folder = file.toAbsolutePath().getParent();
-    if (Files.isDirectory(file) || folder == null || !Files.isWritable(folder)) {
+    Path directory = file.toAbsolutePath().getParent();
+    if (Files.isDirectory(file) || directory == null || !Files.isWritable(directory)) {
       throw CommandFailedException.badInput(
           "cannot write " + option + " " + file + ": expected a file in a writable directory");
     }

@@ -8,9 +8,9 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.client.job.JobRecord;
-import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
@@ -310,7 +310,9 @@ final class CompletedRuns {
   /** A hand-over or a failed health check passes the run on, so it is never skipped. */
   private static boolean isCutShort(ElectionView.Past past) {
     boolean stopped =
-        JobRecord.runOf(past).filter(run -> run.result() == PeriodicRun.Result.CUT_SHORT).isPresent();
+        JobRecord.runOf(past)
+            .filter(run -> run.result() == PeriodicRun.Result.CUT_SHORT)
+            .isPresent();
     return JobStatus.isCutShort(past.reason())
         || (stopped && (past.reason() == EndReason.CLOSED || past.reason() == EndReason.RESIGNED));
   }

@@ -7,9 +7,9 @@ import dev.incumbent.cli.supervisor.StopCause;
 import dev.incumbent.cli.supervisor.Supervisor;
 import dev.incumbent.cli.supervisor.SupervisorConfig;
 import dev.incumbent.cli.supervisor.TimeReading;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.PeriodicRun;
 import dev.incumbent.client.job.PeriodicRun.Result;
-import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
@@ -419,10 +419,10 @@ final class LeaderCommand implements LeaderTask {
   }
 
   /** The command runs before this returns: a signal that comes meanwhile is for it. */
-  private Supervisor start(SupervisorConfig how, Leadership leadership, TimeReading since)
+  private Supervisor start(SupervisorConfig config, Leadership leadership, TimeReading since)
       throws IOException {
     synchronized (starting) {
-      Supervisor supervisor = Supervisor.start(how, () -> deadlineNanos(leadership), since);
+      Supervisor supervisor = Supervisor.start(config, () -> deadlineNanos(leadership), since);
       forwarded = Optional.empty();
       running = Optional.of(supervisor);
       return supervisor;

@@ -57,16 +57,16 @@ public final class BackupCommand implements Runnable {
       return;
     }
     Path target = file.toAbsolutePath();
-    Path folder = target.getParent();
+    Path directory = target.getParent();
     if (Files.exists(target)) {
       throw CommandFailedException.badInput(
           "file '" + file + "' already exists: expected the name of a new file");
     }
-    if (folder == null || !Files.isDirectory(folder)) {
+    if (directory == null || !Files.isDirectory(directory)) {
       throw CommandFailedException.badInput("the directory of file '" + file + "' does not exist");
     }
     Taken taken = take();
-    write(taken.bytes(), folder, target);
+    write(taken.bytes(), directory, target);
     options.output().answer(() -> file + ": " + taken.size() + taken.end(), () -> object(taken));
   }
 
@@ -105,9 +105,9 @@ public final class BackupCommand implements Runnable {
     }
   }
 
-  private static void write(Bytes bytes, Path folder, Path target) {
+  private static void write(Bytes bytes, Path dir, Path target) {
     try {
-      Path partial = Files.createTempFile(folder, target.getFileName().toString(), ".partial");
+      Path partial = Files.createTempFile(dir, target.getFileName().toString(), ".partial");
       try {
         try (FileChannel channel = FileChannel.open(partial, StandardOpenOption.WRITE)) {
           ByteBuffer buffer = ByteBuffer.wrap(bytes.toArray());
@@ -120,7 +120,7 @@ public final class BackupCommand implements Runnable {
       } finally {
         Files.deleteIfExists(partial);
       }
-      try (FileChannel directory = FileChannel.open(folder)) {
+      try (FileChannel directory = FileChannel.open(dir)) {
         directory.force(true);
       }
     } catch (IOException e) {

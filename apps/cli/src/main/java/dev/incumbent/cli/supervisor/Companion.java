@@ -31,9 +31,9 @@ record Companion(Process process, CompanionChannel channel, CompanionClock clock
   private static final Duration LAUNCH_BOUND = Duration.ofSeconds(10);
 
   static Companion launch(Perl perl, LongSupplier nanoClock) throws IOException {
-    Path folder = privateFolder();
-    Path script = folder.resolve("companion.pl");
-    Path address = folder.resolve("socket");
+    Path directory = privateFolder();
+    Path script = directory.resolve("companion.pl");
+    Path address = directory.resolve("socket");
     try (ServerSocketChannel server = ServerSocketChannel.open(StandardProtocolFamily.UNIX)) {
       server.bind(UnixDomainSocketAddress.of(address));
       Files.write(script, Perl.script());
@@ -48,7 +48,7 @@ record Companion(Process process, CompanionChannel channel, CompanionClock clock
     } finally {
       Files.deleteIfExists(script);
       Files.deleteIfExists(address);
-      Files.deleteIfExists(folder);
+      Files.deleteIfExists(directory);
     }
   }
 
@@ -71,11 +71,11 @@ record Companion(Process process, CompanionChannel channel, CompanionClock clock
   }
 
   private static Path privateFolder() throws IOException {
-    Path folder = Files.createTempDirectory("incumbent-");
-    if (folder.toString().length() <= LONGEST_FOLDER) {
-      return folder;
+    Path directory = Files.createTempDirectory("incumbent-");
+    if (directory.toString().length() <= LONGEST_FOLDER) {
+      return directory;
     }
-    Files.delete(folder);
+    Files.delete(directory);
     return Files.createTempDirectory(Path.of("/tmp"), "incumbent-");
   }
 

@@ -36,19 +36,19 @@ import java.util.function.LongSupplier;
 public final class Supervisor implements AutoCloseable {
   private final SupervisorLoop loop;
   private final Companion companion;
-  private final CompanionCommands orders;
+  private final CompanionCommands commands;
   private final SupervisorConfig config;
   private final OptionalLong commandPid;
 
   private Supervisor(
       SupervisorLoop loop,
       Companion companion,
-      CompanionCommands orders,
+      CompanionCommands commands,
       SupervisorConfig config,
       OptionalLong commandPid) {
     this.loop = loop;
     this.companion = companion;
-    this.orders = orders;
+    this.commands = commands;
     this.config = config;
     this.commandPid = commandPid;
   }
@@ -102,19 +102,19 @@ public final class Supervisor implements AutoCloseable {
       LongSupplier deadlineNanos,
       TimeReading since)
       throws IOException {
-    CompanionCommands orders =
+    CompanionCommands commands =
         new CompanionCommands(companion.clock(), config.grace(), deadlineNanos.getAsLong());
-    SupervisorLoop loop = new SupervisorLoop(perl, companion, orders, config);
+    SupervisorLoop loop = new SupervisorLoop(perl, companion, commands, config);
     // Asked after the companion began to watch the wall clock, so that no jump falls in between.
     if (since.wallGainNanos(config.nanoClock()) > config.wallMargin().toNanos()) {
       loop.refuse(StopCause.WALL_CLOCK);
     } else {
-      companion.channel().send(startLines(config, orders));
+      companion.channel().send(startLines(config, commands));
       Thread thread = new Thread(loop, "incumbent-supervisor-" + companion.process().pid());
       thread.setDaemon(true);
       thread.start();
     }
-    return new Supervisor(loop, companion, orders, config, awaitFork(loop));
+    return new Supervisor(loop, companion, commands, config, awaitFork(loop));
   }
 
   /**
@@ -122,28 +122,28 @@ public final class Supervisor implements AutoCloseable {
    * enough to be called with each reading of the deadline.
    */
   public void extend(long deadlineNanos) {
-    if (orders.extend(deadlineNanos)) {
+    if (commands.extend(deadlineNanos)) {
       companion.channel().wakeUp();
     }
   }
 
   /** Lets the deadline stand as it is, for good. */
   public void freeze() {
-    if (orders.freeze()) {
+    if (commands.freeze()) {
       companion.channel().wakeUp();
     }
   }
 
   /** Sends SIGTERM now and SIGKILL a grace later, or before the deadline if that is earlier. */
   public void stop() {
-    if (orders.stop()) {
+    if (commands.stop()) {
       companion.channel().wakeUp();
     }
   }
 
   /** Sends a signal to the command's process group. */
   public void forward(ForwardedSignal signal) {
-    orders.forward(signal);
+    commands.forward(signal);
     companion.channel().wakeUp();
   }
 
@@ -171,7 +171,7 @@ public final class Supervisor implements AutoCloseable {
   @Override
   public void close() {
     stop();
-    long leftNanos = orders.deadlineNanos() - config.nanoClock().getAsLong();
+    long leftNanos = commands.deadlineNanos() - config.nanoClock().getAsLong();
     long boundNanos = Math.max(0, leftNanos) + SupervisorLoop.END_BOUND.multipliedBy(2).toNanos();
     try {
       var unused = ended().get(boundNanos, TimeUnit.NANOSECONDS);
@@ -194,7 +194,7 @@ public final class Supervisor implements AutoCloseable {
         .orElseGet(OptionalLong::empty);
   }
 
-  private static List<String> startLines(SupervisorConfig config, CompanionCommands orders) {
+  private static List<String> startLines(SupervisorConfig config, CompanionCommands commands) {
     HexFormat hex = HexFormat.of();
     List<String> lines = new ArrayList<>();
     for (String argument : config.command()) {
@@ -211,7 +211,7 @@ public final class Supervisor implements AutoCloseable {
                 lines.add(
                     "env " + hex.formatHex((name + "=" + value).getBytes(StandardCharsets.UTF_8))));
     long wallMarginNanos = config.wallMargin().toNanos();
-    lines.add("start " + orders.times() + " " + config.grace().toNanos() + " " + wallMarginNanos);
+    lines.add("start " + commands.times() + " " + config.grace().toNanos() + " " + wallMarginNanos);
     return lines;
   }
 }

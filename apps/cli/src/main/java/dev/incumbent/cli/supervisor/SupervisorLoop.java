@@ -56,7 +56,7 @@ final class SupervisorLoop implements Runnable {
 
   private final Perl perl;
   private final Companion companion;
-  private final CompanionCommands orders;
+  private final CompanionCommands commands;
   private final long marginNanos;
   private final LongSupplier nanoClock;
   final CompletableFuture<Optional<ProcessGroup>> forked = new CompletableFuture<>();
@@ -71,10 +71,10 @@ final class SupervisorLoop implements Runnable {
   private boolean done;
 
   SupervisorLoop(
-      Perl perl, Companion companion, CompanionCommands orders, SupervisorConfig config) {
+      Perl perl, Companion companion, CompanionCommands commands, SupervisorConfig config) {
     this.perl = perl;
     this.companion = companion;
-    this.orders = orders;
+    this.commands = commands;
     this.marginNanos = config.margin().toNanos();
     this.nanoClock = config.nanoClock();
   }
@@ -114,12 +114,12 @@ final class SupervisorLoop implements Runnable {
       failure = "the watchdog process did not act at the deadline";
       takeOver();
     } else if (channel.isIdle()) {
-      channel.send(orders.take());
+      channel.send(commands.take());
     }
   }
 
   private boolean isOverdue() {
-    long lateNanos = nanoClock.getAsLong() - orders.deadlineNanos();
+    long lateNanos = nanoClock.getAsLong() - commands.deadlineNanos();
     return lateNanos > (killed ? END_BOUND.toNanos() : marginNanos / 2);
   }
 

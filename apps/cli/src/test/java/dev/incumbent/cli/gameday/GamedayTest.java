@@ -40,7 +40,7 @@ class GamedayTest {
   private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final List<ChildProcess> candidates = new ArrayList<>();
   private ChildProcesses children;
@@ -48,11 +48,11 @@ class GamedayTest {
 
   @BeforeEach
   void start() throws Exception {
-    children = new ChildProcesses(folder);
+    children = new ChildProcesses(directory);
     List<Integer> ports = Ports.free(2);
     cluster =
         new LocalCluster(
-            children, LocalCluster.VM_OPTIONS, ports.subList(0, 1), ports.subList(1, 2), folder);
+            children, LocalCluster.VM_OPTIONS, ports.subList(0, 1), ports.subList(1, 2), directory);
     cluster.startAll();
     for (String name : List.of("anna", "bert")) {
       candidates.add(
@@ -84,7 +84,7 @@ class GamedayTest {
 
   @Test
   void s3_provesThatAPausedLeadersWriteIsRefused() throws Exception {
-    Path page = folder.resolve("page.html");
+    Path page = directory.resolve("page.html");
     List<String> lines = new CopyOnWriteArrayList<>();
     ChildProcess old = leader();
 

@@ -34,15 +34,15 @@ class PartitionScenarioTest {
   private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private ChildProcesses children;
   private DevOnHosts dev;
 
   @BeforeEach
   void start() throws Exception {
-    children = new ChildProcesses(folder);
-    dev = DevOnHosts.start(children, folder);
+    children = new ChildProcesses(directory);
+    dev = DevOnHosts.start(children, directory);
     for (String name : List.of("anna", "bert")) {
       call(name, new CopyOnWriteArrayList<>(), "run nightly --as", name, "--ttl 10s -- sleep 600");
       Await.until(() -> show().contains(name));
@@ -57,7 +57,7 @@ class PartitionScenarioTest {
 
   @Test
   void s10_aNodeThatIsCutOffServesNothingAndTheLeadershipGoesOn() throws Exception {
-    Path page = folder.resolve("page.html");
+    Path page = directory.resolve("page.html");
     List<String> lines = new CopyOnWriteArrayList<>();
 
     ChildProcess run = partition(lines, "--json --html", page.toString());

@@ -43,9 +43,9 @@ final class MovedNodes implements AutoCloseable {
     MovedNodes moved = new MovedNodes();
     boolean ready = false;
     try {
-      for (Path folder : folders) {
-        movePorts(folder, ports);
-        moved.nodes.add(startNode(folder));
+      for (Path directory : folders) {
+        movePorts(directory, ports);
+        moved.nodes.add(startNode(directory));
       }
       for (Node node : moved.nodes) {
         assertThat(node.awaitReady(Duration.ofSeconds(60)))
@@ -70,11 +70,11 @@ final class MovedNodes implements AutoCloseable {
     nodes.forEach(Node::close);
   }
 
-  private static Node startNode(Path folder) throws IOException {
-    Matcher own = OWN_ADDRESSES.matcher(read(folder.resolve("node")));
-    assertThat(own.find()).as("the identity in %s names its node", folder).isTrue();
+  private static Node startNode(Path directory) throws IOException {
+    Matcher own = OWN_ADDRESSES.matcher(read(directory.resolve("node")));
+    assertThat(own.find()).as("the identity in %s names its node", directory).isTrue();
     return Node.start(
-        NodeConfig.of(own.group(2), folder).raftPort(Integer.parseInt(own.group(3))).build());
+        NodeConfig.of(own.group(2), directory).raftPort(Integer.parseInt(own.group(3))).build());
   }
 
   /** In the same order as the old ones, because members are listed in the order of addresses. */
@@ -90,9 +90,9 @@ final class MovedNodes implements AutoCloseable {
     return ports;
   }
 
-  private static void movePorts(Path folder, Map<String, String> ports) throws IOException {
+  private static void movePorts(Path directory, Map<String, String> ports) throws IOException {
     List<Path> files;
-    try (Stream<Path> all = Files.walk(folder)) {
+    try (Stream<Path> all = Files.walk(directory)) {
       files = all.filter(Files::isRegularFile).toList();
     }
     for (Path file : files) {

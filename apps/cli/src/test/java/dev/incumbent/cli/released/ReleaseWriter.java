@@ -70,8 +70,8 @@ final class ReleaseWriter {
     Runtime.getRuntime().halt(0);
   }
 
-  private static void writeCluster(int port, Path folder) throws Exception {
-    List<Node> nodes = start(port, folder);
+  private static void writeCluster(int port, Path directory) throws Exception {
+    List<Node> nodes = start(port, directory);
     String uri = nodes.get(0).uri();
     Story story = new Story(connect(uri, "one", CLUSTER_TTL), connect(uri, "two", CLUSTER_TTL));
     story.endCleanly();
@@ -82,26 +82,26 @@ final class ReleaseWriter {
     }
     // A new term begins a new file of the log: the snapshot then makes all older ones superfluous.
     nodes.forEach(Node::close);
-    start(port, folder);
-    while (count(folder, ".md5") < NODES) {
+    start(port, directory);
+    while (count(directory, ".md5") < NODES) {
       story.put(holder, "filler", FILLER);
     }
-    while (count(folder, "log_0-") > 0) {
+    while (count(directory, "log_0-") > 0) {
       story.put(holder, "filler", Bytes.EMPTY);
       TimeUnit.MILLISECONDS.sleep(100);
     }
     story.put(holder, "filler", Bytes.EMPTY);
     story.failAPromotion();
     story.store(holder);
-    story.record(folder.resolve("cluster.jsonl"), Story.KEYS);
+    story.record(directory.resolve("cluster.jsonl"), Story.KEYS);
   }
 
-  private static List<Node> start(int port, Path folder) throws InterruptedException {
+  private static List<Node> start(int port, Path directory) throws InterruptedException {
     List<String> peers =
         IntStream.range(0, NODES).mapToObj(i -> "127.0.0.1:" + (port + i)).toList();
     List<Node> nodes = new ArrayList<>();
     for (String address : peers) {
-      Path data = folder.resolve("node" + (nodes.size() + 1));
+      Path data = directory.resolve("node" + (nodes.size() + 1));
       nodes.add(
           Node.start(
               NodeConfig.of(address, data)
@@ -120,15 +120,15 @@ final class ReleaseWriter {
     return nodes;
   }
 
-  private static long count(Path folder, String namePart) {
+  private static long count(Path directory, String namePart) {
     // Unlike Files.walk, this tolerates the files that the nodes delete meanwhile.
-    File[] children = Objects.requireNonNullElse(folder.toFile().listFiles(), new File[0]);
+    File[] children = Objects.requireNonNullElse(directory.toFile().listFiles(), new File[0]);
     return Stream.of(children)
         .mapToLong(file -> file.getName().contains(namePart) ? 1 : count(file.toPath(), namePart))
         .sum();
   }
 
-  private static void writeDatabase(String url, Path folder) throws Exception {
+  private static void writeDatabase(String url, Path directory) throws Exception {
     Story story = new Story(connect(url, "one", DATABASE_TTL), connect(url, "two", DATABASE_TTL));
     String cluster = story.endCleanly().space().cluster();
     story.abandon(fence(url, "ledger", new TokenSpace(cluster, Story.LEDGER)));
@@ -138,7 +138,7 @@ final class ReleaseWriter {
         new TokenSpace(cluster, Story.BILLING), OptionalLong.of(9_000), Duration.ofSeconds(10));
     story.hold(post);
     fence(url, "unclaimed", new TokenSpace(cluster, new ElectionName("unclaimed")));
-    story.record(folder.resolve("database.jsonl"), List.of());
+    story.record(directory.resolve("database.jsonl"), List.of());
   }
 
   private static void writeStore(String uri, Path answers) throws Exception {

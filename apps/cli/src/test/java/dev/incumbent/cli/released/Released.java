@@ -42,8 +42,8 @@ enum Released {
   }
 
   /** Copies a file to a folder. */
-  Path copy(String name, Path folder) throws IOException {
-    Path copy = folder.resolve(name);
+  Path copy(String name, Path directory) throws IOException {
+    Path copy = directory.resolve(name);
     try (InputStream in = open(name)) {
       Files.copy(in, copy);
     }
@@ -51,9 +51,10 @@ enum Released {
   }
 
   /** Unpacks an archive to a folder. */
-  void unpack(String name, Path folder) throws Exception {
+  void unpack(String name, Path directory) throws Exception {
     Process tar =
-        new ProcessBuilder("tar", "-xzf", copy(name, folder).toString(), "-C", folder.toString())
+        new ProcessBuilder(
+                "tar", "-xzf", copy(name, directory).toString(), "-C", directory.toString())
             .inheritIO()
             .start();
     assertThat(tar.waitFor()).as("exit code of tar").isZero();

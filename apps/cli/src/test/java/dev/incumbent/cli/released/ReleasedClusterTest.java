@@ -26,7 +26,7 @@ final class ReleasedClusterTest {
   /** How much a restore raises each counter. */
   private static final long RAISE = 1L << 32;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** What the one-node cluster said, of which there is a backup, too. */
   private static List<EarlierAnswer> answersOfNode(Released release) throws Exception {
@@ -45,8 +45,8 @@ final class ReleasedClusterTest {
   @ParameterizedTest
   @EnumSource
   void opensTheFolderOfANode(Released release) throws Exception {
-    release.unpack("node.tgz", folder);
-    try (MovedNodes node = MovedNodes.start(folder.resolve("node"))) {
+    release.unpack("node.tgz", directory);
+    try (MovedNodes node = MovedNodes.start(directory.resolve("node"))) {
       for (EarlierAnswer answer : answersOfNode(release)) {
         answer.assertStillGivenBy(node.uri());
       }
@@ -57,8 +57,8 @@ final class ReleasedClusterTest {
   @ParameterizedTest
   @EnumSource
   void restoresABackup(Released release) throws Exception {
-    Path backup = release.copy("backup.bin", folder);
-    Path data = folder.resolve("new");
+    Path backup = release.copy("backup.bin", directory);
+    Path data = directory.resolve("new");
     CommandLineRun restored =
         CommandLineRun.of("restore", backup.toString(), "--data", data.toString());
     assertThat(restored.exitCode()).as(restored.err()).isZero();
@@ -91,8 +91,8 @@ final class ReleasedClusterTest {
   @ParameterizedTest
   @EnumSource
   void opensTheFolderOfANodeThatWasRestored(Released release) throws Exception {
-    release.unpack("restored.tgz", folder);
-    try (MovedNodes node = MovedNodes.start(folder.resolve("restored"))) {
+    release.unpack("restored.tgz", directory);
+    try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + RAISE, node.uri());
       for (EarlierAnswer answer : answersOfNode(release)) {
         answer.assertStillGivenBy(node.uri(), raised(answer));
@@ -104,10 +104,10 @@ final class ReleasedClusterTest {
   @ParameterizedTest
   @EnumSource
   void opensTheFoldersOfThreeNodesWithWhatWasUnderWay(Released release) throws Exception {
-    release.unpack("cluster.tgz", folder);
+    release.unpack("cluster.tgz", directory);
     try (MovedNodes nodes =
         MovedNodes.start(
-            folder.resolve("node1"), folder.resolve("node2"), folder.resolve("node3"))) {
+            directory.resolve("node1"), directory.resolve("node2"), directory.resolve("node3"))) {
       for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }

@@ -33,12 +33,12 @@ final class ReleasedDatabaseTest {
   /** The largest token that was granted in {@code billing}. */
   private static final long LAST_TOKEN = 9_001;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @ParameterizedTest
   @EnumSource
   void opensElectionsInSqlite(Released release) throws Exception {
-    String uri = "jdbc:sqlite:" + release.copy("elections.db", folder);
+    String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
     List<EarlierAnswer> answers =
         release == Released.FIRST
             ? release.answers("sqlite-nightly.json")
@@ -55,14 +55,14 @@ final class ReleasedDatabaseTest {
   @ParameterizedTest
   @EnumSource
   void opensElectionsAndFencesInSqlite(Released release) throws Exception {
-    assertComesBack(release, "sqlite", "jdbc:sqlite:" + release.copy("sqlite.db", folder));
+    assertComesBack(release, "sqlite", "jdbc:sqlite:" + release.copy("sqlite.db", directory));
   }
 
   @ParameterizedTest
   @EnumSource
   void opensElectionsAndFencesInH2(Released release) throws Exception {
-    String uri = "jdbc:h2:" + folder.resolve("h2") + ";USER=sa";
-    execute(uri, "RUNSCRIPT FROM '" + release.copy("h2.sql", folder) + "'");
+    String uri = "jdbc:h2:" + directory.resolve("h2") + ";USER=sa";
+    execute(uri, "RUNSCRIPT FROM '" + release.copy("h2.sql", directory) + "'");
     assertComesBack(release, "h2", uri);
   }
 
@@ -73,7 +73,7 @@ final class ReleasedDatabaseTest {
   void opensElectionsAndFencesInPostgres(Released release) throws Exception {
     PostgresServer server = PostgresServer.begin();
     try {
-      execute(server.url(), Files.readString(release.copy("postgresql.sql", folder)));
+      execute(server.url(), Files.readString(release.copy("postgresql.sql", directory)));
       assertComesBack(release, "postgresql", server.url());
     } finally {
       server.stop();

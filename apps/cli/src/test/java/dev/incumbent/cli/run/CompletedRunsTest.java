@@ -45,12 +45,12 @@ class CompletedRunsTest {
   private static final Repetition ONCE =
       new Repetition(true, Optional.empty(), false, OptionalInt.empty(), false);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Coordinator coordinator;
 
   @BeforeEach
   void connect() {
-    String uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    String uri = "jdbc:sqlite:" + directory.resolve("elections.db");
     coordinator = Coordinators.connect(uri, ClientConfig.of("runs"));
   }
 

@@ -39,14 +39,14 @@ import org.junit.jupiter.params.provider.CsvSource;
 class CronRunTest {
   private static final String EVERY_SECOND = "* * * * * *";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<RunProcess> started = new ArrayList<>();
   private String uri = "";
 
   @BeforeEach
   void name() throws IOException {
-    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
-    Files.createFile(folder.resolve("runs"));
+    uri = "jdbc:sqlite:" + directory.resolve("elections.db");
+    Files.createFile(directory.resolve("runs"));
   }
 
   @AfterEach
@@ -137,7 +137,7 @@ class CronRunTest {
   void outlastsACoordinatorOutageAndThenRunsTheNewestInstant() throws Exception {
     List<Integer> ports = Ports.free(2);
     NodeConfig config =
-        NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node"))
+        NodeConfig.of("127.0.0.1:" + ports.get(0), directory.resolve("node"))
             .raftPort(ports.get(1))
             .bootstrap(true)
             .build();
@@ -186,7 +186,7 @@ class CronRunTest {
     List<String> line =
         new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--cron", cron));
     line.addAll(List.of(options.split(" ", -1)));
-    String log = "echo $INCUMBENT_SCHEDULED_FOR >> " + folder.resolve("runs") + "; ";
+    String log = "echo $INCUMBENT_SCHEDULED_FOR >> " + directory.resolve("runs") + "; ";
     line.addAll(List.of("--", "sh", "-c", log + script));
     return line.toArray(String[]::new);
   }
@@ -194,7 +194,7 @@ class CronRunTest {
   private RunProcess start(String cron, String options, String script) throws IOException {
     RunProcess process =
         RunProcess.start(
-            folder.resolve(started.size() + ".said"), arguments(cron, options, script));
+            directory.resolve(started.size() + ".said"), arguments(cron, options, script));
     started.add(process);
     return process;
   }
@@ -206,7 +206,7 @@ class CronRunTest {
 
   private List<Instant> runs() {
     try {
-      return Files.readAllLines(folder.resolve("runs")).stream().map(Instant::parse).toList();
+      return Files.readAllLines(directory.resolve("runs")).stream().map(Instant::parse).toList();
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }

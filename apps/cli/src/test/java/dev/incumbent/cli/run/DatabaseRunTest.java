@@ -39,13 +39,13 @@ final class DatabaseRunTest {
   private static final int SQLITE_BUSY = 5;
   private static final int MOST_TURNS = 5;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<Process> started = new ArrayList<>();
   private String uri = "";
 
   @BeforeEach
   void name() {
-    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    uri = "jdbc:sqlite:" + directory.resolve("elections.db");
   }
 
   @AfterEach
@@ -80,14 +80,14 @@ final class DatabaseRunTest {
     line.addAll(List.of("--", "sh", "-c", job));
     started.add(
         new ProcessBuilder(line)
-            .directory(folder.toFile())
+            .directory(directory.toFile())
             .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(folder.resolve(candidate + ".log").toFile()))
+            .redirectOutput(Redirect.appendTo(directory.resolve(candidate + ".log").toFile()))
             .start());
   }
 
   private void awaitLines(String candidate) throws Exception {
-    Path file = folder.resolve(candidate);
+    Path file = directory.resolve(candidate);
     long end = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
     while (!Files.exists(file) || Files.size(file) == 0) {
       assertThat(System.nanoTime()).as(() -> logs()).isLessThan(end);
@@ -99,7 +99,7 @@ final class DatabaseRunTest {
     StringBuilder all = new StringBuilder("no job of it ran");
     for (String candidate : List.of("a", "b")) {
       try {
-        all.append('\n').append(Files.readString(folder.resolve(candidate + ".log")));
+        all.append('\n').append(Files.readString(directory.resolve(candidate + ".log")));
       } catch (IOException e) {
         all.append('\n').append(e);
       }
@@ -147,25 +147,27 @@ final class DatabaseRunTest {
       signal("STOP", started.get(0));
     }
     awaitLines("b");
-    long linesOfA = Files.size(folder.resolve("a"));
-    assertThat(Files.readAllLines(folder.resolve("b"))).first().isEqualTo("2");
+    long linesOfA = Files.size(directory.resolve("a"));
+    assertThat(Files.readAllLines(directory.resolve("b"))).first().isEqualTo("2");
     assertThat(command("list").out()).contains("led by b with token 2");
     assertThat(command("show", "job").out()).contains("expired");
-    assertThat(Files.size(folder.resolve("a"))).as("what the first one wrote").isEqualTo(linesOfA);
+    assertThat(Files.size(directory.resolve("a")))
+        .as("what the first one wrote")
+        .isEqualTo(linesOfA);
     signal("CONT", started.get(0));
-    assertThat(Files.size(folder.resolve("a"))).as("after it went on").isEqualTo(linesOfA);
+    assertThat(Files.size(directory.resolve("a"))).as("after it went on").isEqualTo(linesOfA);
   }
 
   /** The test locks the database whenever the job has started, as a dump would. */
   @Test
   void givesUpAJobThatLosesItsLeaseInEveryRun() throws Exception {
-    Path runs = folder.resolve("runs");
+    Path runs = directory.resolve("runs");
     String job = "echo began >>" + runs + "; sleep 600";
     String run = "run dump --once --ttl 3s --grace 200ms --coordinator " + uri + " -- sh -c";
     List<String> arguments = new ArrayList<>(List.of(run.split(" ")));
     arguments.add(job);
     try (RunProcess process =
-        RunProcess.start(folder.resolve("a.log"), arguments.toArray(String[]::new))) {
+        RunProcess.start(directory.resolve("a.log"), arguments.toArray(String[]::new))) {
       for (int count = 1; count <= 3; count++) {
         RunProcess.awaitIn(runs, "began\n".repeat(count));
         try (Connection connection = DriverManager.getConnection(uri + "?busy_timeout=30000");
@@ -192,7 +194,7 @@ final class DatabaseRunTest {
     assertThat(waited.out().strip()).matches("b [0-9]+");
     assertThat(waited.err()).contains("last renewal");
     assertThat(command("status").out()).startsWith("jdbc:sqlite:").contains("available");
-    String token = Files.readAllLines(folder.resolve("b")).get(0);
+    String token = Files.readAllLines(directory.resolve("b")).get(0);
     CommandLineRun revoked = command("revoke", "job", "--token", token, "--timeout", "60s");
     assertThat(revoked.exitCode()).as(revoked.err() + logs()).isZero();
     assertThat(command("show", "job").out()).contains("handed-over").contains("revoked");
@@ -216,7 +218,7 @@ final class DatabaseRunTest {
         .isEqualTo(ExitCode.UNREACHABLE);
 
     String run = "run job --wait 5s --coordinator " + uri + " -- true";
-    try (RunProcess caller = RunProcess.start(folder.resolve("b.log"), run.split(" "))) {
+    try (RunProcess caller = RunProcess.start(directory.resolve("b.log"), run.split(" "))) {
       assertThat(caller.exitCode()).as(caller.text()).isZero();
       assertThat(caller.text()).contains("waiting past the limit", "with token 2");
     }
@@ -249,7 +251,7 @@ final class DatabaseRunTest {
         command("put", "k", "v", "--election", "job", "--token", "1", "--grant", grant),
         "fence your own database or store");
     assertRefused(command("get", "k"), "fence your own database or store");
-    assertRefused(command("backup", folder.resolve("b").toString()), "back up the store");
+    assertRefused(command("backup", directory.resolve("b").toString()), "back up the store");
     assertRefused(
         CommandLineRun.of("list", "--coordinator", "jdbc:sqlite:/no-such-folder/x"),
         "directory /no-such-folder does not exist");

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(240)
 @ExtendWith(ClassArchive.class)
 class ExporterTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<RunProcess> started = new ArrayList<>();
   private final List<Integer> ports = Ports.free(3);
   private final String http = "127.0.0.1:" + ports.get(0);
@@ -74,7 +74,7 @@ class ExporterTest {
 
   @Test
   void aDeadHolderInAStoreIsNoLeader() throws Exception {
-    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    uri = "jdbc:sqlite:" + directory.resolve("elections.db");
     RunProcess holder = start("run orders --ttl 5s -- sleep 600");
     holder.awaitSaid("leads");
     start("exporter --interval 200ms --http " + http);
@@ -94,7 +94,7 @@ class ExporterTest {
   private Node node() throws Exception {
     Node node =
         Node.start(
-            NodeConfig.of("127.0.0.1:" + ports.get(1), folder.resolve("node"))
+            NodeConfig.of("127.0.0.1:" + ports.get(1), directory.resolve("node"))
                 .raftPort(ports.get(2))
                 .bootstrap(true)
                 .build());
@@ -105,7 +105,7 @@ class ExporterTest {
   private RunProcess start(String words) throws IOException {
     List<String> line = new ArrayList<>(List.of("--coordinator", uri));
     line.addAll(List.of(words.split(" ", -1)));
-    Path said = folder.resolve(started.size() + ".said");
+    Path said = directory.resolve(started.size() + ".said");
     started.add(RunProcess.start(said, line.toArray(String[]::new)));
     return started.get(started.size() - 1);
   }

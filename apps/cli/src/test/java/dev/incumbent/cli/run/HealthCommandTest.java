@@ -16,11 +16,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class HealthCommandTest {
   private static final Duration LONG = Duration.ofSeconds(30);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void passesWithExitCodeZero() throws Exception {
-    new HealthCommand("test -d " + folder, LONG).check();
+    new HealthCommand("test -d " + directory, LONG).check();
   }
 
   @Test
@@ -32,7 +32,7 @@ final class HealthCommandTest {
 
   @Test
   void failsAndEndsTheCommandAndItsChildrenWhenItsTimeIsOver() throws Exception {
-    Path pids = folder.resolve("pids");
+    Path pids = directory.resolve("pids");
     String command = "sleep 1000 & printf '%s\\n' $! $$ > " + pids + "; wait";
 
     assertThatThrownBy(() -> new HealthCommand(command, Duration.ofSeconds(1)).check())

@@ -28,13 +28,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class PeriodTest {
   private static final String JOB = "echo $INCUMBENT_CANDIDATE >> runs; ";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<RunProcess> started = new ArrayList<>();
   private String uri = "";
 
   @BeforeEach
   void name() {
-    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    uri = "jdbc:sqlite:" + directory.resolve("elections.db");
   }
 
   @AfterEach
@@ -46,10 +46,10 @@ class PeriodTest {
   void ofAllWhoStartItOneRunsAndEachOtherSaysOneLine() throws Exception {
     String job = JOB + "until [ -e go ]; do sleep 0.1; done";
     RunProcess first = start("first", job, "--every", "1h");
-    RunProcess.awaitIn(folder.resolve("runs"), "first");
+    RunProcess.awaitIn(directory.resolve("runs"), "first");
     RunProcess waits = start("waits", job, "--every", "1h");
     waits.awaitSaid("waiting for 'backup': 'first' leads with token 1");
-    Files.createFile(folder.resolve("go"));
+    Files.createFile(directory.resolve("go"));
     assertThat(first.exitCode()).as(first.text()).isZero();
     assertThat(waits.exitCode()).as(waits.text()).isZero();
     RunProcess late = start("late", job, "--every", "1h");
@@ -60,7 +60,7 @@ class PeriodTest {
         .singleElement()
         .asString()
         .contains("with token 1", "the next run is due");
-    assertThat(Files.readString(folder.resolve("runs"))).isEqualTo("first\n");
+    assertThat(Files.readString(directory.resolve("runs"))).isEqualTo("first\n");
     assertThat(CommandLineRun.at(uri, "show", "backup").out()).contains("completed with token 1");
   }
 
@@ -70,7 +70,7 @@ class PeriodTest {
     assertThat(start("second", JOB, "--every", "1h").exitCode()).isZero();
     assertThat(start("third", JOB, "--every", "1h").exitCode()).isZero();
 
-    assertThat(Files.readString(folder.resolve("runs"))).isEqualTo("first\nsecond\n");
+    assertThat(Files.readString(directory.resolve("runs"))).isEqualTo("first\nsecond\n");
   }
 
   @ParameterizedTest
@@ -78,13 +78,13 @@ class PeriodTest {
   void aRunWhoseHostDiedIsRepeatedOrSkippedAsTheUserSays(String word, boolean again)
       throws Exception {
     RunProcess dies = start("first", JOB + "sleep 600", "--every", "1h", "--ttl", "5s");
-    RunProcess.awaitIn(folder.resolve("runs"), "first");
+    RunProcess.awaitIn(directory.resolve("runs"), "first");
     dies.close();
 
     RunProcess next = start("second", JOB, "--every", "1h", "--on-unknown", word);
 
     assertThat(next.exitCode()).as(next.text()).isZero();
-    assertThat(Files.readString(folder.resolve("runs")))
+    assertThat(Files.readString(directory.resolve("runs")))
         .isEqualTo(again ? "first\nsecond\n" : "first\n");
     assertThat(next.text()).contains("was cut short (expired)");
   }
@@ -93,15 +93,15 @@ class PeriodTest {
   void onceWorksWithoutAKeyValueStorage() throws Exception {
     String job = JOB + "until [ -e go ]; do sleep 0.1; done";
     RunProcess first = start("first", job, "--once");
-    RunProcess.awaitIn(folder.resolve("runs"), "first");
+    RunProcess.awaitIn(directory.resolve("runs"), "first");
     RunProcess second = start("second", job, "--once");
     second.awaitSaid("waiting for 'backup'");
-    Files.createFile(folder.resolve("go"));
+    Files.createFile(directory.resolve("go"));
 
     assertThat(List.of(first.exitCode(), second.exitCode())).containsExactly(0, 0);
-    assertThat(Files.readString(folder.resolve("runs"))).isEqualTo("first\n");
+    assertThat(Files.readString(directory.resolve("runs"))).isEqualTo("first\n");
     assertThat(start("third", job, "--once").exitCode()).isZero();
-    assertThat(Files.readString(folder.resolve("runs"))).isEqualTo("first\nthird\n");
+    assertThat(Files.readString(directory.resolve("runs"))).isEqualTo("first\nthird\n");
   }
 
   @Test
@@ -123,9 +123,9 @@ class PeriodTest {
     List<String> line =
         new ArrayList<>(List.of("--coordinator", uri, "run", "backup", "--as", host));
     line.addAll(List.of(options));
-    line.addAll(List.of("--", "sh", "-c", "cd " + folder + "; " + script));
+    line.addAll(List.of("--", "sh", "-c", "cd " + directory + "; " + script));
     RunProcess process =
-        RunProcess.start(folder.resolve(host + ".said"), line.toArray(String[]::new));
+        RunProcess.start(directory.resolve(host + ".said"), line.toArray(String[]::new));
     started.add(process);
     return process;
   }

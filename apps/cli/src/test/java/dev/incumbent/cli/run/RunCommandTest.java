@@ -40,7 +40,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class RunCommandTest {
   private static final Duration PATIENCE = Duration.ofSeconds(90);
 
-  @TempDir static Path folder;
+  @TempDir static Path directory;
   private static ChildProcesses children;
   private static LocalCluster cluster;
   private static final AtomicInteger ELECTIONS = new AtomicInteger();
@@ -49,11 +49,11 @@ class RunCommandTest {
 
   @BeforeAll
   static void start() throws Exception {
-    children = new ChildProcesses(folder);
+    children = new ChildProcesses(directory);
     List<Integer> ports = Ports.free(2);
     cluster =
         new LocalCluster(
-            children, LocalCluster.VM_OPTIONS, ports.subList(0, 1), ports.subList(1, 2), folder);
+            children, LocalCluster.VM_OPTIONS, ports.subList(0, 1), ports.subList(1, 2), directory);
     cluster.startAll();
   }
 
@@ -83,7 +83,7 @@ class RunCommandTest {
 
   @Test
   void saysThatACommandCannotBeExecuted() throws Exception {
-    Path file = Files.writeString(folder.resolve("not-executable"), "text");
+    Path file = Files.writeString(directory.resolve("not-executable"), "text");
     ChildProcess run = run(election(), "--", file.toString());
 
     assertThat(ended(run)).isEqualTo(126);
@@ -178,17 +178,17 @@ class RunCommandTest {
   /** As in {@code curl -d @payment.json}: what it means is the command's to say. */
   @Test
   void leavesFilesInArgumentsToTheCommand() throws Exception {
-    Path file = Files.writeString(folder.resolve("payment.json"), "{\"amount\": 5} # now");
-    ChildProcess run = run(election(), "--", "echo", "@" + file, "@@b", "@" + folder);
+    Path file = Files.writeString(directory.resolve("payment.json"), "{\"amount\": 5} # now");
+    ChildProcess run = run(election(), "--", "echo", "@" + file, "@@b", "@" + directory);
 
     assertThat(ended(run)).as(log(run)).isZero();
-    assertThat(said).containsExactly("@" + file + " @@b @" + folder);
+    assertThat(said).containsExactly("@" + file + " @@b @" + directory);
   }
 
   @Test
   void runsNothingIfAnotherReplicaCompletedTheCommand() throws Exception {
     String election = election();
-    Path go = folder.resolve("go-" + election);
+    Path go = directory.resolve("go-" + election);
     String script = "until [ -e " + go + " ]; do sleep 0.1; done; echo ran";
     ChildProcess first = run(election, "--as", "anna", "--once", "--", "sh", "-c", script);
     awaitLeader(election, "anna");

@@ -36,7 +36,7 @@ class RunProcessTest {
   private static final String UNTIL_TERM =
       "trap 'exit 7' TERM; echo $INCUMBENT_TOKEN >> runs; while :; do sleep 0.1; done";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<Integer> ports = Ports.free(2);
   private Node node;
 
@@ -66,12 +66,12 @@ class RunProcessTest {
   void runsAgainWhenItWasStoppedWhileTheLeaseWasStillValid() throws Exception {
     String second = "test -e runs && { echo $INCUMBENT_TOKEN >> runs; exit 5; }; ";
     try (RunProcess run = job("a", second + UNTIL_TERM, "--grace", "2s", "--ttl", "10s")) {
-      RunProcess.awaitIn(folder.resolve("runs"), "\n");
+      RunProcess.awaitIn(directory.resolve("runs"), "\n");
       node.close();
       run.awaitSaid("the command exited with 7; stopped because its lease could not be renewed");
       node = node();
       assertThat(run.exitCode()).as(run.text()).isEqualTo(5);
-      assertThat(Files.readAllLines(folder.resolve("runs"))).hasSize(2);
+      assertThat(Files.readAllLines(directory.resolve("runs"))).hasSize(2);
       assertThat(show()).contains("  lost: stopped because its lease", "  resigned");
     }
   }
@@ -82,13 +82,13 @@ class RunProcessTest {
     try (RunProcess run = job("a", script, "--every", "1h", "--ttl", "10s")) {
       awaitRun(1);
       run.signal("STOP");
-      Files.createFile(folder.resolve("go"));
+      Files.createFile(directory.resolve("go"));
       // Until its lease is over.
       Thread.sleep(12_000);
       run.signal("CONT");
 
       assertThat(run.exitCode()).as(run.text()).isZero();
-      assertThat(Files.readAllLines(folder.resolve("runs"))).hasSize(1);
+      assertThat(Files.readAllLines(directory.resolve("runs"))).hasSize(1);
       assertThat(show()).contains("completed with token");
     }
   }
@@ -96,9 +96,9 @@ class RunProcessTest {
   @Test
   void refusesAtOnceWhereItCouldNotStartTheCommandLater() throws Exception {
     List<String> line = new ArrayList<>(RunProcess.commandLine());
-    line.add(1, "-Djava.io.tmpdir=" + folder.resolve("none"));
+    line.add(1, "-Djava.io.tmpdir=" + directory.resolve("none"));
     line.addAll(List.of("--coordinator", node.uri(), "run", "orders", "--", "true"));
-    Path said = folder.resolve("said");
+    Path said = directory.resolve("said");
     ProcessBuilder builder = new ProcessBuilder(line).redirectErrorStream(true);
     try (RunProcess run = new RunProcess(builder.redirectOutput(said.toFile()).start(), said)) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.FAILED);
@@ -109,13 +109,13 @@ class RunProcessTest {
   @Test
   void goesOnWhileTheCoordinatorIsRestarted() throws Exception {
     try (RunProcess run = job("a", UNTIL_TERM, "--ttl", "60s")) {
-      RunProcess.awaitIn(folder.resolve("runs"), "\n");
+      RunProcess.awaitIn(directory.resolve("runs"), "\n");
       node.close();
       run.awaitSaid("no coordinator is available");
       node = node();
       run.signal("TERM");
       assertThat(run.exitCode()).as(run.text()).isEqualTo(7);
-      assertThat(Files.readAllLines(folder.resolve("runs"))).hasSize(1);
+      assertThat(Files.readAllLines(directory.resolve("runs"))).hasSize(1);
       assertThat(show()).contains("  closed: 'run' received SIGTERM");
     }
   }
@@ -136,7 +136,7 @@ class RunProcessTest {
       run.companion().destroyForcibly();
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.FAILED);
       assertThat(run.text()).contains("the watchdog process failed").doesNotContain("\tat ");
-      long command = Long.parseLong(Files.readString(folder.resolve("pid")).strip());
+      long command = Long.parseLong(Files.readString(directory.resolve("pid")).strip());
       // Who has ended, and was not yet asked for by its parent, has no program any more.
       assertThat(ProcessHandle.of(command).flatMap(it -> it.info().command())).isEmpty();
     }
@@ -149,7 +149,7 @@ class RunProcessTest {
     try (RunProcess run = job("a", "echo ran > ran", "--wait", "1s")) {
       assertThat(run.exitCode()).as(run.text()).isEqualTo(ExitCode.UNREACHABLE);
       assertThat(run.text()).contains("not elected within 1s").doesNotContain("\tat ");
-      assertThat(folder.resolve("ran")).doesNotExist();
+      assertThat(directory.resolve("ran")).doesNotExist();
     }
   }
 
@@ -174,7 +174,7 @@ class RunProcessTest {
   private Node node() throws Exception {
     Node started =
         Node.start(
-            NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node"))
+            NodeConfig.of("127.0.0.1:" + ports.get(0), directory.resolve("node"))
                 .raftPort(ports.get(1))
                 .bootstrap(true)
                 .build());
@@ -183,18 +183,18 @@ class RunProcessTest {
   }
 
   private RunProcess job(String name, String script, String... options) throws IOException {
-    String[] end = {"--", "sh", "-c", "cd " + folder + "; " + script};
+    String[] end = {"--", "sh", "-c", "cd " + directory + "; " + script};
     return run(name, Stream.of(options, end).flatMap(Stream::of).toArray(String[]::new));
   }
 
   private RunProcess run(String name, String... rest) throws IOException {
     String[] start = {"--coordinator", node.uri(), "run", "orders", "--as", name};
     return RunProcess.start(
-        folder.resolve(name + ".said"),
+        directory.resolve(name + ".said"),
         Stream.of(start, rest).flatMap(Stream::of).toArray(String[]::new));
   }
 
   private void awaitRun(long token) {
-    RunProcess.awaitIn(folder.resolve("runs"), token + "\n");
+    RunProcess.awaitIn(directory.resolve("runs"), token + "\n");
   }
 }

@@ -46,13 +46,13 @@ import org.junit.jupiter.params.provider.CsvSource;
 class ScheduledRunTest {
   private static final String UNTIL_TERM = "trap 'exit 0' TERM; while :; do sleep 0.1; done";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final List<RunProcess> started = new ArrayList<>();
   private String uri = "";
 
   @BeforeEach
   void name() {
-    uri = "jdbc:sqlite:" + folder.resolve("elections.db");
+    uri = "jdbc:sqlite:" + directory.resolve("elections.db");
   }
 
   @AfterEach
@@ -103,7 +103,7 @@ class ScheduledRunTest {
   void aWaiterThatIsGrantedWhileItLeavesKeepsItsExitCode() throws Exception {
     String options = "-q --every 1h --max-attempts 1";
     start("a", options, "until [ -e end ]; do sleep 0.1; done; exit 77");
-    RunProcess.awaitIn(folder.resolve("runs"), "a");
+    RunProcess.awaitIn(directory.resolve("runs"), "a");
     CompletableFuture<String> leaving = new CompletableFuture<>();
     CompletableFuture<Boolean> granted = new CompletableFuture<>();
     PrintStream slow =
@@ -119,7 +119,7 @@ class ScheduledRunTest {
     try {
       Await.until(() -> command("list").contains("1 waiting"));
       command("pause", "job");
-      Files.createFile(folder.resolve("end"));
+      Files.createFile(directory.resolve("end"));
       assertThat(leaving.get(60, TimeUnit.SECONDS)).contains("1 of 1 attempts");
       command("resume", "job");
       Await.until(() -> json().getAsJsonArray("history").size() == 2);
@@ -135,7 +135,7 @@ class ScheduledRunTest {
   void aJobThatExitsWithZeroAfterASignalWasCutShort() throws Exception {
     RunProcess run =
         start("a", "--every 1h", "", UNTIL_TERM.replace("while", "echo a >> runs; while"));
-    RunProcess.awaitIn(folder.resolve("runs"), "a");
+    RunProcess.awaitIn(directory.resolve("runs"), "a");
     run.signal("TERM");
     assertThat(exit(run, 143)).contains("cut short by SIGTERM");
 
@@ -169,7 +169,7 @@ class ScheduledRunTest {
   @Test
   void withoutAnyWaitItTakesAFreeElectionButNotANamesakes() throws Exception {
     start("a", "--wait 0", "sleep 600");
-    RunProcess.awaitIn(folder.resolve("runs"), "a");
+    RunProcess.awaitIn(directory.resolve("runs"), "a");
 
     assertThat(exit(start("a", "--wait 0", "true"), ExitCode.NO)).contains("'a' leads");
   }
@@ -194,7 +194,7 @@ class ScheduledRunTest {
     assertThat(command("list")).contains("FAILED");
 
     start("b", "-q", "sleep 600");
-    RunProcess.awaitIn(folder.resolve("runs"), "b");
+    RunProcess.awaitIn(directory.resolve("runs"), "b");
 
     assertThat(command("list")).contains("exit code 5").doesNotContain("FAILED");
   }
@@ -215,14 +215,14 @@ class ScheduledRunTest {
     RunProcess run;
     try (Node node =
         Node.start(
-            NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node"))
+            NodeConfig.of("127.0.0.1:" + ports.get(0), directory.resolve("node"))
                 .raftPort(ports.get(1))
                 .bootstrap(true)
                 .build())) {
       assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
       uri = node.uri();
       run = start("a", "--on-loss exit --ttl 6s --grace 1s", "sleep 600");
-      RunProcess.awaitIn(folder.resolve("runs"), "a");
+      RunProcess.awaitIn(directory.resolve("runs"), "a");
     }
 
     exit(run, ExitCode.LEADERSHIP_LOST);
@@ -255,8 +255,8 @@ class ScheduledRunTest {
       throws IOException {
     List<String> line = new ArrayList<>(List.of("run", "job", "--coordinator", uri, "--as", host));
     line.addAll(List.of(options.split(" ", -1)));
-    line.addAll(List.of("--", "sh", "-c", "cd " + folder + "; " + first + script));
-    Path said = folder.resolve(started.size() + ".said");
+    line.addAll(List.of("--", "sh", "-c", "cd " + directory + "; " + first + script));
+    Path said = directory.resolve(started.size() + ".said");
     RunProcess process = RunProcess.start(said, line.toArray(String[]::new));
     started.add(process);
     return process;
@@ -278,7 +278,7 @@ class ScheduledRunTest {
   }
 
   private List<String> runs() throws IOException {
-    return Files.readAllLines(folder.resolve("runs"));
+    return Files.readAllLines(directory.resolve("runs"));
   }
 
   private String command(String... words) {

@@ -24,14 +24,14 @@ final class ServerFileTest {
   private static final Map<String, String> ENVIRONMENT =
       Map.of("DATA_DIR", "/srv/incumbent", "HOME", "/srv/anna", "EMPTY", "");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private ServerSettings read(String text) throws IOException {
     return read(text, StandardCharsets.UTF_8);
   }
 
   private ServerSettings read(String text, Charset charset) throws IOException {
-    Path file = Files.write(folder.resolve("server.yaml"), text.getBytes(charset));
+    Path file = Files.write(directory.resolve("server.yaml"), text.getBytes(charset));
     return ServerFile.read(file, ENVIRONMENT);
   }
 
@@ -160,7 +160,7 @@ final class ServerFileTest {
 
   @Test
   void keepsADataDirectoryThatAnEarlierVersionNamedAfterTheVariable() throws IOException {
-    Path literal = Files.createDirectories(folder.resolve("$HOME/data"));
+    Path literal = Files.createDirectories(directory.resolve("$HOME/data"));
     assertThat(read("data: " + literal).data()).contains(literal);
   }
 

@@ -50,7 +50,7 @@ final class CommandEndsTest extends Supervised {
 
   @Test
   void tellsCommandThatCannotBeExecuted() throws Exception {
-    Path plain = Files.writeString(folder.resolve("plain.txt"), "no program\n");
+    Path plain = Files.writeString(directory.resolve("plain.txt"), "no program\n");
 
     CommandEnd end = end(rig.supervise(inMillis(FAR), plain.toString()));
 
@@ -66,7 +66,7 @@ final class CommandEndsTest extends Supervised {
 
   @Test
   void passesArgumentsThatFillManyBuffers() throws Exception {
-    Path out = folder.resolve("out");
+    Path out = directory.resolve("out");
     String[] arguments = Collections.nCopies(10, "x".repeat(100_000)).toArray(String[]::new);
 
     CommandEnd end = end(rig.supervise(inMillis(FAR), shellWith("echo $# >" + out, arguments)));

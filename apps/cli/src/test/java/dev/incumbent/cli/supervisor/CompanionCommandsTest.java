@@ -11,12 +11,12 @@ final class CompanionCommandsTest {
   /** The companion's clock showed 5 s when this process's clock showed 2 s. */
   private final CompanionClock clock = new CompanionClock(5 * SECOND, 2 * SECOND);
 
-  private final CompanionCommands orders =
+  private final CompanionCommands commands =
       new CompanionCommands(clock, Duration.ofSeconds(2), 10 * SECOND);
 
   @Test
   void tellsSigtermOneGraceBeforeAndSigkillShortlyBeforeTheDeadline() {
-    assertThat(orders.times()).isEqualTo("11000000000 12980000000");
+    assertThat(commands.times()).isEqualTo("11000000000 12980000000");
   }
 
   @Test
@@ -28,57 +28,57 @@ final class CompanionCommandsTest {
   @Test
   void holdsOnlyTheNewestOfEachHoweverLongNobodyReads() {
     for (int i = 0; i < 100_000; i++) {
-      orders.extend(10 * SECOND + i * 1_000_000L);
-      orders.forward(ForwardedSignal.HUP);
-      orders.forward(ForwardedSignal.INT);
-      orders.stop();
+      commands.extend(10 * SECOND + i * 1_000_000L);
+      commands.forward(ForwardedSignal.HUP);
+      commands.forward(ForwardedSignal.INT);
+      commands.stop();
     }
-    orders.freeze();
+    commands.freeze();
 
-    assertThat(orders.take())
+    assertThat(commands.take())
         .containsExactly(
             "deadline 110999000000 112979000000", "freeze", "signal INT", "signal HUP", "stop");
-    assertThat(orders.take()).isEmpty();
+    assertThat(commands.take()).isEmpty();
   }
 
   @Test
   void neverMovesBackward() {
-    orders.extend(9 * SECOND);
+    commands.extend(9 * SECOND);
 
-    assertThat(orders.take()).isEmpty();
-    assertThat(orders.deadlineNanos()).isEqualTo(10 * SECOND);
+    assertThat(commands.take()).isEmpty();
+    assertThat(commands.deadlineNanos()).isEqualTo(10 * SECOND);
   }
 
   @Test
   void passesOverMovesThatAreErrorsOfReading() {
-    assertThat(orders.extend(10 * SECOND + 999_999)).isFalse();
-    assertThat(orders.extend(10 * SECOND + 1_000_000)).isTrue();
+    assertThat(commands.extend(10 * SECOND + 999_999)).isFalse();
+    assertThat(commands.extend(10 * SECOND + 1_000_000)).isTrue();
   }
 
   @Test
   void ordersOneStopOnly() {
-    assertThat(orders.stop()).isTrue();
-    assertThat(orders.take()).containsExactly("stop");
-    assertThat(orders.stop()).isFalse();
-    assertThat(orders.take()).isEmpty();
+    assertThat(commands.stop()).isTrue();
+    assertThat(commands.take()).containsExactly("stop");
+    assertThat(commands.stop()).isFalse();
+    assertThat(commands.take()).isEmpty();
   }
 
   @Test
   void holdsFrozenDeadline() {
-    orders.freeze();
-    orders.freeze();
-    orders.extend(20 * SECOND);
+    commands.freeze();
+    commands.freeze();
+    commands.extend(20 * SECOND);
 
-    assertThat(orders.take()).containsExactly("freeze");
-    assertThat(orders.deadlineNanos()).isEqualTo(10 * SECOND);
+    assertThat(commands.take()).containsExactly("freeze");
+    assertThat(commands.deadlineNanos()).isEqualTo(10 * SECOND);
   }
 
   @Test
   void handsOverTheDeadlineThatWasSetBeforeTheFreeze() {
-    orders.extend(20 * SECOND);
-    orders.freeze();
+    commands.extend(20 * SECOND);
+    commands.freeze();
 
-    assertThat(orders.take()).containsExactly("deadline 21000000000 22980000000", "freeze");
+    assertThat(commands.take()).containsExactly("deadline 21000000000 22980000000", "freeze");
   }
 
   @Test

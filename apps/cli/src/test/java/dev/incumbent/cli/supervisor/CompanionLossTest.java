@@ -24,14 +24,14 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cli")
 @Timeout(value = 120, unit = TimeUnit.SECONDS)
 final class CompanionLossTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   Rig rig;
   Stamps stamps;
 
   @BeforeEach
   void setUp() {
-    rig = new Rig(folder);
-    stamps = new Stamps(folder.resolve("stamps"));
+    rig = new Rig(directory);
+    stamps = new Stamps(directory.resolve("stamps"));
   }
 
   @AfterEach

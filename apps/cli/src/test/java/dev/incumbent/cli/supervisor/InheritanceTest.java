@@ -22,12 +22,12 @@ import org.junit.jupiter.api.io.TempDir;
 final class InheritanceTest {
   private static final long FAR = 60_000;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   Rig rig;
 
   @BeforeEach
   void setUp() {
-    rig = new Rig(folder);
+    rig = new Rig(directory);
   }
 
   @AfterEach
@@ -58,7 +58,7 @@ final class InheritanceTest {
 
   @Test
   void argumentsPassByteForByteInAnAsciiLocale() throws Exception {
-    Path bytes = folder.resolve("bytes");
+    Path bytes = directory.resolve("bytes");
     List<String> line = new ArrayList<>(List.of("env", "-u", "LANG", "LC_ALL=C", "sh", "-c"));
     line.add("exec \"$@\" \"$(printf 'caf\\303\\251 \\377?')\"");
     line.add("sh");
@@ -101,12 +101,12 @@ final class InheritanceTest {
 
   @Test
   void commandRunsInTheWrappersFolderAndItsTemporaryFilesAreGone() throws Exception {
-    Path temporary = Files.createDirectory(folder.resolve("temporary"));
+    Path temporary = Files.createDirectory(directory.resolve("temporary"));
     List<String> line = rig.wrapper(FAR, "sh", "-c", "pwd -P; read wait");
     line.add(1, "-Djava.io.tmpdir=" + temporary);
-    Talk talk = rig.start(new ProcessBuilder(line).directory(folder.toFile()));
+    Talk talk = rig.start(new ProcessBuilder(line).directory(directory.toFile()));
 
-    talk.line(folder.toRealPath().toString());
+    talk.line(directory.toRealPath().toString());
 
     try (Stream<Path> files = Files.list(temporary)) {
       assertThat(files).isEmpty();
@@ -117,7 +117,7 @@ final class InheritanceTest {
 
   @Test
   void folderWhoseNameIsTooLongForASocketIsPassedOver() throws Exception {
-    Path temporary = Files.createDirectory(folder.resolve("t".repeat(120)));
+    Path temporary = Files.createDirectory(directory.resolve("t".repeat(120)));
     List<String> line = rig.wrapper(FAR, "true");
     line.add(1, "-Djava.io.tmpdir=" + temporary);
 

@@ -10,11 +10,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class PerlTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void refusesInOneSentenceWhatCannotRunTheCompanion() throws Exception {
-    Path fake = folder.resolve("perl");
+    Path fake = directory.resolve("perl");
     Files.writeString(fake, "#!/bin/sh\necho \"Can't locate POSIX.pm\" >&2; exit 2\n");
     Files.setPosixFilePermissions(fake, PosixFilePermissions.fromString("rwx------"));
 
@@ -28,7 +28,7 @@ final class PerlTest {
 
   @Test
   void refusesWhereThereIsNoPerl() {
-    assertThatThrownBy(() -> Perl.find(folder.toString(), Path.of("/proc")))
+    assertThatThrownBy(() -> Perl.find(directory.toString(), Path.of("/proc")))
         .isInstanceOf(SupervisorUnavailableException.class)
         .hasMessage(
             "cannot supervise a command on this host: perl is not in PATH. Install it; Debian's"
@@ -37,7 +37,7 @@ final class PerlTest {
 
   @Test
   void refusesWhereThereIsNoProc() {
-    assertThatThrownBy(() -> Perl.find("/usr/bin", folder.resolve("no-proc")))
+    assertThatThrownBy(() -> Perl.find("/usr/bin", directory.resolve("no-proc")))
         .isInstanceOf(SupervisorUnavailableException.class)
         .hasMessageContaining("Linux with /proc");
   }

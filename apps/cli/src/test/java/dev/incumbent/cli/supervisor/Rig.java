@@ -28,12 +28,12 @@ final class Rig {
   /** The time from the deadline to the end of the lease: what SIGKILL may not overstep. */
   static final Duration MARGIN = Duration.ofMillis(500);
 
-  private final Path folder;
+  private final Path directory;
   private final List<Process> processes = new ArrayList<>();
   private final List<Supervisor> supervisors = new ArrayList<>();
 
-  Rig(Path folder) {
-    this.folder = folder;
+  Rig(Path directory) {
+    this.directory = directory;
   }
 
   static long inMillis(long millis) {
@@ -91,7 +91,7 @@ final class Rig {
   }
 
   Path resource(String name) throws IOException {
-    Path file = folder.resolve(name);
+    Path file = directory.resolve(name);
     try (InputStream in = Rig.class.getResourceAsStream(name)) {
       Files.copy(in, file, StandardCopyOption.REPLACE_EXISTING);
     }
@@ -103,7 +103,7 @@ final class Rig {
     List<String> line = new ArrayList<>();
     line.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
     line.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC"));
-    line.add("-Dsettled=" + folder.resolve("settled"));
+    line.add("-Dsettled=" + directory.resolve("settled"));
     line.addAll(List.of("-cp", System.getProperty("java.class.path")));
     line.add(WrapperMain.class.getName());
     line.addAll(List.of(Long.toString(leadMillis), Long.toString(GRACE.toMillis())));
@@ -123,7 +123,7 @@ final class Rig {
 
   /** Tells the wrapper to let its deadline stand, and returns it. */
   long settle(Talk wrapper) throws IOException {
-    Files.createFile(folder.resolve("settled"));
+    Files.createFile(directory.resolve("settled"));
     return Long.parseLong(wrapper.line("settled")[1]);
   }
 

@@ -21,14 +21,14 @@ abstract class Supervised {
   static final long FAR = 60_000;
   static final Stopping BY_ITSELF = new Stopping(Optional.empty(), false, true);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   Rig rig;
   Stamps stamps;
 
   @BeforeEach
   void setUp() {
-    rig = new Rig(folder);
-    stamps = new Stamps(folder.resolve("stamps"));
+    rig = new Rig(directory);
+    stamps = new Stamps(directory.resolve("stamps"));
   }
 
   @AfterEach

@@ -32,7 +32,7 @@ final class SupervisorTest extends Supervised {
 
   @Test
   void doesNotStartCommandAfterTheTimeOfSigterm() throws Exception {
-    Path trace = folder.resolve("trace");
+    Path trace = directory.resolve("trace");
 
     Supervisor supervisor = rig.supervise(inMillis(GRACE.toMillis()), shell("echo ran > " + trace));
 
@@ -43,7 +43,7 @@ final class SupervisorTest extends Supervised {
 
   @Test
   void runsCommandInGroupOfItsOwnWithNothingBlockedOrIgnoredByTheCompanion() throws Exception {
-    Path out = folder.resolve("out");
+    Path out = directory.resolve("out");
 
     Supervisor supervisor =
         rig.supervise(

@@ -20,12 +20,12 @@ final class TerminalTest {
   private static final String INTERRUPT = "\u0003";
   private static final String SUSPEND = "\u001a";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   Rig rig;
 
   @BeforeEach
   void setUp() {
-    rig = new Rig(folder);
+    rig = new Rig(directory);
   }
 
   @AfterEach
@@ -45,7 +45,7 @@ final class TerminalTest {
             .collect(Collectors.joining(" "));
     Path program =
         Files.writeString(
-            folder.resolve("program.sh"),
+            directory.resolve("program.sh"),
             wrapper + rest + "\necho \"code $?\"\nread x; echo \"back $x\"");
     return rig.start(new ProcessBuilder("script", "-qec", "sh " + program, "/dev/null"));
   }

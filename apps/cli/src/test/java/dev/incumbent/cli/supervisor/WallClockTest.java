@@ -32,7 +32,7 @@ final class WallClockTest extends Supervised {
 
   @Test
   void stopsWhenTheWallClockGainsMoreThanTheMargin() throws Exception {
-    Path shift = folder.resolve("shift");
+    Path shift = directory.resolve("shift");
     Supervisor supervisor =
         rig.supervise(rig.perlWith("WallShift", shift.toString()), patient(job()), inMillis(FAR));
     stamps.awaitProcesses(1);
@@ -45,7 +45,7 @@ final class WallClockTest extends Supervised {
 
   @Test
   void killsAtOnceWhenTheWallClockJumpsBeyondTheDeadline() throws Exception {
-    Path shift = folder.resolve("shift");
+    Path shift = directory.resolve("shift");
     Supervisor supervisor =
         rig.supervise(
             rig.perlWith("WallShift", shift.toString()),
@@ -61,7 +61,7 @@ final class WallClockTest extends Supervised {
 
   @Test
   void extendsNothingWhenTheWallClockIsSetBack() throws Exception {
-    Path shift = Files.writeString(folder.resolve("shift"), "0\n");
+    Path shift = Files.writeString(directory.resolve("shift"), "0\n");
     Supervisor supervisor =
         rig.supervise(
             rig.perlWith("WallShift", shift.toString()),

@@ -26,13 +26,13 @@ final class BenchmarkCheck {
    *
    * @param observed the file of what the coordinator told; the candidates have ended
    */
-  static List<String> of(Candidates electorate, Path observed, ElectionName election)
+  static List<String> of(Candidates candidates, Path observed, ElectionName election)
       throws InterruptedException {
     List<HistoryEvent> events = new ArrayList<>();
-    for (CandidateProcess candidate : electorate.all()) {
+    for (CandidateProcess candidate : candidates.all()) {
       candidate.lines().forEach(line -> add(events, candidate.process(), election, line));
     }
-    List<LeadershipRecord> spells = electorate.spells();
+    List<LeadershipRecord> spells = candidates.spells();
     events.addAll(awaitObserved(observed, spells));
     return violations(spells, events);
   }

@@ -28,5 +28,5 @@ interface BenchmarkProcedure {
    * Takes the turn's measurements; returns what was wrong meanwhile, a line each. Nothing that it
    * started runs any more when it returns.
    */
-  List<String> take(BenchmarkRun turn) throws InterruptedException;
+  List<String> take(BenchmarkRun run) throws InterruptedException;
 }

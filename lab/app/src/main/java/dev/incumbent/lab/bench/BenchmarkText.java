@@ -84,9 +84,10 @@ final class BenchmarkText {
     }
   }
 
-  private static void appendSettings(StringBuilder text, ComparedSystem side) {
-    text.append('\n').append(side.name()).append('\n');
-    side.settings()
+  private static void appendSettings(StringBuilder text, ComparedSystem system) {
+    text.append('\n').append(system.name()).append('\n');
+    system
+        .settings()
         .forEach((name, value) -> text.append(String.format("  %-12s %s%n", name, value)));
   }
 

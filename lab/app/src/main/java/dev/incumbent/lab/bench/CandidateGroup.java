@@ -28,16 +28,16 @@ final class CandidateGroup {
     this.prefix = prefix;
   }
 
-  void add(CandidateProcess worker) {
-    workers.add(worker);
+  void add(CandidateProcess candidate) {
+    workers.add(candidate);
   }
 
   /** A process was killed then and has ended: whatever its candidate led ends by that. */
-  void killed(CandidateProcess worker, String candidate, long atNanos) {
-    String evidence = "process " + worker.child().pid() + " ended";
-    killedNanos.put(worker.process(), atNanos);
-    done.add(new HistoryEvent.Killed(worker.process(), atNanos));
-    done.add(new HistoryEvent.Fault("kill", worker.process(), evidence));
+  void killed(CandidateProcess candidateProcess, String candidate, long atNanos) {
+    String evidence = "process " + candidateProcess.child().pid() + " ended";
+    killedNanos.put(candidateProcess.process(), atNanos);
+    done.add(new HistoryEvent.Killed(candidateProcess.process(), atNanos));
+    done.add(new HistoryEvent.Fault("kill", candidateProcess.process(), evidence));
     done.add(new HistoryEvent.Disturbed("kill", List.of(candidate), atNanos, Long.MAX_VALUE));
   }
 
@@ -49,10 +49,10 @@ final class CandidateGroup {
   /** What was done to its processes, and when they stood still. */
   List<HistoryEvent> done() {
     List<HistoryEvent> all = new ArrayList<>(done);
-    for (CandidateProcess worker : workers) {
-      worker.lines().stream()
+    for (CandidateProcess candidate : workers) {
+      candidate.lines().stream()
           .filter(CandidateProcess.word(PauseReporter.WORD))
-          .forEach(line -> all.add(PauseReporter.read(worker.process(), line.rest())));
+          .forEach(line -> all.add(PauseReporter.read(candidate.process(), line.rest())));
     }
     return all;
   }
@@ -60,9 +60,9 @@ final class CandidateGroup {
   /** What its processes said of their leaderships, by election. */
   Map<String, List<HistoryEvent>> said() {
     Map<String, List<HistoryEvent>> said = new TreeMap<>();
-    for (CandidateProcess worker : workers) {
-      for (CandidateProcess.Line line : worker.lines()) {
-        event(worker.process(), line)
+    for (CandidateProcess candidate : workers) {
+      for (CandidateProcess.Line line : candidate.lines()) {
+        event(candidate.process(), line)
             .ifPresent(e -> said.computeIfAbsent(election(line), x -> new ArrayList<>()).add(e));
       }
     }

@@ -18,13 +18,13 @@ final class CandidateGroupCheck {
   private CandidateGroupCheck() {}
 
   /** What is wrong by what the crowd's processes said, a line each. */
-  static List<String> bySaid(CandidateGroup crowd) {
+  static List<String> bySaid(CandidateGroup candidates) {
     List<String> violations = new ArrayList<>();
-    crowd
+    candidates
         .said()
         .forEach(
             (election, said) ->
-                LeadershipRecord.violations(crowd.spells(said))
+                LeadershipRecord.violations(candidates.spells(said))
                     .forEach(what -> violations.add(election + ": " + what)));
     return violations;
   }
@@ -36,18 +36,18 @@ final class CandidateGroupCheck {
    * @param nodes how the coordinator's nodes were meanwhile
    */
   static List<String> of(
-      CandidateGroup crowd, List<HistoryEvent> observed, List<HistoryEvent> nodes) {
-    List<String> violations = bySaid(crowd);
-    Map<String, List<HistoryEvent>> all = crowd.said();
+      CandidateGroup candidates, List<HistoryEvent> observed, List<HistoryEvent> nodes) {
+    List<String> violations = bySaid(candidates);
+    Map<String, List<HistoryEvent>> all = candidates.said();
     Set<Long> granted = granted(observed);
     all.values().stream()
-        .flatMap(said -> crowd.spells(said).stream())
+        .flatMap(said -> candidates.spells(said).stream())
         .filter(spell -> !granted.contains(spell.token()))
         .forEach(spell -> violations.add("nobody saw the grant of " + spell));
     byElection(observed)
         .forEach(
             (election, told) -> all.computeIfAbsent(election, e -> new ArrayList<>()).addAll(told));
-    List<HistoryEvent> common = new ArrayList<>(crowd.done());
+    List<HistoryEvent> common = new ArrayList<>(candidates.done());
     common.addAll(nodes);
     List<String> elections = List.copyOf(all.keySet());
     for (int i = 0; i < elections.size(); i += ELECTIONS_A_PART) {

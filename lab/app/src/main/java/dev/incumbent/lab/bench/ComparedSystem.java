@@ -14,14 +14,14 @@ interface ComparedSystem {
   /**
    * Starts its servers and candidates and returns when one leads.
    *
-   * @param folder an empty one, for its data and logs
+   * @param directory an empty one, for its data and logs
    */
-  Deployment open(Path folder) throws InterruptedException;
+  Deployment open(Path directory) throws InterruptedException;
 
   /**
    * Its servers, without candidates; none is started yet.
    *
-   * @param folder as for {@link #open}
+   * @param directory as for {@link #open}
    */
-  SystemServers servers(ChildProcesses children, Path folder);
+  SystemServers servers(ChildProcesses children, Path directory);
 }

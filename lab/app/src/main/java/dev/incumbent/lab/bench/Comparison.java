@@ -39,10 +39,10 @@ final class Comparison implements AutoCloseable {
       throws InterruptedException {
     MachineDescription before = MachineDescription.now(folder.path());
     List<BenchmarkResult.Measured> measured = new ArrayList<>();
-    for (ComparedSystem side : sides) {
+    for (ComparedSystem system : sides) {
       measured.add(
           new BenchmarkResult.Measured(
-              side, Figure.in(benchmark.unit().word()), new ArrayList<>()));
+              system, Figure.in(benchmark.unit().word()), new ArrayList<>()));
     }
     int rounds = Math.min(benchmark.workload().rounds(), runs);
     for (int round = 0; round < rounds; round++) {
@@ -72,10 +72,10 @@ final class Comparison implements AutoCloseable {
   private void measure(Benchmark benchmark, BenchmarkResult.Measured one, int runs)
       throws InterruptedException {
     int uncounted = Math.min(runs, benchmark.runs().uncounted());
-    BenchmarkRun turn =
+    BenchmarkRun run =
         new BenchmarkRun(one.side(), newFolder(), uncounted, runs, one.figure(), this::opened);
     try {
-      one.violations().addAll(benchmark.workload().take(turn));
+      one.violations().addAll(benchmark.workload().take(run));
     } catch (IllegalStateException e) {
       throw unfinished(one.side(), e);
     } finally {
@@ -84,10 +84,11 @@ final class Comparison implements AutoCloseable {
   }
 
   /** What a benchmark waits for may fail to happen: its leader is replaced when it starves, say. */
-  private static CommandFailedException unfinished(ComparedSystem side, IllegalStateException why) {
+  private static CommandFailedException unfinished(
+      ComparedSystem system, IllegalStateException why) {
     String message =
         "%s could not be measured: %s. If the machine had other work, try again without it"
-            .formatted(side.name(), why.getMessage());
+            .formatted(system.name(), why.getMessage());
     return new CommandFailedException(
         ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
   }

@@ -20,27 +20,27 @@ final class CoordinatorCrashBenchmark implements Workload {
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     Figure lost = measured.beside(LOST, "leaderships");
     for (int i = 0; i < times; i++) {
-      Candidates.Leader leader = field.electorate().awaitLeader(0);
+      Candidates.Leader leader = deployment.electorate().awaitLeader(0);
       long began = System.nanoTime();
       begin(leader, began);
-      if (findFirst(field.electorate(), leader, began).isEmpty()) {
+      if (findFirst(deployment.electorate(), leader, began).isEmpty()) {
         throw new IllegalStateException(
             "no write was acknowledged for " + PATIENCE.toSeconds() + " s, and nothing was killed");
       }
       Thread.sleep(WRITES_MILLIS);
-      int server = field.awaitLeadingServer();
-      ServerCrash crash = field.crashServer(server);
+      int server = deployment.awaitLeadingServer();
+      ServerCrash crash = deployment.crashServer(server);
       leader.candidate().child().say("first " + crash.afterNanos());
-      Optional<Long> first = findFirst(field.electorate(), leader, crash.afterNanos());
+      Optional<Long> first = findFirst(deployment.electorate(), leader, crash.afterNanos());
       first.ifPresentOrElse(at -> measured.addNanos(at - crash.beforeNanos()), measured::addNever);
       long until = first.orElseGet(System::nanoTime);
-      lost.add(lostBy(leader, field.electorate(), until) ? 1 : 0);
+      lost.add(lostBy(leader, deployment.electorate(), until) ? 1 : 0);
       Thread.sleep(WRITES_MILLIS);
-      field.electorate().seated().forEach(c -> c.child().say("rest"));
-      field.restartServer(server);
+      deployment.electorate().seated().forEach(c -> c.child().say("rest"));
+      deployment.restartServer(server);
       Thread.sleep(SETTLE_MILLIS);
     }
   }
@@ -55,16 +55,16 @@ final class CoordinatorCrashBenchmark implements Workload {
    * leads meanwhile is told to write, too.
    */
   private static Optional<Long> findFirst(
-      Candidates electorate, Candidates.Leader leader, long afterNanos)
+      Candidates candidates, Candidates.Leader leader, long afterNanos)
       throws InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     Candidates.Leader newest = leader;
     while (System.nanoTime() < deadline) {
-      Optional<Long> first = findFirst(electorate, afterNanos);
+      Optional<Long> first = findFirst(candidates, afterNanos);
       if (first.isPresent()) {
         return first;
       }
-      Optional<Candidates.Leader> next = electorate.findLeader(newest.token());
+      Optional<Candidates.Leader> next = candidates.findLeader(newest.token());
       next.ifPresent(it -> begin(it, afterNanos));
       newest = next.orElse(newest);
       Thread.sleep(1);
@@ -72,8 +72,8 @@ final class CoordinatorCrashBenchmark implements Workload {
     return Optional.empty();
   }
 
-  private static Optional<Long> findFirst(Candidates electorate, long afterNanos) {
-    return electorate.seated().stream()
+  private static Optional<Long> findFirst(Candidates candidates, long afterNanos) {
+    return candidates.seated().stream()
         .flatMap(c -> c.lines().stream())
         .filter(CandidateProcess.word("first").and(line -> line.token() >= afterNanos))
         .map(CandidateProcess.Line::nanos)
@@ -81,7 +81,7 @@ final class CoordinatorCrashBenchmark implements Workload {
   }
 
   /** Whether that leadership ended, or another began, until then. */
-  private static boolean lostBy(Candidates.Leader leader, Candidates electorate, long untilNanos) {
+  private static boolean lostBy(Candidates.Leader leader, Candidates candidates, long untilNanos) {
     boolean stopped =
         leader
             .candidate()
@@ -89,7 +89,7 @@ final class CoordinatorCrashBenchmark implements Workload {
             .filter(line -> line.nanos() <= untilNanos)
             .isPresent();
     return stopped
-        || electorate
+        || candidates
             .findLeader(leader.token())
             .filter(next -> next.electedNanos() <= untilNanos)
             .isPresent();

@@ -48,17 +48,17 @@ final class CoordinatorRecorder implements AutoCloseable {
   }
 
   /** What was wrong, a line each, by what was seen and by what a crowd said. */
-  List<String> judge(CandidateGroup crowd) throws InterruptedException {
+  List<String> judge(CandidateGroup candidates) throws InterruptedException {
     Set<Long> led = new TreeSet<>();
-    crowd
+    candidates
         .said()
         .values()
-        .forEach(said -> crowd.spells(said).forEach(spell -> led.add(spell.token())));
+        .forEach(said -> candidates.spells(said).forEach(spell -> led.add(spell.token())));
     List<HistoryEvent> ofNodes =
         HistoryFile.read(nodes).stream()
             .filter(e -> e instanceof HistoryEvent.Silent || e instanceof HistoryEvent.RaftTerm)
             .toList();
-    return CandidateGroupCheck.of(crowd, awaitGrants(led), ofNodes);
+    return CandidateGroupCheck.of(candidates, awaitGrants(led), ofNodes);
   }
 
   /** The observer's stream may lag behind the processes' pipes. */

@@ -32,25 +32,25 @@ final class CrashAfterLeaseBenchmark implements Workload {
   }
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     try (Coordinator coordinator =
-        Coordinators.connect(field.endpoints(), ClientConfig.of("bench-lease"))) {
+        Coordinators.connect(deployment.endpoints(), ClientConfig.of("bench-lease"))) {
       for (int i = 0; i < times; i++) {
-        Candidates.Leader old = field.electorate().awaitLeader(0);
-        var unused = field.kill(old);
-        long end = awaitLeaseEnd(coordinator.elections(), field.electorate(), old.token());
-        measured.addNanos(field.electorate().awaitLeader(old.token()).electedNanos() - end);
-        field.revive(old.seat());
+        Candidates.Leader old = deployment.electorate().awaitLeader(0);
+        var unused = deployment.kill(old);
+        long end = awaitLeaseEnd(coordinator.elections(), deployment.electorate(), old.token());
+        measured.addNanos(deployment.electorate().awaitLeader(old.token()).electedNanos() - end);
+        deployment.revive(old.seat());
         Thread.sleep(SETTLE_MILLIS);
       }
     }
   }
 
   /** Asks until another leads; the earliest time at which the lease can have ended. */
-  private static long awaitLeaseEnd(Elections elections, Candidates electorate, long token)
+  private static long awaitLeaseEnd(Elections elections, Candidates candidates, long token)
       throws InterruptedException {
     Optional<Long> end = Optional.empty();
-    while (electorate.findLeader(token).isEmpty()) {
+    while (candidates.findLeader(token).isEmpty()) {
       long asked = System.nanoTime();
       Optional<Long> left =
           RepeatedRequest.await(

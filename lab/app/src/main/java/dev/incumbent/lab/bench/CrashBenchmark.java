@@ -8,12 +8,12 @@ final class CrashBenchmark implements Workload {
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = field.electorate().awaitLeader(0);
-      long killed = field.kill(old);
-      measured.addNanos(field.electorate().awaitLeader(old.token()).electedNanos() - killed);
-      field.revive(old.seat());
+      Candidates.Leader old = deployment.electorate().awaitLeader(0);
+      long killed = deployment.kill(old);
+      measured.addNanos(deployment.electorate().awaitLeader(old.token()).electedNanos() - killed);
+      deployment.revive(old.seat());
       Thread.sleep(SETTLE_MILLIS);
     }
   }

@@ -18,35 +18,35 @@ final class CrashEmbeddedBenchmark implements Workload {
   }
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = leadWhereTheCoordinatorLeads(field);
-      ServerCrash crash = field.crashServer(old.seat());
-      long elected = field.electorate().awaitLeader(old.token()).electedNanos();
+      Candidates.Leader old = leadWhereTheCoordinatorLeads(deployment);
+      ServerCrash crash = deployment.crashServer(old.seat());
+      long elected = deployment.electorate().awaitLeader(old.token()).electedNanos();
       measured.addNanos(elected - crash.beforeNanos());
-      field.restartServer(old.seat());
+      deployment.restartServer(old.seat());
       Thread.sleep(SETTLE_MILLIS);
     }
   }
 
   /** Hands the election on until both are led from one process. */
-  private static Candidates.Leader leadWhereTheCoordinatorLeads(Deployment field)
+  private static Candidates.Leader leadWhereTheCoordinatorLeads(Deployment deployment)
       throws InterruptedException {
-    Candidates.Leader leader = field.electorate().awaitLeader(0);
-    while (leader.seat() != field.awaitLeadingServer()) {
-      handOn(field, leader);
-      var unused = field.electorate().awaitLeader(leader.token());
+    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
+    while (leader.seat() != deployment.awaitLeadingServer()) {
+      handOn(deployment, leader);
+      var unused = deployment.electorate().awaitLeader(leader.token());
       Thread.sleep(SETTLE_MILLIS);
-      leader = field.electorate().awaitLeader(0);
+      leader = deployment.electorate().awaitLeader(0);
     }
     return leader;
   }
 
   /** A refusal says that it has moved meanwhile. */
-  private static void handOn(Deployment field, Candidates.Leader leader)
+  private static void handOn(Deployment deployment, Candidates.Leader leader)
       throws InterruptedException {
     try {
-      field.handOver(leader);
+      deployment.handOver(leader);
     } catch (CompletionException e) {
       if (!(e.getCause() instanceof RejectedException)) {
         throw e;

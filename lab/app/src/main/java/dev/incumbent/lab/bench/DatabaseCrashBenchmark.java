@@ -62,22 +62,22 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   }
 
   @Override
-  public List<String> take(BenchmarkRun turn) throws InterruptedException {
+  public List<String> take(BenchmarkRun benchmarkRun) throws InterruptedException {
     String schema = "incumbent_bench_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
     execute(url, "CREATE SCHEMA " + schema);
-    ChildProcesses children = new ChildProcesses(turn.folder());
+    ChildProcesses children = new ChildProcesses(benchmarkRun.folder());
     Runnable cleanUp =
         () -> {
           children.close();
           execute(url, "DROP SCHEMA IF EXISTS " + schema + " CASCADE");
         };
-    turn.opened().accept(cleanUp);
+    benchmarkRun.opened().accept(cleanUp);
     try {
-      DatabaseSystem system = ((DatabaseSystem.Compared) turn.side()).system();
+      DatabaseSystem system = ((DatabaseSystem.Compared) benchmarkRun.side()).system();
       Candidates candidates = new Candidates();
       candidates.add(start(children, system, schema, 1));
       Candidates.Leader leader = candidates.awaitLeader(0);
-      for (int run = 0; run < turn.runs(); run++) {
+      for (int run = 0; run < benchmarkRun.runs(); run++) {
         candidates.add(start(children, system, schema, run + 2));
         Thread.sleep(SETTLE_MILLIS + ThreadLocalRandom.current().nextLong(RENEWAL_MILLIS));
         if (candidates.findLeader(leader.token()).isPresent()) {
@@ -86,7 +86,7 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
         long killedNanos = leader.candidate().child().crash();
         candidates.killed(leader.candidate(), killedNanos);
         leader = candidates.awaitLeader(leader.token());
-        turn.figure().addNanos(leader.electedNanos() - killedNanos);
+        benchmarkRun.figure().addNanos(leader.electedNanos() - killedNanos);
       }
       return LeadershipRecord.violations(candidates.spells());
     } finally {

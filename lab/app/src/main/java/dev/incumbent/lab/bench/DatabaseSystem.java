@@ -40,12 +40,12 @@ enum DatabaseSystem {
     }
 
     @Override
-    public Deployment open(Path folder) {
+    public Deployment open(Path directory) {
       throw new UnsupportedOperationException("the database is not the benchmark's");
     }
 
     @Override
-    public SystemServers servers(ChildProcesses children, Path folder) {
+    public SystemServers servers(ChildProcesses children, Path directory) {
       throw new UnsupportedOperationException("the database is not the benchmark's");
     }
   }

@@ -9,28 +9,28 @@ import java.util.List;
 
 /** Candidates of ours that carry the coordinator's nodes: server n is the process in seat n. */
 final class EmbeddedDeployment extends JudgedDeployment {
-  private final Path folder;
+  private final Path directory;
   private final List<String> addresses;
   private final List<Integer> raftPorts;
 
-  private EmbeddedDeployment(Path folder, List<String> addresses, List<Integer> raftPorts) {
-    super(folder, new ChildProcesses(folder), addresses);
-    this.folder = folder;
+  private EmbeddedDeployment(Path directory, List<String> addresses, List<Integer> raftPorts) {
+    super(directory, new ChildProcesses(directory), addresses);
+    this.directory = directory;
     this.addresses = addresses;
     this.raftPorts = raftPorts;
   }
 
-  static EmbeddedDeployment open(Path folder) throws InterruptedException {
+  static EmbeddedDeployment open(Path directory) throws InterruptedException {
     List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
     List<String> addresses =
         ports.stream().limit(OurSystem.SERVERS).map(port -> "127.0.0.1:" + port).toList();
     List<Integer> raftPorts = ports.subList(OurSystem.SERVERS, ports.size());
-    EmbeddedDeployment field = new EmbeddedDeployment(folder, addresses, raftPorts);
+    EmbeddedDeployment deployment = new EmbeddedDeployment(directory, addresses, raftPorts);
     try {
-      field.start();
-      return field;
+      deployment.start();
+      return deployment;
     } catch (InterruptedException | RuntimeException e) {
-      field.close();
+      deployment.close();
       throw e;
     }
   }
@@ -47,7 +47,7 @@ final class EmbeddedDeployment extends JudgedDeployment {
             name,
             addresses.get(seat),
             raftPorts.get(seat).toString(),
-            folder.resolve(name).toString(),
+            directory.resolve(name).toString(),
             String.join(",", addresses));
     return children().java(name, EmbeddedSystem.VM, call, candidate::said);
   }

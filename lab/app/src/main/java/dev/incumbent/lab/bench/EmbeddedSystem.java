@@ -33,12 +33,12 @@ record EmbeddedSystem() implements ComparedSystem {
   }
 
   @Override
-  public Deployment open(Path folder) throws InterruptedException {
-    return EmbeddedDeployment.open(folder);
+  public Deployment open(Path directory) throws InterruptedException {
+    return EmbeddedDeployment.open(directory);
   }
 
   @Override
-  public SystemServers servers(ChildProcesses children, Path folder) {
+  public SystemServers servers(ChildProcesses children, Path directory) {
     throw new UnsupportedOperationException("its nodes come with its candidates");
   }
 }

@@ -23,15 +23,15 @@ final class EtcdServers implements PeerServers {
   private static final int TIMEOUT_MILLIS = 2_000;
 
   private final ChildProcesses children;
-  private final Path folder;
+  private final Path directory;
   private final List<String> options;
   private final List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
-  EtcdServers(ChildProcesses children, Path folder, List<String> options) {
+  EtcdServers(ChildProcesses children, Path directory, List<String> options) {
     this.options = options;
     this.children = children;
-    this.folder = folder;
+    this.directory = directory;
   }
 
   @Override
@@ -89,7 +89,7 @@ final class EtcdServers implements PeerServers {
     command.addAll(
         List.of(
             "--name=" + name(server),
-            "--data-dir=" + folder.resolve(name(server)),
+            "--data-dir=" + directory.resolve(name(server)),
             "--listen-client-urls=" + clientUrl(server),
             "--advertise-client-urls=" + clientUrl(server),
             "--listen-peer-urls=" + peerUrl(server),

@@ -30,15 +30,15 @@ record EtcdSystem(Path jar, String name, int leaseSeconds, List<String> serverOp
   }
 
   @Override
-  public Deployment open(Path folder) throws InterruptedException {
+  public Deployment open(Path directory) throws InterruptedException {
     return PeerDeployment.open(
-        folder,
-        children -> servers(children, folder),
+        directory,
+        children -> servers(children, directory),
         new PeerDeployment.Program(jar, FAMILY, Integer.toString(leaseSeconds)));
   }
 
   @Override
-  public PeerServers servers(ChildProcesses children, Path folder) {
-    return new EtcdServers(children, folder, serverOptions);
+  public PeerServers servers(ChildProcesses children, Path directory) {
+    return new EtcdServers(children, directory, serverOptions);
   }
 }

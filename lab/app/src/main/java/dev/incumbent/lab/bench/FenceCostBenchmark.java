@@ -23,8 +23,8 @@ final class FenceCostBenchmark implements Workload {
   }
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = field.electorate().awaitLeader(0);
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
     for (int i = 0; i < times; i++) {
       CandidateProcess.Line line = OperationRate.tell(leader.candidate(), "fence", 1);
       measured.add(percentMore(line, line.nanos()));

@@ -40,8 +40,8 @@ final class FencedSystem implements ComparedSystem {
   /** What the leaders said of the transactions without the fence. */
   private Figure plain() {
     Figure plain = Figure.in("us");
-    for (Candidates electorate : electorates) {
-      electorate.all().stream()
+    for (Candidates candidates : electorates) {
+      candidates.all().stream()
           .flatMap(candidate -> candidate.lines().stream())
           .filter(CandidateProcess.word("did"))
           .forEach(did -> plain.add(FenceCostBenchmark.plainNanos(did) / 1e3));
@@ -50,23 +50,24 @@ final class FencedSystem implements ComparedSystem {
   }
 
   @Override
-  public Deployment open(Path folder) throws InterruptedException {
-    Deployment field =
+  public Deployment open(Path directory) throws InterruptedException {
+    Deployment deployment =
         OurDeployment.open(
-            folder,
+            directory,
             OurSystem.serverVm(OurSystem.SERVER_VM),
             OurSystem.CANDIDATE_VM,
             Revocation.AFTER_LEASE,
-            (children, coordinator) -> startDatabase(folder, children, coordinator));
-    electorates.add(field.electorate());
-    return field;
+            (children, coordinator) -> startDatabase(directory, children, coordinator));
+    electorates.add(deployment.electorate());
+    return deployment;
   }
 
   /** Returns what a candidate must know of it. */
   private static List<String> startDatabase(
-      Path folder, ChildProcesses children, Coordinator coordinator) throws InterruptedException {
+      Path directory, ChildProcesses children, Coordinator coordinator)
+      throws InterruptedException {
     int port = Ports.free(1).get(0);
-    List<String> command = new ArrayList<>(Postgres.make(folder.resolve("postgres")));
+    List<String> command = new ArrayList<>(Postgres.make(directory.resolve("postgres")));
     command.addAll(Postgres.listeningOn(LOOPBACK, port));
     ChildProcess server = children.start(command, "database", line -> {});
     String url = Postgres.url(LOOPBACK, port);
@@ -78,7 +79,7 @@ final class FencedSystem implements ComparedSystem {
   }
 
   @Override
-  public SystemServers servers(ChildProcesses children, Path folder) {
-    return ours.servers(children, folder);
+  public SystemServers servers(ChildProcesses children, Path directory) {
+    return ours.servers(children, directory);
   }
 }

@@ -11,11 +11,11 @@ final class HandoverBenchmark implements Workload {
   private static final long PAUSE_MILLIS = 50;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = field.electorate().awaitLeader(0);
-      field.handOver(old);
-      long elected = field.electorate().awaitLeader(old.token()).electedNanos();
+      Candidates.Leader old = deployment.electorate().awaitLeader(0);
+      deployment.handOver(old);
+      long elected = deployment.electorate().awaitLeader(old.token()).electedNanos();
       measured.addNanos(elected - Candidates.awaitStop(old));
       Thread.sleep(PAUSE_MILLIS);
     }

@@ -33,7 +33,7 @@ abstract class JudgedDeployment implements Deployment {
 
   private static final List<String> EVERYBODY = List.of("*");
 
-  private final Candidates electorate = new Candidates();
+  private final Candidates candidates = new Candidates();
   private final WorkerProcesses workers = new WorkerProcesses(this::startWorker);
   private final Path historyFile;
   private final HistoryFile history;
@@ -47,8 +47,8 @@ abstract class JudgedDeployment implements Deployment {
   private long pausedByNanos;
 
   /** Nothing is started yet; {@code addresses} are where the nodes will listen. */
-  JudgedDeployment(Path folder, ChildProcesses children, List<String> addresses) {
-    this.historyFile = folder.resolve("history.jsonl");
+  JudgedDeployment(Path directory, ChildProcesses children, List<String> addresses) {
+    this.historyFile = directory.resolve("history.jsonl");
     this.history = new HistoryFile(historyFile);
     this.children = children;
     this.uri = "incumbent://" + String.join(",", addresses);
@@ -69,9 +69,9 @@ abstract class JudgedDeployment implements Deployment {
         .elections()
         .observe(List.of(BenchCandidate.ELECTION), CoordinatorEventRecorder.to(history));
     for (int seat = 0; seat < OurSystem.CANDIDATES; seat++) {
-      electorate.add(startCandidate(seat, 1));
+      candidates.add(startCandidate(seat, 1));
     }
-    var unused = electorate.awaitLeader(0);
+    var unused = candidates.awaitLeader(0);
     nodeWatch = Optional.of(new NodeWatch(uri, history));
   }
 
@@ -82,8 +82,8 @@ abstract class JudgedDeployment implements Deployment {
     return candidate;
   }
 
-  private ChildProcess startWorker(WorkerProgram role, String name, Consumer<String> lines) {
-    return children.java(name, OurSystem.WORKER_VM, List.of(role.ours(), uri, name), lines);
+  private ChildProcess startWorker(WorkerProgram program, String name, Consumer<String> lines) {
+    return children.java(name, OurSystem.WORKER_VM, List.of(program.ours(), uri, name), lines);
   }
 
   static String name(int seat) {
@@ -100,7 +100,7 @@ abstract class JudgedDeployment implements Deployment {
 
   @Override
   public final Candidates electorate() {
-    return electorate;
+    return candidates;
   }
 
   @Override
@@ -125,7 +125,7 @@ abstract class JudgedDeployment implements Deployment {
   public final void handOver(Candidates.Leader leader) throws InterruptedException {
     String election = BenchCandidate.ELECTION.value();
     history.add(new HistoryEvent.HandoverAsked(election, System.nanoTime()));
-    CandidateName next = new CandidateName(name((leader.seat() + 1) % electorate.seats()));
+    CandidateName next = new CandidateName(name((leader.seat() + 1) % candidates.seats()));
     var unused =
         RepeatedRequest.await(
             () -> coordinator.elections().requestHandover(BenchCandidate.ELECTION, next));
@@ -138,9 +138,9 @@ abstract class JudgedDeployment implements Deployment {
 
   /** Kills the process that has that seat. */
   final ServerCrash killSeat(int seat) throws InterruptedException {
-    CandidateProcess victim = electorate.seated().get(seat);
+    CandidateProcess victim = candidates.seated().get(seat);
     ServerCrash crash = crash(seat, victim.process(), victim.child());
-    electorate.killed(victim, crash.beforeNanos());
+    candidates.killed(victim, crash.beforeNanos());
     disturbedFromNanos = crash.beforeNanos();
     return crash;
   }
@@ -171,7 +171,7 @@ abstract class JudgedDeployment implements Deployment {
   }
 
   final void startAgain(int seat) {
-    electorate.replace(seat, startCandidate(seat, electorate.incarnations(seat) + 1));
+    candidates.replace(seat, startCandidate(seat, candidates.incarnations(seat) + 1));
   }
 
   /** Something was done to everybody since then. */
@@ -197,7 +197,7 @@ abstract class JudgedDeployment implements Deployment {
     disturbedFromNanos = System.nanoTime();
     leader.candidate().child().signal("STOP");
     pausedByNanos = System.nanoTime();
-    electorate.paused(leader, disturbedFromNanos);
+    candidates.paused(leader, disturbedFromNanos);
     return disturbedFromNanos;
   }
 
@@ -228,7 +228,7 @@ abstract class JudgedDeployment implements Deployment {
     List<String> violations = new ArrayList<>(workers.end());
     nodeWatch.ifPresent(NodeWatch::close);
     long from = System.nanoTime();
-    List<CandidateProcess> living = electorate.seated();
+    List<CandidateProcess> living = candidates.seated();
     living.forEach(c -> c.child().expectEnd());
     living.forEach(c -> c.child().say("end"));
     for (CandidateProcess candidate : living) {
@@ -239,7 +239,7 @@ abstract class JudgedDeployment implements Deployment {
     // What it leads to may be seen later, and nothing else happens after it.
     history.add(new HistoryEvent.Disturbed("end", EVERYBODY, from, Long.MAX_VALUE));
     readStorage();
-    violations.addAll(BenchmarkCheck.of(electorate, historyFile, BenchCandidate.ELECTION));
+    violations.addAll(BenchmarkCheck.of(candidates, historyFile, BenchCandidate.ELECTION));
     return violations;
   }
 

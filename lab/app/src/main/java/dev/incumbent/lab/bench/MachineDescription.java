@@ -15,17 +15,17 @@ import java.util.Locale;
  *     negative if unknown
  */
 record MachineDescription(int processors, String java, String os, String fileSystem, double load) {
-  /** This machine now; {@code folder} is where the servers' data will be. */
-  static MachineDescription now(Path folder) {
+  /** This machine now; {@code directory} is where the servers' data will be. */
+  static MachineDescription now(Path directory) {
     try {
       return new MachineDescription(
           Runtime.getRuntime().availableProcessors(),
           System.getProperty("java.version"),
           System.getProperty("os.name") + " " + System.getProperty("os.version"),
-          Files.getFileStore(folder).type(),
+          Files.getFileStore(directory).type(),
           ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage());
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot tell the file system of " + folder, e);
+      throw new UncheckedIOException("cannot tell the file system of " + directory, e);
     }
   }
 

@@ -20,55 +20,55 @@ final class ManyElections implements AutoCloseable {
 
   private final int elections;
   private final String prefix;
-  private final CandidateGroup crowd;
+  private final CandidateGroup candidates;
   private final WorkerProcesses workers;
-  private final Optional<CoordinatorRecorder> watch;
+  private final Optional<CoordinatorRecorder> recorder;
 
-  private ManyElections(int elections, String prefix, Deployment field) {
+  private ManyElections(int elections, String prefix, Deployment deployment) {
     this.elections = elections;
     this.prefix = prefix;
-    this.crowd = new CandidateGroup(prefix);
-    this.workers = field.workers();
-    this.watch =
-        field.watch(
+    this.candidates = new CandidateGroup(prefix);
+    this.workers = deployment.workers();
+    this.recorder =
+        deployment.watch(
             IntStream.range(0, elections).mapToObj(i -> new ElectionName(prefix + i)).toList());
   }
 
   /** So many elections, which nobody stands in yet and whose events are watched. */
-  static ManyElections of(Deployment field, int elections) {
+  static ManyElections of(Deployment deployment, int elections) {
     String prefix = "m" + Long.toString(System.nanoTime(), Character.MAX_RADIX) + "-";
-    return new ManyElections(elections, prefix, field);
+    return new ManyElections(elections, prefix, deployment);
   }
 
   /** Tells a process to stand in all. */
-  void campaign(CandidateProcess worker) {
-    crowd.add(worker);
-    worker.child().say("campaign " + elections + " " + prefix);
+  void campaign(CandidateProcess candidate) {
+    candidates.add(candidate);
+    candidate.child().say("campaign " + elections + " " + prefix);
   }
 
   /** Waits for a process to say that of all; when it was so; empty if not within the limit. */
-  Optional<Long> await(CandidateProcess worker, String word) throws InterruptedException {
+  Optional<Long> await(CandidateProcess candidate, String word) throws InterruptedException {
     long begun = System.nanoTime();
     Predicate<CandidateProcess.Line> wanted =
         line -> line.word().equals(word) && line.rest().get(2).equals(prefix);
-    Optional<CandidateProcess.Line> line = worker.find(wanted);
+    Optional<CandidateProcess.Line> line = candidate.find(wanted);
     while (line.isEmpty() && System.nanoTime() - begun < LIMIT.toNanos()) {
-      if (!worker.child().isAlive()) {
-        throw new IllegalStateException(worker.process() + " ended before it said " + word);
+      if (!candidate.child().isAlive()) {
+        throw new IllegalStateException(candidate.process() + " ended before it said " + word);
       }
       Thread.sleep(LOOK_MILLIS);
-      line = worker.find(wanted);
+      line = candidate.find(wanted);
     }
     return line.map(CandidateProcess.Line::nanos);
   }
 
   /** As {@link #await}, of what has no reason to take that long. */
-  long require(CandidateProcess worker, String word) throws InterruptedException {
-    return await(worker, word)
+  long require(CandidateProcess candidate, String word) throws InterruptedException {
+    return await(candidate, word)
         .orElseThrow(
             () ->
                 new IllegalStateException(
-                    worker.process()
+                    candidate.process()
                         + " did not say "
                         + word
                         + " within "
@@ -77,35 +77,37 @@ final class ManyElections implements AutoCloseable {
   }
 
   /** Kills a process; a time at which it still lived. */
-  static long kill(CandidateProcess worker) throws InterruptedException {
-    long killed = worker.child().crash();
-    if (!worker.child().awaitEnd(LIMIT)) {
-      throw new IllegalStateException(worker.process() + " survived kill -9");
+  static long kill(CandidateProcess candidate) throws InterruptedException {
+    long killed = candidate.child().crash();
+    if (!candidate.child().awaitEnd(LIMIT)) {
+      throw new IllegalStateException(candidate.process() + " survived kill -9");
     }
     return killed;
   }
 
   /** What a process led that was killed then has ended by now. */
-  void killed(CandidateProcess worker, String candidate, long atNanos) {
-    crowd.killed(worker, candidate, atNanos);
+  void killed(CandidateProcess candidateProcess, String candidate, long atNanos) {
+    candidates.killed(candidateProcess, candidate, atNanos);
   }
 
   /** Tells a process to leave all; it has when this returns. */
-  void leave(CandidateProcess worker) throws InterruptedException {
+  void leave(CandidateProcess candidate) throws InterruptedException {
     long from = System.nanoTime();
-    worker.child().say("leave");
-    var unused = require(worker, "gone");
-    crowd.left(from);
+    candidate.child().say("leave");
+    var unused = require(candidate, "gone");
+    candidates.left(from);
   }
 
   /** Judges all that happened in them: of peers what was said is all there is. */
   void judge() throws InterruptedException {
     workers.report(
-        watch.isPresent() ? watch.get().judge(crowd) : CandidateGroupCheck.bySaid(crowd));
+        recorder.isPresent()
+            ? recorder.get().judge(candidates)
+            : CandidateGroupCheck.bySaid(candidates));
   }
 
   @Override
   public void close() {
-    watch.ifPresent(CoordinatorRecorder::close);
+    recorder.ifPresent(CoordinatorRecorder::close);
   }
 }

@@ -13,21 +13,21 @@ record MassAcquireBenchmark(int elections) implements Workload {
   private static final String NAME = "crowd";
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      CandidateProcess worker = field.workers().get(WorkerProgram.MASS, NAME);
-      try (ManyElections mass = ManyElections.of(field, elections)) {
-        mass.campaign(worker);
-        long begun = mass.require(worker, "begun");
-        Optional<Long> all = mass.await(worker, "all");
+      CandidateProcess candidate = deployment.workers().get(WorkerProgram.MASS, NAME);
+      try (ManyElections manyElections = ManyElections.of(deployment, elections)) {
+        manyElections.campaign(candidate);
+        long begun = manyElections.require(candidate, "begun");
+        Optional<Long> all = manyElections.await(candidate, "all");
         if (all.isPresent()) {
           measured.addNanos(all.get() - begun);
-          mass.leave(worker);
+          manyElections.leave(candidate);
         } else {
           measured.addNever();
-          mass.killed(worker, NAME, ManyElections.kill(worker));
+          manyElections.killed(candidate, NAME, ManyElections.kill(candidate));
         }
-        mass.judge();
+        manyElections.judge();
       }
     }
   }

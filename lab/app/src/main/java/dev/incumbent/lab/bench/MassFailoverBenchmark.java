@@ -18,38 +18,38 @@ record MassFailoverBenchmark(int elections) implements Workload {
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      CandidateProcess holder = field.workers().get(WorkerProgram.MASS, HOLDER);
-      CandidateProcess standby = field.workers().get(WorkerProgram.MASS, STANDBY);
-      try (ManyElections mass = ManyElections.of(field, elections)) {
-        boolean stand = stand(mass, holder, standby);
+      CandidateProcess holder = deployment.workers().get(WorkerProgram.MASS, HOLDER);
+      CandidateProcess standby = deployment.workers().get(WorkerProgram.MASS, STANDBY);
+      try (ManyElections manyElections = ManyElections.of(deployment, elections)) {
+        boolean stand = stand(manyElections, holder, standby);
         long killed = ManyElections.kill(holder);
-        Optional<Long> all = stand ? mass.await(standby, "all") : Optional.empty();
+        Optional<Long> all = stand ? manyElections.await(standby, "all") : Optional.empty();
         if (all.isPresent()) {
           measured.addNanos(all.get() - killed);
-          mass.leave(standby);
+          manyElections.leave(standby);
         } else {
           measured.addNever();
-          mass.killed(standby, STANDBY, ManyElections.kill(standby));
+          manyElections.killed(standby, STANDBY, ManyElections.kill(standby));
         }
-        mass.killed(holder, HOLDER, killed);
-        mass.judge();
+        manyElections.killed(holder, HOLDER, killed);
+        manyElections.judge();
       }
     }
   }
 
   /** Lets one lead all and the other wait in all; whether both did within the limit. */
   private static boolean stand(
-      ManyElections mass, CandidateProcess holder, CandidateProcess standby)
+      ManyElections elections, CandidateProcess holder, CandidateProcess standby)
       throws InterruptedException {
-    mass.campaign(holder);
-    if (mass.await(holder, "all").isEmpty()) {
+    elections.campaign(holder);
+    if (elections.await(holder, "all").isEmpty()) {
       return false;
     }
-    mass.campaign(standby);
+    elections.campaign(standby);
     standby.child().say("await");
-    boolean stand = mass.await(standby, "standing").isPresent();
+    boolean stand = elections.await(standby, "standing").isPresent();
     Thread.sleep(SETTLE_MILLIS);
     return stand;
   }

@@ -14,8 +14,8 @@ record OperationRate(String order, int clients) implements Workload {
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = field.electorate().awaitLeader(0);
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
     for (int i = 0; i < times; i++) {
       CandidateProcess.Line line = tell(leader.candidate(), order, clients);
       measured.add(line.token() * 1e9 / line.nanos());

@@ -25,16 +25,16 @@ final class OurDeployment extends JudgedDeployment {
   }
 
   private OurDeployment(
-      Path folder, ChildProcesses children, OurServers servers, CandidateSetup candidates) {
-    super(folder, children, servers.addresses());
+      Path directory, ChildProcesses children, OurServers servers, CandidateSetup candidates) {
+    super(directory, children, servers.addresses());
     this.servers = servers;
     this.candidates = candidates;
   }
 
-  static OurDeployment open(Path folder, List<String> candidateVm, Revocation revocation)
+  static OurDeployment open(Path directory, List<String> candidateVm, Revocation revocation)
       throws InterruptedException {
     return open(
-        folder,
+        directory,
         OurSystem.serverVm(OurSystem.SERVER_VM),
         candidateVm,
         revocation,
@@ -42,21 +42,21 @@ final class OurDeployment extends JudgedDeployment {
   }
 
   static OurDeployment open(
-      Path folder,
+      Path directory,
       List<String> serverVm,
       List<String> candidateVm,
       Revocation revocation,
       Beside beside)
       throws InterruptedException {
-    ChildProcesses children = new ChildProcesses(folder);
-    OurServers servers = new OurServers(children, folder, serverVm);
+    ChildProcesses children = new ChildProcesses(directory);
+    OurServers servers = new OurServers(children, directory, serverVm);
     CandidateSetup candidates = new CandidateSetup(candidateVm, revocation, beside);
-    OurDeployment field = new OurDeployment(folder, children, servers, candidates);
+    OurDeployment deployment = new OurDeployment(directory, children, servers, candidates);
     try {
-      field.start();
-      return field;
+      deployment.start();
+      return deployment;
     } catch (InterruptedException | RuntimeException e) {
-      field.close();
+      deployment.close();
       throw e;
     }
   }

@@ -14,7 +14,7 @@ final class OurServers implements SystemServers {
   /**
    * @param vm the options of their JVMs
    */
-  OurServers(ChildProcesses children, Path folder, List<String> vm) {
+  OurServers(ChildProcesses children, Path directory, List<String> vm) {
     List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
     this.cluster =
         new LocalCluster(
@@ -22,7 +22,7 @@ final class OurServers implements SystemServers {
             vm,
             ports.subList(0, OurSystem.SERVERS),
             ports.subList(OurSystem.SERVERS, 2 * OurSystem.SERVERS),
-            folder);
+            directory);
   }
 
   @Override

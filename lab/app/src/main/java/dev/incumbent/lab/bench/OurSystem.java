@@ -76,13 +76,13 @@ record OurSystem(Revocation revocation, List<String> vm) implements ComparedSyst
   }
 
   @Override
-  public Deployment open(Path folder) throws InterruptedException {
+  public Deployment open(Path directory) throws InterruptedException {
     return OurDeployment.open(
-        folder, serverVm(vm), CANDIDATE_VM, revocation, (children, coordinator) -> List.of());
+        directory, serverVm(vm), CANDIDATE_VM, revocation, (children, coordinator) -> List.of());
   }
 
   @Override
-  public SystemServers servers(ChildProcesses children, Path folder) {
-    return new OurServers(children, folder, serverVm(vm));
+  public SystemServers servers(ChildProcesses children, Path directory) {
+    return new OurServers(children, directory, serverVm(vm));
   }
 }

@@ -20,17 +20,17 @@ final class PauseBenchmark implements Workload {
   private static final long SETTLE_MILLIS = 5_000;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     Figure believes = measured.beside(BELIEVES, "ms");
     Figure accepted = measured.beside(ACCEPTED, "writes");
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = field.electorate().awaitLeader(0);
-      long paused = field.pause(old);
-      measured.addNanos(field.electorate().awaitLeader(old.token()).electedNanos() - paused);
+      Candidates.Leader old = deployment.electorate().awaitLeader(0);
+      long paused = deployment.pause(old);
+      measured.addNanos(deployment.electorate().awaitLeader(old.token()).electedNanos() - paused);
       Thread.sleep(PAUSE_MILLIS);
       // It finds the order before it can have heard anything.
       old.candidate().child().say("try");
-      long resumed = field.resume(old);
+      long resumed = deployment.resume(old);
       believes.addNanos(Math.max(0, Candidates.awaitStop(old) - resumed));
       accepted.add(acceptedWrites(old));
       Thread.sleep(SETTLE_MILLIS);

@@ -23,7 +23,7 @@ final class PeerDeployment implements Deployment {
    */
   record Program(Path jar, String family, String lease) {}
 
-  private final Candidates electorate = new Candidates();
+  private final Candidates candidates = new Candidates();
   private final ChildProcesses children;
   private final PeerServers servers;
   private final Program program;
@@ -37,15 +37,15 @@ final class PeerDeployment implements Deployment {
 
   /** Starts the servers, and candidates when they serve. */
   static Deployment open(
-      Path folder, Function<ChildProcesses, PeerServers> servers, Program program)
+      Path directory, Function<ChildProcesses, PeerServers> servers, Program program)
       throws InterruptedException {
-    ChildProcesses children = new ChildProcesses(folder);
-    PeerDeployment field = new PeerDeployment(children, servers.apply(children), program);
+    ChildProcesses children = new ChildProcesses(directory);
+    PeerDeployment deployment = new PeerDeployment(children, servers.apply(children), program);
     try {
-      field.start();
-      return field;
+      deployment.start();
+      return deployment;
     } catch (InterruptedException | RuntimeException e) {
-      field.close();
+      deployment.close();
       throw e;
     }
   }
@@ -53,9 +53,9 @@ final class PeerDeployment implements Deployment {
   private void start() throws InterruptedException {
     servers.start();
     for (int seat = 0; seat < OurSystem.CANDIDATES; seat++) {
-      electorate.add(startCandidate(seat, 1));
+      candidates.add(startCandidate(seat, 1));
     }
-    var unused = electorate.awaitLeader(0);
+    var unused = candidates.awaitLeader(0);
   }
 
   private CandidateProcess startCandidate(int seat, int incarnation) {
@@ -78,7 +78,7 @@ final class PeerDeployment implements Deployment {
 
   @Override
   public Candidates electorate() {
-    return electorate;
+    return candidates;
   }
 
   @Override
@@ -104,7 +104,7 @@ final class PeerDeployment implements Deployment {
   @Override
   public long kill(Candidates.Leader leader) throws InterruptedException {
     ServerCrash crash = crash(leader.seat(), leader.candidate().child());
-    electorate.killed(leader.candidate(), crash.beforeNanos());
+    candidates.killed(leader.candidate(), crash.beforeNanos());
     return crash.beforeNanos();
   }
 
@@ -119,7 +119,7 @@ final class PeerDeployment implements Deployment {
 
   @Override
   public void revive(int seat) {
-    electorate.replace(seat, startCandidate(seat, electorate.incarnations(seat) + 1));
+    candidates.replace(seat, startCandidate(seat, candidates.incarnations(seat) + 1));
   }
 
   @Override
@@ -131,7 +131,7 @@ final class PeerDeployment implements Deployment {
   public long pause(Candidates.Leader leader) {
     long paused = System.nanoTime();
     leader.candidate().child().signal("STOP");
-    electorate.paused(leader, paused);
+    candidates.paused(leader, paused);
     return paused;
   }
 
@@ -160,15 +160,15 @@ final class PeerDeployment implements Deployment {
   /** Those that wait end first: nobody is elected while it ends. */
   @Override
   public List<String> endAndJudge() throws InterruptedException {
-    CandidateProcess leader = electorate.awaitLeader(0).candidate();
+    CandidateProcess leader = candidates.awaitLeader(0).candidate();
     List<CandidateProcess> waiting =
-        electorate.seated().stream().filter(candidate -> candidate != leader).toList();
+        candidates.seated().stream().filter(candidate -> candidate != leader).toList();
     List<String> violations = new ArrayList<>(workers.end());
     for (CandidateProcess candidate : waiting) {
       end(candidate, violations);
     }
     end(leader, violations);
-    violations.addAll(LeadershipRecord.violations(electorate.spells()));
+    violations.addAll(LeadershipRecord.violations(candidates.spells()));
     return violations;
   }
 

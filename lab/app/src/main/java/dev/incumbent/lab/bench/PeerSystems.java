@@ -62,11 +62,12 @@ final class PeerSystems {
     List<ComparedSystem> sides = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
       if (name.endsWith(BEST)) {
- sides.add(best(systems.get(names.indexOf(name)), jar, vm));
- continue;
- }
+        sides.add(best(systems.get(names.indexOf(name)), jar, vm));
+        continue;
+      }
       sides.add(usual(name, jar, vm));
-      if (benchmark.peerSettings() == Benchmark.PeerSettings.DEFAULT_AND_BEST && !names.contains(name + BEST)) {
+      if (benchmark.peerSettings() == Benchmark.PeerSettings.DEFAULT_AND_BEST
+          && !names.contains(name + BEST)) {
         sides.add(best(name, jar, vm));
       }
     }

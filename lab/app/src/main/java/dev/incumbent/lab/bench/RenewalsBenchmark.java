@@ -20,10 +20,10 @@ record RenewalsBenchmark(int processes, int sessions, long ttlMillis) implements
   private static final long LOOK_MILLIS = 5;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     List<CandidateProcess> workers =
         IntStream.rangeClosed(1, processes)
-            .mapToObj(i -> field.workers().get(WorkerProgram.RENEWALS, "renewing-" + i))
+            .mapToObj(i -> deployment.workers().get(WorkerProgram.RENEWALS, "renewing-" + i))
             .toList();
     open(workers);
     for (int i = 0; i < times; i++) {
@@ -32,22 +32,22 @@ record RenewalsBenchmark(int processes, int sessions, long ttlMillis) implements
   }
 
   private void open(List<CandidateProcess> workers) throws InterruptedException {
-    for (CandidateProcess worker : workers) {
-      if (worker.find(CandidateProcess.word("opened")).isEmpty()) {
-        worker.child().say("open " + sessions + " " + ttlMillis);
+    for (CandidateProcess candidate : workers) {
+      if (candidate.find(CandidateProcess.word("opened")).isEmpty()) {
+        candidate.child().say("open " + sessions + " " + ttlMillis);
       }
     }
-    for (CandidateProcess worker : workers) {
-      var unused = await(worker, "opened", 0);
+    for (CandidateProcess candidate : workers) {
+      var unused = await(candidate, "opened", 0);
     }
   }
 
   /** All at the same time: each process counts for as long, from when it is told. */
   private static double count(List<CandidateProcess> workers) throws InterruptedException {
     List<Integer> before = new ArrayList<>();
-    for (CandidateProcess worker : workers) {
-      before.add(count(worker, "did"));
-      worker.child().say("count " + RUN_MILLIS);
+    for (CandidateProcess candidate : workers) {
+      before.add(count(candidate, "did"));
+      candidate.child().say("count " + RUN_MILLIS);
     }
     double rate = 0;
     for (int i = 0; i < workers.size(); i++) {
@@ -57,20 +57,25 @@ record RenewalsBenchmark(int processes, int sessions, long ttlMillis) implements
     return rate;
   }
 
-  private static CandidateProcess.Line await(CandidateProcess worker, String word, int before)
+  private static CandidateProcess.Line await(CandidateProcess candidate, String word, int before)
       throws InterruptedException {
     long begun = System.nanoTime();
-    while (count(worker, word) == before) {
-      if (System.nanoTime() - begun > PATIENCE.toNanos() || !worker.child().isAlive()) {
+    while (count(candidate, word) == before) {
+      if (System.nanoTime() - begun > PATIENCE.toNanos() || !candidate.child().isAlive()) {
         throw new IllegalStateException(
-            worker.process() + " did not say " + word + " within " + PATIENCE.toSeconds() + " s");
+            candidate.process()
+                + " did not say "
+                + word
+                + " within "
+                + PATIENCE.toSeconds()
+                + " s");
       }
       Thread.sleep(LOOK_MILLIS);
     }
-    return worker.find(CandidateProcess.word(word)).orElseThrow();
+    return candidate.find(CandidateProcess.word(word)).orElseThrow();
   }
 
-  private static int count(CandidateProcess worker, String word) {
-    return (int) worker.lines().stream().filter(CandidateProcess.word(word)).count();
+  private static int count(CandidateProcess candidate, String word) {
+    return (int) candidate.lines().stream().filter(CandidateProcess.word(word)).count();
   }
 }

@@ -8,11 +8,11 @@ final class RestartBenchmark implements Workload {
   private static final long PAUSE_MILLIS = 1_000;
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
-    new OperationRate("write", 64).run(field, 1, Figure.in("uncounted"));
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    new OperationRate("write", 64).run(deployment, 1, Figure.in("uncounted"));
     for (int i = 0; i < times; i++) {
       Thread.sleep(PAUSE_MILLIS);
-      measured.addNanos(field.restartNanos(i % OurSystem.SERVERS));
+      measured.addNanos(deployment.restartNanos(i % OurSystem.SERVERS));
     }
   }
 }

@@ -75,15 +75,15 @@ record ScaleBenchmark(int elections) implements Workload {
   }
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     if (times == 0) {
       return;
     }
-    CYCLE.run(field, WARM_CYCLES, Figure.in("uncounted"));
+    CYCLE.run(deployment, WARM_CYCLES, Figure.in("uncounted"));
     int held = 0;
     double took = 0;
     for (int step : steps()) {
-      Optional<Double> seconds = step == 0 ? Optional.of(0.0) : hold(field, step - held, step);
+      Optional<Double> seconds = step == 0 ? Optional.of(0.0) : hold(deployment, step - held, step);
       if (seconds.isEmpty()) {
         tell(measured, times, held);
         return;
@@ -91,13 +91,13 @@ record ScaleBenchmark(int elections) implements Workload {
       took += seconds.get();
       held = step;
       if (held < elections) {
-        show(field, held, measured.beside(memoryWord(held), measured.unit()), measured);
+        show(deployment, held, measured.beside(memoryWord(held), measured.unit()), measured);
       }
     }
     measured.beside("until all are held", "s").add(took);
     tell(measured, times, held);
     for (int i = 0; i < times; i++) {
-      show(field, held, measured, measured);
+      show(deployment, held, measured, measured);
     }
   }
 
@@ -115,9 +115,9 @@ record ScaleBenchmark(int elections) implements Workload {
    * Has one process acquire that many more; the seconds that it took, empty if not within the
    * limit.
    */
-  private static Optional<Double> hold(Deployment field, int more, int step)
+  private static Optional<Double> hold(Deployment deployment, int more, int step)
       throws InterruptedException {
-    CandidateProcess holder = field.workers().get(WorkerProgram.HOLDER, "holder");
+    CandidateProcess holder = deployment.workers().get(WorkerProgram.HOLDER, "holder");
     String prefix = "held-" + step + "-";
     Predicate<CandidateProcess.Line> all =
         line -> line.word().equals("all") && line.rest().get(2).equals(prefix);
@@ -132,13 +132,13 @@ record ScaleBenchmark(int elections) implements Workload {
     return told.map(line -> (line.nanos() - begun) / 1e9);
   }
 
-  private static void show(Deployment field, int held, Figure memory, Figure measured)
+  private static void show(Deployment deployment, int held, Figure memory, Figure measured)
       throws InterruptedException {
     Thread.sleep(SETTLE_MILLIS);
-    CYCLE.run(field, CYCLES, measured.beside(cyclesWord(held), "a second"));
+    CYCLE.run(deployment, CYCLES, measured.beside(cyclesWord(held), "a second"));
     double most = 0;
     for (int server = 0; server < OurSystem.SERVERS; server++) {
-      most = Math.max(most, ServerFootprint.residentMebibytes(field.server(server).pid()));
+      most = Math.max(most, ServerFootprint.residentMebibytes(deployment.server(server).pid()));
     }
     memory.add(most);
   }

@@ -54,7 +54,7 @@ record ServerFootprint(Map<Of, Double> amounts) {
   }
 
   /** Of these processes, which have their data below that folder. Linux tells it. */
-  static ServerFootprint of(List<ChildProcess> servers, Path folder) {
+  static ServerFootprint of(List<ChildProcess> servers, Path directory) {
     Map<Of, Double> amounts = new EnumMap<>(Of.class);
     try {
       for (ChildProcess server : servers) {
@@ -62,8 +62,8 @@ record ServerFootprint(Map<Of, Double> amounts) {
         amounts.merge(Of.THREADS, told(server.pid(), "Threads:"), Double::sum);
         amounts.merge(Of.DESCRIPTORS, entries(process(server.pid()).resolve("fd")), Double::sum);
       }
-      amounts.put(Of.LOG, bytes(folder, "log_") / BYTES_PER_MIB);
-      amounts.put(Of.SNAPSHOTS, bytes(folder, "snapshot") / BYTES_PER_MIB);
+      amounts.put(Of.LOG, bytes(directory, "log_") / BYTES_PER_MIB);
+      amounts.put(Of.SNAPSHOTS, bytes(directory, "snapshot") / BYTES_PER_MIB);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot see what the servers take", e);
     }
@@ -92,15 +92,15 @@ record ServerFootprint(Map<Of, Double> amounts) {
     return Path.of("/proc", Long.toString(pid));
   }
 
-  private static double entries(Path folder) throws IOException {
-    try (Stream<Path> all = Files.list(folder)) {
+  private static double entries(Path directory) throws IOException {
+    try (Stream<Path> all = Files.list(directory)) {
       return all.count();
     }
   }
 
   /** What files take whose names begin so; one may be deleted meanwhile. */
-  private static double bytes(Path folder, String prefix) throws IOException {
-    try (Stream<Path> all = Files.find(folder, 10, (path, is) -> isFile(path, prefix))) {
+  private static double bytes(Path directory, String prefix) throws IOException {
+    try (Stream<Path> all = Files.find(directory, 10, (path, is) -> isFile(path, prefix))) {
       double sum = 0;
       for (Path file : all.toList()) {
         sum += size(file);

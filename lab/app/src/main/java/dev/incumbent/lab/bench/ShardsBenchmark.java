@@ -71,27 +71,27 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
   }
 
   @Override
-  public List<String> take(BenchmarkRun turn) throws InterruptedException {
-    for (int run = 0; run < turn.runs(); run++) {
-      Path folder = createDirectory(turn.folder().resolve("run-" + run));
+  public List<String> take(BenchmarkRun benchmarkRun) throws InterruptedException {
+    for (int run = 0; run < benchmarkRun.runs(); run++) {
+      Path directory = createDirectory(benchmarkRun.folder().resolve("run-" + run));
       String schema = "incumbent_bench_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
       database.ifPresent(it -> DatabaseCrashBenchmark.execute(it, "CREATE SCHEMA " + schema));
-      ChildProcesses children = new ChildProcesses(folder);
+      ChildProcesses children = new ChildProcesses(directory);
       Runnable cleanUp =
           () -> {
             children.close();
             String drop = "DROP SCHEMA IF EXISTS " + schema + " CASCADE";
             database.ifPresent(it -> DatabaseCrashBenchmark.execute(it, drop));
           };
-      turn.opened().accept(cleanUp);
+      benchmarkRun.opened().accept(cleanUp);
       try {
-        String uri = database.isPresent() ? database.get() : startCluster(children, folder);
+        String uri = database.isPresent() ? database.get() : startCluster(children, directory);
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
           members.add(new Member(children, "m" + i, arguments(schema), uri));
         }
         await("the members started", () -> members.stream().allMatch(it -> it.has("status")));
-        measure(members, uri, turn.figure());
+        measure(members, uri, benchmarkRun.figure());
       } finally {
         cleanUp.run();
       }
@@ -114,9 +114,9 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
         .toList();
   }
 
-  private static String startCluster(ChildProcesses children, Path folder)
+  private static String startCluster(ChildProcesses children, Path directory)
       throws InterruptedException {
-    SystemServers servers = new OurSystem().servers(children, folder);
+    SystemServers servers = new OurSystem().servers(children, directory);
     servers.start();
     return servers.endpoints();
   }
@@ -255,13 +255,13 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
     }
 
     @Override
-    public Deployment open(Path folder) {
+    public Deployment open(Path directory) {
       throw new UnsupportedOperationException("shards have members, not candidates");
     }
 
     @Override
-    public SystemServers servers(ChildProcesses children, Path folder) {
-      return new OurSystem().servers(children, folder);
+    public SystemServers servers(ChildProcesses children, Path directory) {
+      return new OurSystem().servers(children, directory);
     }
   }
 }

@@ -16,15 +16,15 @@ import java.util.stream.IntStream;
 final class SoakBenchmark implements Workload {
   private static final int CLIENTS = 64;
 
-  private final Path folder;
-  private final LeakCheck growth = new LeakCheck();
+  private final Path directory;
+  private final LeakCheck leakCheck = new LeakCheck();
 
   SoakBenchmark() {
     this(Path.of(""));
   }
 
-  private SoakBenchmark(Path folder) {
-    this.folder = folder;
+  private SoakBenchmark(Path directory) {
+    this.directory = directory;
   }
 
   /** One: what grows is seen on processes that stay. */
@@ -34,33 +34,33 @@ final class SoakBenchmark implements Workload {
   }
 
   @Override
-  public List<String> take(BenchmarkRun turn) throws InterruptedException {
-    SoakBenchmark soak = new SoakBenchmark(turn.folder());
-    List<String> wrong = new ArrayList<>(soak.runOn(turn));
-    wrong.addAll(soak.growth.judge());
+  public List<String> take(BenchmarkRun run) throws InterruptedException {
+    SoakBenchmark soak = new SoakBenchmark(run.folder());
+    List<String> wrong = new ArrayList<>(soak.runOn(run));
+    wrong.addAll(soak.leakCheck.judge());
     return wrong;
   }
 
-  private List<String> runOn(BenchmarkRun turn) throws InterruptedException {
-    return Workload.super.take(turn);
+  private List<String> runOn(BenchmarkRun run) throws InterruptedException {
+    return Workload.super.take(run);
   }
 
   @Override
-  public void run(Deployment field, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = field.electorate().awaitLeader(0);
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
     List<ChildProcess> servers =
-        IntStream.range(0, OurSystem.SERVERS).mapToObj(field::server).toList();
+        IntStream.range(0, OurSystem.SERVERS).mapToObj(deployment::server).toList();
     for (int i = 0; i < times; i++) {
       for (String order : List.of("write", "cycle")) {
         var unused = OperationRate.tell(leader.candidate(), order, CLIENTS);
         Thread.sleep(OperationRate.RUN_MILLIS);
       }
-      look(ServerFootprint.of(servers, folder), measured);
+      look(ServerFootprint.of(servers, directory), measured);
     }
   }
 
   private void look(ServerFootprint footprint, Figure measured) {
-    growth.add(footprint);
+    leakCheck.add(footprint);
     measured.add(footprint.amount(ServerFootprint.Of.MEMORY));
     for (ServerFootprint.Of what : ServerFootprint.Of.values()) {
       if (what != ServerFootprint.Of.MEMORY) {

@@ -22,18 +22,18 @@ final class StartupBenchmark implements BenchmarkProcedure {
   }
 
   @Override
-  public List<String> take(BenchmarkRun turn) throws InterruptedException {
+  public List<String> take(BenchmarkRun run) throws InterruptedException {
     Figure uncounted = Figure.millis();
-    for (int i = 0; i < turn.uncounted() + turn.runs(); i++) {
-      start(turn, i < turn.uncounted() ? uncounted : turn.figure());
+    for (int i = 0; i < run.uncounted() + run.runs(); i++) {
+      start(run, i < run.uncounted() ? uncounted : run.figure());
     }
     return List.of();
   }
 
-  private static void start(BenchmarkRun turn, Figure figure) throws InterruptedException {
+  private static void start(BenchmarkRun run, Figure figure) throws InterruptedException {
     try (Stand stand = Stand.make()) {
-      turn.opened().accept(stand::close);
-      SystemServers servers = turn.side().servers(stand.children(), stand.folder().path());
+      run.opened().accept(stand::close);
+      SystemServers servers = run.side().servers(stand.children(), stand.folder().path());
       long begin = System.nanoTime();
       servers.start();
       figure.addNanos(System.nanoTime() - begin);

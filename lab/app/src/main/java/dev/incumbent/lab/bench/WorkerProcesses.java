@@ -25,7 +25,7 @@ final class WorkerProcesses {
   /** Starts a process. */
   interface Starter {
     /** Starts one; {@code lines} is handed what it says. */
-    ChildProcess start(WorkerProgram role, String name, Consumer<String> lines);
+    ChildProcess start(WorkerProgram program, String name, Consumer<String> lines);
   }
 
   WorkerProcesses(Starter starter) {
@@ -33,16 +33,16 @@ final class WorkerProcesses {
   }
 
   /** The process of that name, started if none lives. */
-  CandidateProcess get(WorkerProgram role, String name) {
+  CandidateProcess get(WorkerProgram program, String name) {
     CandidateProcess before = byName.get(name);
     if (before != null && before.child().isAlive() && !before.child().isEndExpected()) {
       return before;
     }
-    CandidateProcess worker =
+    CandidateProcess candidate =
         new CandidateProcess(name + "." + incarnations.merge(name, 1, Integer::sum));
-    worker.started(starter.start(role, name, worker::said));
-    byName.put(name, worker);
-    return worker;
+    candidate.started(starter.start(program, name, candidate::said));
+    byName.put(name, candidate);
+    return candidate;
   }
 
   /** What was found wrong before the end, a line each: {@link #end} tells it, too. */
@@ -56,12 +56,12 @@ final class WorkerProcesses {
    */
   List<String> end() throws InterruptedException {
     List<CandidateProcess> living =
-        byName.values().stream().filter(worker -> worker.child().isAlive()).toList();
-    living.forEach(worker -> worker.child().expectEnd());
-    living.forEach(worker -> worker.child().say("end"));
-    for (CandidateProcess worker : living) {
-      if (!worker.child().awaitEnd(PATIENCE)) {
-        violations.add(worker.process() + " did not end");
+        byName.values().stream().filter(candidate -> candidate.child().isAlive()).toList();
+    living.forEach(candidate -> candidate.child().expectEnd());
+    living.forEach(candidate -> candidate.child().say("end"));
+    for (CandidateProcess candidate : living) {
+      if (!candidate.child().awaitEnd(PATIENCE)) {
+        violations.add(candidate.process() + " did not end");
       }
     }
     byName.values().forEach(this::addSaid);
@@ -69,9 +69,9 @@ final class WorkerProcesses {
   }
 
   /** A session that ended because its process was late to renew it is no violation. */
-  private void addSaid(CandidateProcess worker) {
-    worker.lines().stream()
+  private void addSaid(CandidateProcess candidate) {
+    candidate.lines().stream()
         .filter(CandidateProcess.word("violated"))
-        .forEach(line -> violations.add(worker.process() + ": " + line.text()));
+        .forEach(line -> violations.add(candidate.process() + ": " + line.text()));
   }
 }

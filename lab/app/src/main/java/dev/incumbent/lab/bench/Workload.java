@@ -13,16 +13,16 @@ interface Workload extends BenchmarkProcedure {
    *
    * @param measured is added a measurement for each time
    */
-  void run(Deployment field, int times, Figure measured) throws InterruptedException;
+  void run(Deployment deployment, int times, Figure measured) throws InterruptedException;
 
   @Override
-  default List<String> take(BenchmarkRun turn) throws InterruptedException {
-    try (Deployment field = turn.side().open(turn.folder())) {
-      turn.opened().accept(field::close);
+  default List<String> take(BenchmarkRun run) throws InterruptedException {
+    try (Deployment deployment = run.side().open(run.folder())) {
+      run.opened().accept(deployment::close);
       Thread.sleep(SETTLE_MILLIS);
-      run(field, turn.uncounted(), Figure.in("uncounted"));
-      run(field, turn.runs(), turn.figure());
-      return field.endAndJudge();
+      run(deployment, run.uncounted(), Figure.in("uncounted"));
+      run(deployment, run.runs(), run.figure());
+      return deployment.endAndJudge();
     }
   }
 }

@@ -25,7 +25,7 @@ final class ZooKeeperServers implements PeerServers {
   private static final int TIMEOUT_MILLIS = 2_000;
 
   private final ChildProcesses children;
-  private final Path folder;
+  private final Path directory;
   private final Path jar;
   private final List<String> settings;
   private final List<String> vm;
@@ -33,10 +33,10 @@ final class ZooKeeperServers implements PeerServers {
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   ZooKeeperServers(
-      ChildProcesses children, Path folder, Path jar, List<String> settings, List<String> vm) {
+      ChildProcesses children, Path directory, Path jar, List<String> settings, List<String> vm) {
     this.settings = settings;
     this.children = children;
-    this.folder = folder;
+    this.directory = directory;
     this.jar = jar;
     this.vm = vm;
   }
@@ -92,7 +92,7 @@ final class ZooKeeperServers implements PeerServers {
 
   private void configure(int server) {
     try {
-      Path data = Files.createDirectories(folder.resolve(name(server)));
+      Path data = Files.createDirectories(directory.resolve(name(server)));
       Files.writeString(data.resolve("myid"), Integer.toString(server + 1));
       List<String> lines = new ArrayList<>(settings);
       lines.add("dataDir=" + data);
@@ -118,7 +118,7 @@ final class ZooKeeperServers implements PeerServers {
   }
 
   private Path file(int server) {
-    return folder.resolve(name(server) + ".cfg");
+    return directory.resolve(name(server) + ".cfg");
   }
 
   private static String name(int server) {

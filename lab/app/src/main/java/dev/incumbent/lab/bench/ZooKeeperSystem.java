@@ -41,15 +41,15 @@ record ZooKeeperSystem(
   }
 
   @Override
-  public Deployment open(Path folder) throws InterruptedException {
+  public Deployment open(Path directory) throws InterruptedException {
     return PeerDeployment.open(
-        folder,
-        children -> servers(children, folder),
+        directory,
+        children -> servers(children, directory),
         new PeerDeployment.Program(jar, FAMILY, Integer.toString(sessionMillis)));
   }
 
   @Override
-  public PeerServers servers(ChildProcesses children, Path folder) {
-    return new ZooKeeperServers(children, folder, jar, serverSettings, serverVm);
+  public PeerServers servers(ChildProcesses children, Path directory) {
+    return new ZooKeeperServers(children, directory, jar, serverSettings, serverVm);
   }
 }

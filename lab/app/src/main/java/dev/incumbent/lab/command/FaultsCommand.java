@@ -113,14 +113,14 @@ public final class FaultsCommand implements Callable<Integer> {
       options.output().answer(FaultsText::kinds, FaultsJson::kinds);
       return ExitCode.DONE;
     }
-    Optional<SeededBugOption> gate = Optional.ofNullable(broken);
-    FaultsConfig config = config(gate);
-    gate.ifPresent(SeededBugOption::requirePresent);
+    Optional<SeededBugOption> seededBug = Optional.ofNullable(broken);
+    FaultsConfig config = config(seededBug);
+    seededBug.ifPresent(SeededBugOption::requirePresent);
     try {
       if (check) {
         return check(config);
       }
-      return gate.isPresent() ? run(config, gate.get()) : run(config);
+      return seededBug.isPresent() ? run(config, seededBug.get()) : run(config);
     } catch (LabUnavailableException e) {
       throw CommandFailedException.badInput("NO LAB: " + e.getMessage());
     }
@@ -136,7 +136,7 @@ public final class FaultsCommand implements Callable<Integer> {
     return ExitCode.DONE;
   }
 
-  private FaultsConfig config(Optional<SeededBugOption> gate) {
+  private FaultsConfig config(Optional<SeededBugOption> seededBug) {
     require("--minutes", minutes, 0, 100_000);
     if (nodes != 3 && nodes != 5) {
       throw CommandFailedException.badInput("--nodes '" + nodes + "' is invalid: allowed 3 or 5");
@@ -150,17 +150,17 @@ public final class FaultsCommand implements Callable<Integer> {
                 + String.join(", ", FaultKinds.names()));
       }
     }
-    List<String> unasked = gate.map(SeededBugOption::kinds).orElseGet(FaultKinds::names);
+    List<String> unasked = seededBug.map(SeededBugOption::kinds).orElseGet(FaultKinds::names);
     return new FaultsConfig(
         seed, minutes, kinds.isEmpty() ? unasked : kinds, nodes, TTL, Optional.empty());
   }
 
-  private int run(FaultsConfig config, SeededBugOption gate)
+  private int run(FaultsConfig config, SeededBugOption seededBug)
       throws LabUnavailableException, InterruptedException {
     try (TemporaryFolder folder = new TemporaryFolder("incumbent-broken-")) {
       Thread closer = new Thread(folder::close, "faults-stop");
       Runtime.getRuntime().addShutdownHook(closer);
-      int code = run(config.breaking(gate.extractTo(folder.path())));
+      int code = run(config.breaking(seededBug.extractTo(folder.path())));
       Runtime.getRuntime().removeShutdownHook(closer);
       return code;
     }

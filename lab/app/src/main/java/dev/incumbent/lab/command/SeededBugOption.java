@@ -44,9 +44,9 @@ enum SeededBugOption {
     twin().requirePresent(toString());
   }
 
-  /** Writes the broken class below {@code folder}. */
-  SeededBug extractTo(Path folder) {
-    return new SeededBug(twin().extractTo(folder), onlyAfterRestart);
+  /** Writes the broken class below {@code directory}. */
+  SeededBug extractTo(Path directory) {
+    return new SeededBug(twin().extractTo(directory), onlyAfterRestart);
   }
 
   /**

@@ -34,8 +34,8 @@ enum BrokenClass {
     new BrokenTwin(file).requirePresent(name().toLowerCase(Locale.ROOT));
   }
 
-  /** Writes the broken twin below {@code folder}; returns the class path entry that has it. */
-  Path extractTo(Path folder) {
-    return new BrokenTwin(file).extractTo(folder);
+  /** Writes the broken twin below {@code directory}; returns the class path entry that has it. */
+  Path extractTo(Path directory) {
+    return new BrokenTwin(file).extractTo(directory);
   }
 }

@@ -20,24 +20,24 @@ final class CoordinatorCrashPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     Figure figure = Figure.millis();
     for (int i = 0; i < TIMES; i++) {
-      DemoCluster.Leader unused = scene.awaitWritingLeader("L-3");
-      int node = scene.awaitReadyNode("L-2");
-      long killed = scene.killNode(node);
-      long acknowledged = scene.awaitWrite("L-3").atNanos();
+      DemoCluster.Leader unused = cluster.awaitWritingLeader("L-3");
+      int node = cluster.awaitReadyNode("L-2");
+      long killed = cluster.killNode(node);
+      long acknowledged = cluster.awaitWrite("L-3").atNanos();
       figure.addNanos(acknowledged - killed);
-      scene.outages().add(killed, acknowledged);
+      cluster.outages().add(killed, acknowledged);
       narrator.say(
           "killed node "
               + (node + 1)
               + ", the Raft leader: next write acknowledged after "
               + (acknowledged - killed) / 1_000_000
               + " ms");
-      scene.startNodes(List.of(node));
-      scene.awaitCaughtUp(node);
+      cluster.startNodes(List.of(node));
+      cluster.awaitCaughtUp(node);
     }
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("crashToNextAcknowledgedWrite", figure);

@@ -20,17 +20,17 @@ final class CrashPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     Figure figure = Figure.millis();
     for (int i = 0; i < TIMES; i++) {
-      DemoCluster.Leader old = scene.awaitWritingLeader("L-1");
-      long killed = scene.killContender(old.contender());
-      DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-1");
+      DemoCluster.Leader old = cluster.awaitWritingLeader("L-1");
+      long killed = cluster.killContender(old.contender());
+      DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-1");
       figure.addNanos(next.electedNanos() - killed);
       narrator.say("killed " + old + ": " + next.electedAfter(killed));
-      CandidateProcess again = scene.startContender(old.contender());
-      scene.awaitStanding(again);
+      CandidateProcess again = cluster.startContender(old.contender());
+      cluster.awaitStanding(again);
     }
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("crashToElected", figure);

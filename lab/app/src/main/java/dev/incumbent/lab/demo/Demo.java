@@ -28,7 +28,7 @@ final class Demo {
 
   private static final String END = "end";
 
-  private final DemoCluster scene;
+  private final DemoCluster cluster;
   private final Narrator narrator;
   private final List<Played> played = new ArrayList<>();
   private final List<Violation> promisesBroken = new ArrayList<>();
@@ -58,8 +58,8 @@ final class Demo {
     }
   }
 
-  Demo(DemoCluster scene, Narrator narrator) {
-    this.scene = scene;
+  Demo(DemoCluster cluster, Narrator narrator) {
+    this.cluster = cluster;
     this.narrator = narrator;
   }
 
@@ -69,27 +69,27 @@ final class Demo {
     for (Phase phase : phases) {
       if (promisesBroken.isEmpty()) {
         narrator.say("— " + phase.name() + ": " + phase.summary());
-        play(phase.name(), () -> phase.play(scene, narrator));
+        play(phase.name(), () -> phase.play(cluster, narrator));
       } else {
         played.add(new Played(phase.name(), Outcome.FAILED, "it was not run", new TreeMap<>()));
       }
     }
     end();
     narrator.awaits("the verdict");
-    List<HistoryEvent> events = scene.recorded();
+    List<HistoryEvent> events = cluster.recorded();
     narrator.say("checking " + events.size() + " recorded events");
     Verdict verdict = withPromisesBroken(Checker.judge(new History(events)));
-    return new Result(played, verdict, scene.outages().leadershipsLost(events));
+    return new Result(played, verdict, cluster.outages().leadershipsLost(events));
   }
 
   /** Before anything was played there is nothing to judge, and nothing to repair. */
   private void open() throws InterruptedException, SQLException {
     try {
-      scene.open();
+      cluster.open();
     } catch (SQLException | RuntimeException | PhaseFailedException e) {
       List<String> ended =
-          scene.disturbances().any(NOTICED)
-              ? scene.disturbances().take().stream().map(scene::processOf).toList()
+          cluster.disturbances().any(NOTICED)
+              ? cluster.disturbances().take().stream().map(cluster::processOf).toList()
               : List.of();
       String why =
           ended.isEmpty()
@@ -135,12 +135,12 @@ final class Demo {
       throws PhaseFailedException, InterruptedException, SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
-        new ProcessRepair(scene, narrator).afterDisturbance(halfDone);
+        new ProcessRepair(cluster, narrator).afterDisturbance(halfDone);
         halfDone = false;
         return act.play();
       } catch (PhaseFailedException | SQLException | RuntimeException e) {
-        scene.requireFolder();
-        if (!scene.disturbances().any(NOTICED)) {
+        cluster.requireFolder();
+        if (!cluster.disturbances().any(NOTICED)) {
           throw e;
         }
         if (attempt == ATTEMPTS) {
@@ -162,8 +162,8 @@ final class Demo {
     play(
         END,
         () -> {
-          Optional<PhaseFailedException> unended = scene.endContenders();
-          scene.readStorages();
+          Optional<PhaseFailedException> unended = cluster.endContenders();
+          cluster.readStorages();
           read[0] = true;
           if (unended.isPresent()) {
             throw unended.get();

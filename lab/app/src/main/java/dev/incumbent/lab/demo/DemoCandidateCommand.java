@@ -74,7 +74,7 @@ public final class DemoCandidateCommand implements Runnable {
     }
     ElectionName contested = new ElectionName(election);
     Coordinator coordinator = options.connect();
-    DemoCandidate contender =
+    DemoCandidate candidate =
         new DemoCandidate(
             process,
             contested,
@@ -83,14 +83,14 @@ public final class DemoCandidateCommand implements Runnable {
             new CandidateReports(new HistoryFile(history), options.surroundings().out()));
     StdinCommands.readBeside(
         options.surroundings().in(),
-        order -> contender.order(order[0]),
+        order -> candidate.order(order[0]),
         () -> {
           // What is half-way through a write would never return.
-          contender.order("go");
+          candidate.order("go");
           coordinator.close();
         });
     try {
-      contender.run(coordinator, new CandidateName(name));
+      candidate.run(coordinator, new CandidateName(name));
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }

@@ -54,7 +54,7 @@ final class DemoCluster implements AutoCloseable {
   private final Disturbances disturbances = new Disturbances();
   private final PromiseWatch promises;
   private final ChildProcesses children;
-  private final Path folder;
+  private final Path directory;
   private final Optional<BrokenClass> broken;
   private final LocalCluster cluster;
   private final DemoDatabase database;
@@ -88,18 +88,18 @@ final class DemoCluster implements AutoCloseable {
     }
   }
 
-  DemoCluster(Path folder, Optional<BrokenClass> broken, Narrator narrator) {
-    this.folder = folder;
+  DemoCluster(Path directory, Optional<BrokenClass> broken, Narrator narrator) {
+    this.directory = directory;
     this.broken = broken;
-    this.children = new ChildProcesses(folder, disturbances::watch);
+    this.children = new ChildProcesses(directory, disturbances::watch);
     this.promises = new PromiseWatch(children, disturbances, narrator);
     broken.filter(b -> !b.onlyAfterRestart()).ifPresent(this::replace);
     List<Integer> ports = Ports.free(7);
     this.cluster =
         new LocalCluster(
-            children, LocalCluster.VM_OPTIONS, ports.subList(0, 3), ports.subList(3, 6), folder);
-    this.database = new DemoDatabase(children, LocalCluster.VM_OPTIONS, folder, ports.get(6));
-    Path own = folder.resolve("history-demo.jsonl");
+            children, LocalCluster.VM_OPTIONS, ports.subList(0, 3), ports.subList(3, 6), directory);
+    this.database = new DemoDatabase(children, LocalCluster.VM_OPTIONS, directory, ports.get(6));
+    Path own = directory.resolve("history-demo.jsonl");
     histories.add(own);
     this.history = new HistoryFile(own);
     this.coordinator =
@@ -123,8 +123,8 @@ final class DemoCluster implements AutoCloseable {
 
   /** Nothing that fails without the folder was disturbed by anybody else. */
   void requireFolder() {
-    if (Files.notExists(folder)) {
-      throw new IllegalStateException(folder + " was deleted");
+    if (Files.notExists(directory)) {
+      throw new IllegalStateException(directory + " was deleted");
     }
   }
 
@@ -134,7 +134,7 @@ final class DemoCluster implements AutoCloseable {
   }
 
   private void replace(BrokenClass replaced) {
-    children.classPathFirst(replaced.extractTo(folder));
+    children.classPathFirst(replaced.extractTo(directory));
   }
 
   LocalCluster cluster() {
@@ -165,17 +165,17 @@ final class DemoCluster implements AutoCloseable {
       throw new IllegalStateException(before.process() + " is still running");
     }
     String process = "c" + contender + "." + nextIncarnation(contender);
-    Path file = folder.resolve("history-" + process + ".jsonl");
+    Path file = directory.resolve("history-" + process + ".jsonl");
     histories.add(file);
-    CandidateProcess contestant = new CandidateProcess(process);
+    CandidateProcess candidate = new CandidateProcess(process);
     List<String> call =
         DemoCandidateCommand.call(
             cluster.uri(), "c" + contender, process, ELECTION, database.url(), file);
     record(new HistoryEvent.Started(process, System.nanoTime()));
-    contestant.started(
-        children.java("c" + contender, LocalCluster.VM_OPTIONS, call, contestant::said));
-    contestants.put(contender, contestant);
-    return contestant;
+    candidate.started(
+        children.java("c" + contender, LocalCluster.VM_OPTIONS, call, candidate::said));
+    contestants.put(contender, candidate);
+    return candidate;
   }
 
   private int nextIncarnation(int contender) {
@@ -264,13 +264,9 @@ final class DemoCluster implements AutoCloseable {
 
   /** Waits for a line of a contender. */
   CandidateProcess.Line awaitLine(
-      CandidateProcess contestant,
-      String what,
-      String rule,
-      Predicate<CandidateProcess.Line> wanted)
+      CandidateProcess candidate, String what, String rule, Predicate<CandidateProcess.Line> wanted)
       throws InterruptedException, PhaseFailedException {
-    return promises.await(
-        contestant.process() + " to " + what, rule, () -> contestant.find(wanted));
+    return promises.await(candidate.process() + " to " + what, rule, () -> candidate.find(wanted));
   }
 
   /**
@@ -278,17 +274,16 @@ final class DemoCluster implements AutoCloseable {
    * name, which each failover of the coordinator gives its whole time to live again, waits beside
    * it: a hand-over to a name that two sessions hold is refused.
    */
-  void awaitStanding(CandidateProcess contestant)
-      throws InterruptedException, PhaseFailedException {
-    String name = contestant.process().substring(0, contestant.process().indexOf('.'));
+  void awaitStanding(CandidateProcess candidate) throws InterruptedException, PhaseFailedException {
+    String name = candidate.process().substring(0, candidate.process().indexOf('.'));
     boolean unused =
         promises.await(
-            contestant.process() + " to be the only candidate with its name",
+            candidate.process() + " to be the only candidate with its name",
             "L-2",
-            () -> Optional.of(stands(name, contestant)).filter(stands -> stands));
+            () -> Optional.of(stands(name, candidate)).filter(stands -> stands));
   }
 
-  private boolean stands(String name, CandidateProcess contestant) {
+  private boolean stands(String name, CandidateProcess candidate) {
     Optional<Elections.Listed> listed = ask(ELECTION);
     long waiting =
         listed.stream()
@@ -298,7 +293,7 @@ final class DemoCluster implements AutoCloseable {
     return waiting == 1
         || (listed.isPresent()
             && waiting == 0
-            && contestant.find(CandidateProcess.word("elected")).isPresent());
+            && candidate.find(CandidateProcess.word("elected")).isPresent());
   }
 
   private Optional<Elections.Listed> ask(ElectionName election) {
@@ -315,12 +310,12 @@ final class DemoCluster implements AutoCloseable {
   private Optional<Leader> findLeader(long afterToken) {
     Optional<Leader> newest = Optional.empty();
     for (int contender : contestants.keySet()) {
-      CandidateProcess contestant = contestant(contender);
+      CandidateProcess candidate = contestant(contender);
       Optional<CandidateProcess.Line> line =
-          contestant.find(it -> it.word().equals("elected") && it.token() > afterToken);
+          candidate.find(it -> it.word().equals("elected") && it.token() > afterToken);
       if (line.isPresent() && (newest.isEmpty() || line.get().token() > newest.get().token())) {
         newest =
-            Optional.of(new Leader(contender, contestant, line.get().token(), line.get().nanos()));
+            Optional.of(new Leader(contender, candidate, line.get().token(), line.get().nanos()));
       }
     }
     return newest;
@@ -328,8 +323,8 @@ final class DemoCluster implements AutoCloseable {
 
   /** Kills a contender; returns the time before which it lived. */
   long killContender(int contender) throws InterruptedException {
-    CandidateProcess contestant = contestant(contender);
-    return kill(contestant.process(), contestant.child());
+    CandidateProcess candidate = contestant(contender);
+    return kill(candidate.process(), candidate.child());
   }
 
   /** Kills every contender that runs. */
@@ -403,12 +398,12 @@ final class DemoCluster implements AutoCloseable {
   }
 
   /** For how long a contender's threads have had to wait for a processor since then. */
-  static long waitedNanos(CandidateProcess contestant, Map<String, CpuTime> before) {
-    return CpuTime.since(before, cpuTimes(contestant)).waitedNanos();
+  static long waitedNanos(CandidateProcess candidate, Map<String, CpuTime> before) {
+    return CpuTime.since(before, cpuTimes(candidate)).waitedNanos();
   }
 
-  static Map<String, CpuTime> cpuTimes(CandidateProcess contestant) {
-    return contestant.child().cpuTimes();
+  static Map<String, CpuTime> cpuTimes(CandidateProcess candidate) {
+    return candidate.child().cpuTimes();
   }
 
   Outages outages() {
@@ -460,12 +455,12 @@ final class DemoCluster implements AutoCloseable {
     living.forEach(c -> c.child().expectEnd());
     living.forEach(c -> c.child().say("end"));
     try {
-      for (CandidateProcess contestant : living) {
+      for (CandidateProcess candidate : living) {
         boolean unused =
             promises.await(
-                contestant.process() + " to exit as requested",
+                candidate.process() + " to exit as requested",
                 "C-1",
-                () -> Optional.of(!contestant.child().isAlive()).filter(ended -> ended));
+                () -> Optional.of(!candidate.child().isAlive()).filter(ended -> ended));
       }
       return Optional.empty();
     } catch (PhaseFailedException e) {

@@ -54,10 +54,10 @@ public final class DemoCommand implements Callable<Integer> {
     PrintStream live = json ? options.surroundings().err() : options.surroundings().out();
     try (TemporaryFolder folder = new TemporaryFolder("incumbent-demo-");
         Narrator narrator = new Narrator(live);
-        DemoCluster scene = new DemoCluster(folder.path(), replaced, narrator)) {
-      Thread closer = new Thread(() -> end(List.of(scene::close, folder::close)), "demo-stop");
+        DemoCluster cluster = new DemoCluster(folder.path(), replaced, narrator)) {
+      Thread closer = new Thread(() -> end(List.of(cluster::close, folder::close)), "demo-stop");
       Runtime.getRuntime().addShutdownHook(closer);
-      Demo.Result result = play(new Demo(scene, narrator), folder.path());
+      Demo.Result result = play(new Demo(cluster, narrator), folder.path());
       Runtime.getRuntime().removeShutdownHook(closer);
       narrator.end();
       options.output().answer(() -> DemoText.table(result), () -> DemoJson.of(result));
@@ -66,11 +66,11 @@ public final class DemoCommand implements Callable<Integer> {
   }
 
   /** Whatever fails where the folder has gone fails because of that. */
-  private Demo.Result play(Demo demo, Path folder) throws InterruptedException, SQLException {
+  private Demo.Result play(Demo demo, Path directory) throws InterruptedException, SQLException {
     try {
       return demo.play(Phases.of(seed));
     } catch (SQLException | RuntimeException e) {
-      if (Files.exists(folder)) {
+      if (Files.exists(directory)) {
         throw e;
       }
       throw new CommandFailedException(
@@ -78,7 +78,7 @@ public final class DemoCommand implements Callable<Integer> {
           Failure.of(
               FailureCode.UNAVAILABLE,
               "the demo's directory "
-                  + folder
+                  + directory
                   + " was deleted while it was running. Run the demo again, or choose a "
                   + "location that is not cleaned automatically with "
                   + "JAVA_TOOL_OPTIONS=-Djava.io.tmpdir=DIR"));

@@ -28,15 +28,15 @@ final class DemoDatabase {
 
   private final ChildProcesses children;
   private final List<String> vmOptions;
-  private final Path folder;
+  private final Path directory;
   private final int port;
   private Optional<ChildProcess> server = Optional.empty();
 
-  DemoDatabase(ChildProcesses children, List<String> vmOptions, Path folder, int port) {
+  DemoDatabase(ChildProcesses children, List<String> vmOptions, Path directory, int port) {
     this.children = children;
     this.vmOptions = new ArrayList<>(vmOptions);
     this.vmOptions.add("-D" + BIND_ADDRESS + "=" + LOOPBACK);
-    this.folder = folder;
+    this.directory = directory;
     this.port = port;
   }
 
@@ -50,7 +50,7 @@ final class DemoDatabase {
             "-tcpPort",
             Integer.toString(port),
             "-baseDir",
-            folder.toString(),
+            directory.toString(),
             "-ifNotExists");
     ChildProcess started = children.java("database", vmOptions, call, listening::complete);
     server = Optional.of(started);

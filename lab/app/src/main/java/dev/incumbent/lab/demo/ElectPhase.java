@@ -19,14 +19,14 @@ final class ElectPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
-    scene.killContenders();
+    cluster.killContenders();
     long before = System.nanoTime();
     for (int contender = 1; contender <= DemoCluster.CONTENDERS; contender++) {
-      var unused = scene.startContender(contender);
+      var unused = cluster.startContender(contender);
     }
-    DemoCluster.Leader leader = scene.awaitCurrentLeader("L-2");
+    DemoCluster.Leader leader = cluster.awaitCurrentLeader("L-2");
     narrator.say("c" + leader.contender() + " leads with token " + leader.token());
     Figure figure = Figure.millis();
     figure.addNanos(leader.electedNanos() - before);

@@ -42,28 +42,28 @@ final class HandoverPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     Figure granted = Figure.millis();
     Figure elected = Figure.millis();
     int missed = 0;
-    PromiseWatch.Beginning begun = scene.promises().begin();
+    PromiseWatch.Beginning begun = cluster.promises().begin();
     Thread.sleep(WARM_UP.toMillis());
     for (int done = 0; done < TIMES; ) {
-      int to = anotherThan(scene.awaitCurrentLeader("L-4").contender());
-      scene.awaitStanding(scene.contestant(to));
-      DemoCluster.Leader old = scene.awaitWritingLeader("L-4");
-      if (old.contender() != to && request(scene, to)) {
-        DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-4");
+      int to = anotherThan(cluster.awaitCurrentLeader("L-4").contender());
+      cluster.awaitStanding(cluster.contestant(to));
+      DemoCluster.Leader old = cluster.awaitWritingLeader("L-4");
+      if (old.contender() != to && request(cluster, to)) {
+        DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-4");
         if (next.contender() == to) {
-          measure(scene, old, next, narrator, granted, elected);
+          measure(cluster, old, next, narrator, granted, elected);
           done++;
           continue;
         }
         narrator.say("c" + to + " is unavailable, so " + old + " hands over to " + next);
       }
       if (++missed > MAY_MISS) {
-        throw scene
+        throw cluster
             .promises()
             .missed("L-4", "c" + to + " was named as the successor but was not elected", begun);
       }
@@ -74,15 +74,15 @@ final class HandoverPhase implements Phase {
 
   /** Granted is when the first fence, which costs nothing, was claimed; elected, when all were. */
   private static void measure(
-      DemoCluster scene,
+      DemoCluster cluster,
       DemoCluster.Leader old,
       DemoCluster.Leader next,
       Narrator narrator,
       Figure granted,
       Figure elected)
       throws InterruptedException, PhaseFailedException {
-    long returned = awaitNanos(scene, old, "returned");
-    granted.addNanos(awaitNanos(scene, next, "claimed") - returned);
+    long returned = awaitNanos(cluster, old, "returned");
+    granted.addNanos(awaitNanos(cluster, next, "claimed") - returned);
     elected.addNanos(next.electedNanos() - returned);
     double millis = (next.electedNanos() - returned) / 1e6;
     narrator.say(
@@ -99,9 +99,9 @@ final class HandoverPhase implements Phase {
         + (contender - 1 + 1 + random.nextInt(DemoCluster.CONTENDERS - 1)) % DemoCluster.CONTENDERS;
   }
 
-  private static long awaitNanos(DemoCluster scene, DemoCluster.Leader leader, String word)
+  private static long awaitNanos(DemoCluster cluster, DemoCluster.Leader leader, String word)
       throws InterruptedException, PhaseFailedException {
-    return scene
+    return cluster
         .awaitLine(
             leader.contestant(),
             "report '" + word + "'",
@@ -111,13 +111,16 @@ final class HandoverPhase implements Phase {
   }
 
   /** Whether it is known that the leader was asked: else another may lead by now. */
-  private static boolean request(DemoCluster scene, int to) throws InterruptedException {
+  private static boolean request(DemoCluster cluster, int to) throws InterruptedException {
     CandidateName successor = new CandidateName("c" + to);
     try {
       var unused =
           RepeatedRequest.await(
               () ->
-                  scene.coordinator().elections().requestHandover(DemoCluster.ELECTION, successor));
+                  cluster
+                      .coordinator()
+                      .elections()
+                      .requestHandover(DemoCluster.ELECTION, successor));
       return true;
     } catch (CompletionException e) {
       return false;

@@ -42,17 +42,17 @@ final class NoQuorumPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
-    DemoCluster.Leader old = scene.awaitWritingLeader("L-2");
+    DemoCluster.Leader old = cluster.awaitWritingLeader("L-2");
     Map<String, CpuTime> before = DemoCluster.cpuTimes(old.contestant());
-    int survivor = random.nextInt(scene.cluster().size());
-    List<Integer> down = killAllBut(survivor, scene);
+    int survivor = random.nextInt(cluster.cluster().size());
+    List<Integer> down = killAllBut(survivor, cluster);
     long from = System.nanoTime();
     narrator.say("killed two nodes; only node " + (survivor + 1) + " is left");
-    onlyStaleReadsAreAnswered(scene, narrator);
+    onlyStaleReadsAreAnswered(cluster, narrator);
     long stopNanos =
-        scene
+        cluster
                 .awaitLine(
                     old.contestant(),
                     "stop at its local deadline",
@@ -64,11 +64,11 @@ final class NoQuorumPhase implements Phase {
     long to = System.nanoTime();
     // A thread that has to wait for a processor tells so much later that it stops.
     long late = DemoCluster.waitedNanos(old.contestant(), before);
-    scene.record(
+    cluster.record(
         new HistoryEvent.NoQuorum(from, to, LeaseTimings.defaults().ttl().toNanos() + late));
-    scene.startNodes(down);
+    cluster.startNodes(down);
     long back = System.nanoTime();
-    DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-2");
+    DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-2");
     narrator.say("nodes restarted: c" + next.contender() + " leads with token " + next.token());
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("quorumLostToLeaderStopped", Figure.millis(stopNanos));
@@ -76,42 +76,42 @@ final class NoQuorumPhase implements Phase {
     return figures;
   }
 
-  private static List<Integer> killAllBut(int survivor, DemoCluster scene)
+  private static List<Integer> killAllBut(int survivor, DemoCluster cluster)
       throws InterruptedException {
     List<Integer> down = new ArrayList<>();
-    for (int node = 0; node < scene.cluster().size(); node++) {
+    for (int node = 0; node < cluster.cluster().size(); node++) {
       if (node != survivor) {
-        var unused = scene.killNode(node);
+        var unused = cluster.killNode(node);
         down.add(node);
       }
     }
     return down;
   }
 
-  private static void onlyStaleReadsAreAnswered(DemoCluster scene, Narrator narrator)
+  private static void onlyStaleReadsAreAnswered(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     boolean unused =
-        scene
+        cluster
             .promises()
             .await(
                 "a stale read to succeed",
                 "S-10",
                 () ->
-                    Optional.of(read(scene, narrator, Freshness.STALE))
+                    Optional.of(read(cluster, narrator, Freshness.STALE))
                         .filter(answered -> answered));
-    if (read(scene, narrator, Freshness.LINEARIZABLE)) {
+    if (read(cluster, narrator, Freshness.LINEARIZABLE)) {
       throw new PhaseFailedException("S-10", "a linearizable read succeeded without a quorum");
     }
   }
 
   /** Reads the counter; whether an answer came. */
-  private static boolean read(DemoCluster scene, Narrator narrator, Freshness freshness) {
+  private static boolean read(DemoCluster cluster, Narrator narrator, Freshness freshness) {
     long call = System.nanoTime();
     try {
       Read<Optional<FencedStore.Stored>> read =
-          scene.coordinator().store().get(DemoCandidate.COUNTER_KEY, freshness).join();
+          cluster.coordinator().store().get(DemoCandidate.COUNTER_KEY, freshness).join();
       long position = read.value().map(FencedStore.Stored::version).orElse(0L);
-      scene.record(
+      cluster.record(
           new HistoryEvent.Read(
               "demo",
               DemoCandidate.KEY_VALUE,

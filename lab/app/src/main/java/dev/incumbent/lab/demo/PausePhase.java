@@ -28,22 +28,22 @@ final class PausePhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
-    DemoCluster.Leader old = awaitHeldWrite(scene);
+    DemoCluster.Leader old = awaitHeldWrite(cluster);
     CandidateProcess paused = old.contestant();
     long stopped = System.nanoTime();
     paused.child().signal("STOP");
     narrator.say("paused " + old + " in an open transaction");
-    DemoCluster.Leader next = scene.awaitLeader(old.token(), "L-1");
+    DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-1");
     narrator.say(next.electedAfter(stopped));
     awaitLeaseOver(stopped, narrator);
     long resumed = System.nanoTime();
     paused.child().signal("CONT");
     paused.child().say("go");
-    refusals(scene, old, next, narrator);
+    refusals(cluster, old, next, narrator);
     long seen =
-        scene
+        cluster
             .awaitLine(
                 paused,
                 "notice that it must stop",
@@ -55,7 +55,7 @@ final class PausePhase implements Phase {
     }
     String gap =
         "c%s was paused for %s ms".formatted(old.contender(), (resumed - stopped) / 1_000_000);
-    scene.record(new HistoryEvent.Fault("pause", paused.process(), gap));
+    cluster.record(new HistoryEvent.Fault("pause", paused.process(), gap));
     return new TreeMap<>(
         Map.of(
             "pauseToElected", Figure.millis(next.electedNanos() - stopped),
@@ -74,35 +74,35 @@ final class PausePhase implements Phase {
   }
 
   /** Waits until whoever leads is half-way through a write; on a busy machine that may change. */
-  private static DemoCluster.Leader awaitHeldWrite(DemoCluster scene)
+  private static DemoCluster.Leader awaitHeldWrite(DemoCluster cluster)
       throws InterruptedException, PhaseFailedException {
     while (true) {
-      DemoCluster.Leader leader = scene.awaitWritingLeader("L-1");
-      CandidateProcess contestant = leader.contestant();
-      contestant.child().say("hold");
+      DemoCluster.Leader leader = cluster.awaitWritingLeader("L-1");
+      CandidateProcess candidate = leader.contestant();
+      candidate.child().say("hold");
       boolean held =
-          scene
+          cluster
               .promises()
               .await(
-                  contestant.process() + " to be in the middle of a write",
+                  candidate.process() + " to be in the middle of a write",
                   "L-1",
                   () ->
-                      contestant.find(CandidateProcess.word("held", leader.token())).isPresent()
+                      candidate.find(CandidateProcess.word("held", leader.token())).isPresent()
                           ? Optional.of(true)
                           : Optional.of(false).filter(lost -> !leader.isCurrent()));
       if (held) {
         return leader;
       }
-      contestant.child().say("go");
+      candidate.child().say("go");
     }
   }
 
   private static void refusals(
-      DemoCluster scene, DemoCluster.Leader old, DemoCluster.Leader next, Narrator narrator)
+      DemoCluster cluster, DemoCluster.Leader old, DemoCluster.Leader next, Narrator narrator)
       throws InterruptedException, PhaseFailedException {
     for (String storage : List.of(DemoCandidate.KEY_VALUE, LedgerTable.STORAGE)) {
       CandidateProcess.Line late =
-          scene.awaitLine(
+          cluster.awaitLine(
               old.contestant(),
               "attempt a write to " + storage,
               "S-3",

@@ -18,6 +18,6 @@ interface Phase {
    * @return what was measured, by name
    * @throws PhaseFailedException if it did not come to what is promised
    */
-  SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException, SQLException;
 }

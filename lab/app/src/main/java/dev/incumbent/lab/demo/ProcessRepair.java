@@ -7,11 +7,11 @@ import java.util.stream.IntStream;
 
 /** Puts the scene in order after somebody else has ended one of its processes. */
 final class ProcessRepair {
-  private final DemoCluster scene;
+  private final DemoCluster cluster;
   private final Narrator narrator;
 
-  ProcessRepair(DemoCluster scene, Narrator narrator) {
-    this.scene = scene;
+  ProcessRepair(DemoCluster cluster, Narrator narrator) {
+    this.cluster = cluster;
     this.narrator = narrator;
   }
 
@@ -21,39 +21,39 @@ final class ProcessRepair {
    * @param halfDone whether a phase was given up, which may have left anything behind
    */
   void afterDisturbance(boolean halfDone) throws InterruptedException, PhaseFailedException {
-    List<ChildProcess> ended = scene.disturbances().take();
+    List<ChildProcess> ended = cluster.disturbances().take();
     if (ended.isEmpty() && !halfDone) {
       return;
     }
     ended.forEach(this::record);
-    if (!scene.database().isAlive()) {
-      scene.database().start(scene.promises());
+    if (!cluster.database().isAlive()) {
+      cluster.database().start(cluster.promises());
     }
-    scene.startNodes(
-        IntStream.range(0, scene.cluster().size())
-            .filter(node -> !scene.cluster().process(node).isAlive())
+    cluster.startNodes(
+        IntStream.range(0, cluster.cluster().size())
+            .filter(node -> !cluster.cluster().process(node).isAlive())
             .boxed()
             .toList());
     startContenders();
   }
 
   private void record(ChildProcess child) {
-    String process = scene.processOf(child);
+    String process = cluster.processOf(child);
     narrator.say(process + " was killed from outside the demo: restarting what is down");
-    scene.record(new HistoryEvent.Killed(process, System.nanoTime()));
+    cluster.record(new HistoryEvent.Killed(process, System.nanoTime()));
     String evidence = "process " + child.pid() + " exited with code " + child.exitCode();
-    scene.record(new HistoryEvent.Fault("kill by somebody else", process, evidence));
+    cluster.record(new HistoryEvent.Fault("kill by somebody else", process, evidence));
   }
 
   /** One that a phase had stopped goes on. */
   private void startContenders() {
-    for (int contender : scene.contenders()) {
-      ChildProcess child = scene.contestant(contender).child();
+    for (int contender : cluster.contenders()) {
+      ChildProcess child = cluster.contestant(contender).child();
       if (child.isAlive()) {
         child.signal("CONT");
         child.say("go");
       } else {
-        var unused = scene.startContender(contender);
+        var unused = cluster.startContender(contender);
       }
     }
   }

@@ -44,20 +44,20 @@ public final class RehearseCommand implements Runnable {
     }
   }
 
-  private static void rehearse(Path folder, List<Integer> ports)
+  private static void rehearse(Path directory, List<Integer> ports)
       throws SQLException, InterruptedException {
     NodeConfig config =
-        NodeConfig.of("127.0.0.1:" + ports.get(0), folder.resolve("node"))
+        NodeConfig.of("127.0.0.1:" + ports.get(0), directory.resolve("node"))
             .raftPort(ports.get(1))
             .bootstrap(true)
             .build();
     System.setProperty(DemoDatabase.BIND_ADDRESS, DemoDatabase.LOOPBACK);
     Server database =
         Server.createTcpServer(
-            "-tcpPort", ports.get(2).toString(), "-baseDir", folder.toString(), "-ifNotExists");
+            "-tcpPort", ports.get(2).toString(), "-baseDir", directory.toString(), "-ifNotExists");
     database.start();
     try (Node node = Node.start(config);
-        HistoryFile history = new HistoryFile(folder.resolve("history"))) {
+        HistoryFile history = new HistoryFile(directory.resolve("history"))) {
       if (node.awaitReady(BOUND)) {
         LedgerTable ledger =
             DemoDatabase.ledger("jdbc:h2:tcp://127.0.0.1:" + ports.get(2) + "/./rehearsal");
@@ -75,12 +75,12 @@ public final class RehearseCommand implements Runnable {
     CandidateReports reports =
         new CandidateReports(history, new PrintStream(said, true, StandardCharsets.UTF_8));
     try (Coordinator coordinator = node.connect(ClientConfig.of("rehearsal"))) {
-      DemoCandidate contender =
+      DemoCandidate candidate =
           new DemoCandidate(
               "rehearsal", DemoCluster.ELECTION, coordinator.store(), ledger, reports);
-      contender.order("report");
+      candidate.order("report");
       var unused =
-          coordinator.campaign(contender.campaign(new CandidateName("rehearsal")), contender);
+          coordinator.campaign(candidate.campaign(new CandidateName("rehearsal")), candidate);
       long begin = System.nanoTime();
       while (!said.toString(StandardCharsets.UTF_8).contains("acknowledged")
           && System.nanoTime() - begin < BOUND.toNanos()) {

@@ -17,22 +17,22 @@ final class RestartPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster scene, Narrator narrator)
+  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
-    DemoCluster.Leader old = scene.awaitWritingLeader("S-1");
-    endEverything(scene);
+    DemoCluster.Leader old = cluster.awaitWritingLeader("S-1");
+    endEverything(cluster);
     narrator.say("everything is down; the last token was " + old.token());
     long begin = System.nanoTime();
-    scene.startServers();
+    cluster.startServers();
     long ready = System.nanoTime();
     for (int contender = 1; contender <= DemoCluster.CONTENDERS; contender++) {
-      var unused = scene.startContender(contender);
+      var unused = cluster.startContender(contender);
     }
-    DemoCluster.Leader next = scene.awaitLeader(0, "S-1");
+    DemoCluster.Leader next = cluster.awaitLeader(0, "S-1");
     if (next.token() <= old.token()) {
       throw new PhaseFailedException("S-1", next + " was elected after " + old);
     }
-    DemoCluster.Leader unused = scene.awaitWritingLeader("L-2");
+    DemoCluster.Leader unused = cluster.awaitWritingLeader("L-2");
     narrator.say("c" + next.contender() + " leads with token " + next.token());
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("startToNodesReady", Figure.millis(ready - begin));
@@ -40,12 +40,12 @@ final class RestartPhase implements Phase {
     return figures;
   }
 
-  private static void endEverything(DemoCluster scene) throws InterruptedException {
-    scene.killContenders();
-    for (int node = 0; node < scene.cluster().size(); node++) {
-      var unused = scene.killNode(node);
+  private static void endEverything(DemoCluster cluster) throws InterruptedException {
+    cluster.killContenders();
+    for (int node = 0; node < cluster.cluster().size(); node++) {
+      var unused = cluster.killNode(node);
     }
-    scene.database().stop();
-    scene.allDown();
+    cluster.database().stop();
+    cluster.allDown();
   }
 }

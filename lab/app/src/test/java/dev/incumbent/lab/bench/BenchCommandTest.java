@@ -117,39 +117,39 @@ class BenchCommandTest {
   }
 
   @Test
-  void saysWhatToInstallWhereThereIsNoEtcd(@TempDir Path folder) throws IOException {
-    Path jar = Files.createFile(folder.resolve("benchmarks.jar"));
+  void saysWhatToInstallWhereThereIsNoEtcd(@TempDir Path directory) throws IOException {
+    Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
 
     assertThatThrownBy(
             () ->
                 PeerSystems.require(
-                    Benchmark.HANDOVER, List.of("etcd"), Map.of("PATH", folder.toString()), jar))
+                    Benchmark.HANDOVER, List.of("etcd"), Map.of("PATH", directory.toString()), jar))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("apt-get install etcd-server");
   }
 
   @Test
-  void takesEachPeerOnce(@TempDir Path folder) throws IOException {
-    Path jar = Files.createFile(folder.resolve("benchmarks.jar"));
-    Path etcd = Files.createFile(folder.resolve("etcd"));
+  void takesEachPeerOnce(@TempDir Path directory) throws IOException {
+    Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
+    Path etcd = Files.createFile(directory.resolve("etcd"));
     assertThat(etcd.toFile().setExecutable(true)).isTrue();
 
     assertThat(
             PeerSystems.require(
                 Benchmark.HANDOVER,
                 List.of("zookeeper", "etcd", "etcd"),
-                Map.of("PATH", "/none:" + folder),
+                Map.of("PATH", "/none:" + directory),
                 jar))
         .extracting(ComparedSystem::name)
         .containsExactly("zookeeper", "etcd");
   }
 
   @Test
-  void takesPeersAtTheirBestWhereThatMatters(@TempDir Path folder) throws IOException {
-    Path jar = Files.createFile(folder.resolve("benchmarks.jar"));
+  void takesPeersAtTheirBestWhereThatMatters(@TempDir Path directory) throws IOException {
+    Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
 
     assertThat(PeerSystems.require(Benchmark.CRASH, List.of("zookeeper"), Map.of(), jar))
-        .extracting(side -> side.name() + ": " + side.settings().get("session"))
+        .extracting(system -> system.name() + ": " + system.settings().get("session"))
         .containsExactly("zookeeper: 60000 ms asked for", "zookeeper-best: 400 ms asked for");
   }
 }

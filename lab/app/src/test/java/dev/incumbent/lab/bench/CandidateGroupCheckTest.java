@@ -9,7 +9,7 @@ import java.util.List;
 import org.junit.jupiter.api.Test;
 
 class CandidateGroupCheckTest {
-  private final CandidateGroup crowd = new CandidateGroup("m-");
+  private final CandidateGroup candidates = new CandidateGroup("m-");
   private final List<HistoryEvent> observed = new ArrayList<>();
   private final List<HistoryEvent> nodes = new ArrayList<>();
 
@@ -23,14 +23,14 @@ class CandidateGroupCheckTest {
     ended("m-0", 3, 3);
     granted("m-0", 4, 5);
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes)).isEmpty();
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
   @Test
   void ignoresWhatWasSaidOfOtherElections() {
     said("first.1", "led 3 100 other-0", "all 1 100 other-", "did 5 100");
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes)).isEmpty();
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
   @Test
@@ -38,7 +38,7 @@ class CandidateGroupCheckTest {
     said("first.1", "led 3 100 m-0", "left 3 200 m-0");
     said("second.1", "led 5 150 m-0", "left 5 300 m-0");
 
-    assertThat(CandidateGroupCheck.bySaid(crowd))
+    assertThat(CandidateGroupCheck.bySaid(candidates))
         .singleElement()
         .asString()
         .startsWith("m-0: second.1's leadership with token 5 began before")
@@ -52,7 +52,7 @@ class CandidateGroupCheckTest {
     }
     granted("m-249", 1_000, 7);
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes))
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
         .anySatisfy(line -> assertThat(line).startsWith("S-1 token 7"));
   }
 
@@ -60,7 +60,7 @@ class CandidateGroupCheckTest {
   void convictsALeadershipThatNobodySawGranted() {
     said("first.1", "led 3 100 m-0", "left 3 200 m-0", "over 3 210 m-0");
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes))
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
         .containsExactly("nobody saw the grant of first.1's leadership with token 3");
   }
 
@@ -69,7 +69,7 @@ class CandidateGroupCheckTest {
     said("first.1", "led 3 100 m-0", "left 3 200 m-0");
     granted("m-0", 1, 3);
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes))
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
         .singleElement()
         .asString()
         .startsWith("C-1 first.1 in m-0 with token 3");
@@ -79,7 +79,7 @@ class CandidateGroupCheckTest {
   void convictsAnEndWithoutACause() {
     loseOneOfTwo();
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes))
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
         .containsExactly("I12 token 3 of m-0, held by c, ended (silent) without a cause");
   }
 
@@ -87,7 +87,7 @@ class CandidateGroupCheckTest {
   void takesTheSilenceOfAProcessForACause() {
     loseOneOfTwo("silent 150 220");
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes)).isEmpty();
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
   @Test
@@ -96,13 +96,13 @@ class CandidateGroupCheckTest {
     nodes.add(new HistoryEvent.RaftTerm("127.0.0.1:1", 2, true));
     nodes.add(new HistoryEvent.Silent("127.0.0.1:1", 150, 220));
 
-    assertThat(CandidateGroupCheck.of(crowd, observed, nodes)).isEmpty();
+    assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
   /** One is lost before all are left. */
   private void loseOneOfTwo(String... more) {
     said("c.1", "led 3 100 m-0", "led 4 100 m-1", "left 3 205 m-0", "over 3 210 m-0");
-    crowd.left(300);
+    candidates.left(300);
     said("c.1", "left 4 310 m-1", "over 4 320 m-1");
     said("c.1", more);
     granted("m-0", 1, 3);
@@ -111,9 +111,9 @@ class CandidateGroupCheckTest {
   }
 
   private void said(String process, String... lines) {
-    CandidateProcess worker = new CandidateProcess(process);
-    List.of(lines).forEach(worker::said);
-    crowd.add(worker);
+    CandidateProcess candidate = new CandidateProcess(process);
+    List.of(lines).forEach(candidate::said);
+    candidates.add(candidate);
   }
 
   private void granted(String election, long position, long token) {

@@ -35,10 +35,10 @@ class LeakCheckTest {
   }
 
   private static LeakCheck grown(ServerFootprint.Of what, int times, IntToDoubleFunction amount) {
-    LeakCheck growth = new LeakCheck();
+    LeakCheck leakCheck = new LeakCheck();
     for (int i = 0; i < times; i++) {
-      growth.add(new ServerFootprint(Map.of(what, amount.applyAsDouble(i))));
+      leakCheck.add(new ServerFootprint(Map.of(what, amount.applyAsDouble(i))));
     }
-    return growth;
+    return leakCheck;
   }
 }

@@ -129,12 +129,12 @@ class ManyTest {
         .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
   }
 
-  private static BenchmarkResult measure(ComparedSystem side, Workload workload)
+  private static BenchmarkResult measure(ComparedSystem system, Workload workload)
       throws InterruptedException {
-    return measure(side, workload, 1);
+    return measure(system, workload, 1);
   }
 
-  private static BenchmarkResult measure(ComparedSystem side, Workload workload, int uncounted)
+  private static BenchmarkResult measure(ComparedSystem system, Workload workload, int uncounted)
       throws InterruptedException {
     Benchmark few =
         new Benchmark(
@@ -145,7 +145,7 @@ class ManyTest {
             workload,
             Benchmark.PeerSettings.DEFAULT);
     try (Comparison comparison = new Comparison(told -> {})) {
-      return comparison.run(few, List.of(side), 1);
+      return comparison.run(few, List.of(system), 1);
     }
   }
 }

@@ -14,12 +14,12 @@ record NamedSide(String name) implements ComparedSystem {
   }
 
   @Override
-  public Deployment open(Path folder) {
+  public Deployment open(Path directory) {
     throw new IllegalStateException("nobody was elected");
   }
 
   @Override
-  public SystemServers servers(ChildProcesses children, Path folder) {
+  public SystemServers servers(ChildProcesses children, Path directory) {
     throw new UnsupportedOperationException("nothing is measured here");
   }
 }

@@ -23,18 +23,18 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("bench")
 @Isolated("beside another benchmark its leader starves, and is replaced")
 class PeersBenchTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "zookeeper"})
   void measuresACrashOfTheCoordinatorsLeader(String peer) throws InterruptedException {
     Figure figure = Figure.millis();
 
-    try (Deployment field = sideAtItsBest(peer).open(folder)) {
-      int led = field.awaitLeadingServer();
-      new CoordinatorCrashBenchmark().run(field, 1, figure);
+    try (Deployment deployment = sideAtItsBest(peer).open(directory)) {
+      int led = deployment.awaitLeadingServer();
+      new CoordinatorCrashBenchmark().run(deployment, 1, figure);
 
-      assertThat(field.awaitLeadingServer()).as("the leading server").isNotEqualTo(led);
+      assertThat(deployment.awaitLeadingServer()).as("the leading server").isNotEqualTo(led);
     }
 
     assertThat(figure.min()).isPositive();
@@ -46,12 +46,12 @@ class PeersBenchTest {
   void measuresAPauseAndLetsTheOldOneStandAgain(String peer) throws InterruptedException {
     Figure figure = Figure.millis();
 
-    try (Deployment field = sideAtItsBest(peer).open(folder)) {
-      Candidates.Leader first = field.electorate().awaitLeader(0);
-      new PauseBenchmark().run(field, 1, figure);
-      Candidates.Leader second = field.electorate().awaitLeader(first.token());
-      field.handOver(second);
-      field.handOver(field.electorate().awaitLeader(second.token()));
+    try (Deployment deployment = sideAtItsBest(peer).open(directory)) {
+      Candidates.Leader first = deployment.electorate().awaitLeader(0);
+      new PauseBenchmark().run(deployment, 1, figure);
+      Candidates.Leader second = deployment.electorate().awaitLeader(first.token());
+      deployment.handOver(second);
+      deployment.handOver(deployment.electorate().awaitLeader(second.token()));
 
       assertThat(first.candidate().lines()).as("what the old leader says").isNotEmpty();
     }

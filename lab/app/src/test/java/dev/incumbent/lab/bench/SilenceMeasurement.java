@@ -32,28 +32,28 @@ final class SilenceMeasurement {
 
   private final List<Process> loops = new ArrayList<>();
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
-  private OurDeployment field;
+  private OurDeployment deployment;
 
   @BeforeEach
   void start() throws InterruptedException {
-    field =
+    deployment =
         OurDeployment.open(
-            folder, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"), Revocation.ON_SUSPICION);
+            directory, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"), Revocation.ON_SUSPICION);
     Thread.sleep(SETTLE_MILLIS);
   }
 
   @AfterEach
   void stop() {
     loops.forEach(Process::destroyForcibly);
-    field.close();
+    deployment.close();
   }
 
   /** Every processor has more to do than it can, and nobody is suspected. */
   @Test
   void nobodyIsSuspectedWhileTheMachineIsSaturated() throws InterruptedException, IOException {
-    Candidates.Leader before = field.electorate().awaitLeader(0);
+    Candidates.Leader before = deployment.electorate().awaitLeader(0);
     for (int i = 0; i < Integer.getInteger("incumbent.measure.loops", 4); i++) {
       loops.add(new ProcessBuilder("/bin/sh", "-c", "while :; do :; done").start());
     }
@@ -61,11 +61,11 @@ final class SilenceMeasurement {
     Thread.sleep(Duration.ofSeconds(Integer.getInteger("incumbent.measure")).toMillis());
 
     System.out.println(counters());
-    assertThat(field.electorate().awaitLeader(0)).as("the leader").isEqualTo(before);
+    assertThat(deployment.electorate().awaitLeader(0)).as("the leader").isEqualTo(before);
   }
 
   private List<String> counters() {
-    return field.coordinator().nodes().stream()
+    return deployment.coordinator().nodes().stream()
         .flatMap(report -> report.view().stream())
         .map(
             view ->

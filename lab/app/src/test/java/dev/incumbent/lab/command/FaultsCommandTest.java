@@ -29,8 +29,8 @@ final class FaultsCommandTest {
   }
 
   @Test
-  void refusesAHistoryThatCannotBeWritten(@TempDir Path folder) {
-    Path file = folder.resolve("missing").resolve("history");
+  void refusesAHistoryThatCannotBeWritten(@TempDir Path directory) {
+    Path file = directory.resolve("missing").resolve("history");
 
     CommandLineRun run = CommandLineRun.of("faults", "--history", file.toString());
 

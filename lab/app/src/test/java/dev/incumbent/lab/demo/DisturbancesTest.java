@@ -19,7 +19,7 @@ import org.junit.jupiter.api.io.TempDir;
 class DisturbancesTest {
   private static final Duration BOUND = Duration.ofSeconds(60);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void tellsAnEndThatNobodyAskedForFromOneThatWasAskedFor() throws InterruptedException {
@@ -27,7 +27,7 @@ class DisturbancesTest {
     List<ChildProcess> started = new ArrayList<>();
     try (ChildProcesses children =
         new ChildProcesses(
-            folder,
+            directory,
             child -> {
               started.add(child);
               disturbances.watch(child);
@@ -47,23 +47,23 @@ class DisturbancesTest {
 
   @Test
   void waitsForNoLineOfAProcessThatHasEnded() throws InterruptedException {
-    try (ChildProcesses children = new ChildProcesses(folder)) {
-      CandidateProcess contestant = new CandidateProcess("c1.1");
-      contestant.started(
+    try (ChildProcesses children = new ChildProcesses(directory)) {
+      CandidateProcess candidate = new CandidateProcess("c1.1");
+      candidate.started(
           children.java(
               "says",
               List.of(),
               List.of("dev.incumbent.cli.Main", "--version"),
-              line -> contestant.said(line.replace("incumbent", "held 7"))));
+              line -> candidate.said(line.replace("incumbent", "held 7"))));
 
       Optional<CandidateProcess.Line> said =
-          contestant.await(CandidateProcess.word("held", 7), BOUND);
+          candidate.await(CandidateProcess.word("held", 7), BOUND);
       Optional<CandidateProcess.Line> never =
-          contestant.await(CandidateProcess.word("elected"), BOUND);
+          candidate.await(CandidateProcess.word("elected"), BOUND);
 
       assertThat(said).isPresent();
       assertThat(never).isEmpty();
-      assertThat(contestant.child().awaitEnd(BOUND)).isTrue();
+      assertThat(candidate.child().awaitEnd(BOUND)).isTrue();
     }
   }
 

@@ -14,20 +14,20 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("lab")
 @Tag("long")
 class ElectPhaseTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void leavesNobodyBehindWhoLeadsUnseenWhenItIsPlayedAgain() throws Exception {
     ByteArrayOutputStream said = new ByteArrayOutputStream();
     Narrator narrator = new Narrator(new PrintStream(said, true, StandardCharsets.UTF_8));
-    try (DemoCluster scene = new DemoCluster(folder, Optional.empty(), narrator)) {
-      scene.open();
-      new ElectPhase().play(scene, narrator);
-      DemoCluster.Leader first = scene.awaitCurrentLeader("L-2");
+    try (DemoCluster cluster = new DemoCluster(directory, Optional.empty(), narrator)) {
+      cluster.open();
+      new ElectPhase().play(cluster, narrator);
+      DemoCluster.Leader first = cluster.awaitCurrentLeader("L-2");
 
-      new ElectPhase().play(scene, narrator);
+      new ElectPhase().play(cluster, narrator);
 
-      DemoCluster.Leader second = scene.awaitCurrentLeader("L-2");
+      DemoCluster.Leader second = cluster.awaitCurrentLeader("L-2");
       assertThat(second.token()).isGreaterThan(first.token());
       assertThat(first.contestant().child().isAlive()).isFalse();
       assertThat(said.toString(StandardCharsets.UTF_8).lines())

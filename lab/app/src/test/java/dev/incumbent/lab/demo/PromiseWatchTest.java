@@ -21,7 +21,7 @@ class PromiseWatchTest {
   private static final Duration MOST = Duration.ofSeconds(1);
 
   private final ByteArrayOutputStream said = new ByteArrayOutputStream();
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void callsARuleBrokenWhereProcessesHaveTheirTime() {
@@ -57,7 +57,7 @@ class PromiseWatchTest {
 
   /** With so many processes of one program. */
   private PhaseFailedException waitInVain(List<String> program, int processes, Duration most) {
-    try (ChildProcesses children = new ChildProcesses(folder);
+    try (ChildProcesses children = new ChildProcesses(directory);
         Narrator narrator = narrator()) {
       for (int i = 0; i < processes; i++) {
         var unused = children.start(program, "program-" + i, line -> {});

@@ -67,27 +67,27 @@ public final class FaultsRun {
     }
     skipped.forEach((kind, why) -> narrator.accept("SKIPPED " + kind + ": " + why));
     Postgres.missing().ifPresent(why -> narrator.accept("WITHOUT POSTGRESQL: " + why));
-    try (RunRecorder chronicle = new RunRecorder(history);
+    try (RunRecorder recorder = new RunRecorder(history);
         Lab lab = Lab.open()) {
       Thread closer = new Thread(lab::close, "incumbent-faults-stop");
       Runtime.getRuntime().addShutdownHook(closer);
-      LabCluster stage = new LabCluster(lab.registry().folder(), chronicle);
+      LabCluster cluster = new LabCluster(lab.registry().folder(), recorder);
       narrator.accept(
           config.nodes() + " nodes, 3 candidates, 2 that are `run`, a witness: starting");
-      stage.open(lab, config, ProcessClassPaths.of(JavaCommand.ofThisProcess(), config.broken()));
-      new Recovery(chronicle, config.ttl()).awaitBeginning();
-      stage.awaitCommand();
-      chronicle.add(
+      cluster.open(lab, config, ProcessClassPaths.of(JavaCommand.ofThisProcess(), config.broken()));
+      new Recovery(recorder, config.ttl()).awaitBeginning();
+      cluster.awaitCommand();
+      recorder.add(
           new HistoryEvent.Disturbed("the beginning", List.of("*"), begun, System.nanoTime()));
-      disturb(stage, chronicle, begun);
-      drain(stage, chronicle);
-      requireOverlap(chronicle);
+      disturb(cluster, recorder, begun);
+      drain(cluster, recorder);
+      requireOverlap(recorder);
       Runtime.getRuntime().removeShutdownHook(closer);
-      return report(chronicle.events(), Duration.ofNanos(System.nanoTime() - begun));
+      return report(recorder.events(), Duration.ofNanos(System.nanoTime() - begun));
     }
   }
 
-  private void disturb(LabCluster stage, RunRecorder chronicle, long begun)
+  private void disturb(LabCluster cluster, RunRecorder recorder, long begun)
       throws InterruptedException {
     long end = begun + TimeUnit.MINUTES.toNanos(config.minutes());
     boolean mixed = false;
@@ -100,7 +100,7 @@ public final class FaultsRun {
         if (mixed && random.nextBoolean()) {
           together.add(kinds.get(random.nextInt(kinds.size())));
         }
-        disturb(stage, chronicle, compatible(together));
+        disturb(cluster, recorder, compatible(together));
       }
       mixed = true;
     } while (System.nanoTime() < end);
@@ -114,13 +114,13 @@ public final class FaultsRun {
     return clash ? kinds.subList(0, 1) : kinds;
   }
 
-  private void disturb(LabCluster stage, RunRecorder chronicle, List<String> kinds)
+  private void disturb(LabCluster cluster, RunRecorder recorder, List<String> kinds)
       throws InterruptedException {
     long begun = System.nanoTime();
     TreeMap<Fault.Layer, Under> injected = new TreeMap<>(Comparator.comparingInt(Enum::ordinal));
     for (String kind : kinds) {
       Fault fault = FaultKinds.of(kind);
-      Under under = new Under(kind, fault.inject(stage, random));
+      Under under = new Under(kind, fault.inject(cluster, random));
       narrator.accept(kind + ": " + under.fault().target());
       injected.put(fault.layer(), under);
     }
@@ -129,25 +129,25 @@ public final class FaultsRun {
     for (Under under : injected.values()) {
       evidence.add(under.fault().heal());
     }
-    long back = awaitRecovery(stage, chronicle, injected.values(), begun);
+    long back = awaitRecovery(cluster, recorder, injected.values(), begun);
     int i = 0;
     for (Under under : injected.values()) {
-      record(chronicle, under, evidence.get(i++), back);
+      record(recorder, under, evidence.get(i++), back);
     }
     long left = LEAST_EACH.toNanos() - (System.nanoTime() - begun);
     TimeUnit.NANOSECONDS.sleep(Math.max(0, left));
   }
 
   private long awaitRecovery(
-      LabCluster stage, RunRecorder chronicle, Collection<Under> faults, long begun)
+      LabCluster cluster, RunRecorder recorder, Collection<Under> faults, long begun)
       throws InterruptedException {
     Map<String, List<String>> costs = new TreeMap<>();
     faults.forEach(f -> costs.put(f.kind() + " of " + f.fault().target(), f.fault().whose()));
     long healed = System.nanoTime();
-    long waited = stage.nodesWaitedNanos();
-    long back = new Recovery(chronicle, config.ttl()).awaitAfter(costs, begun);
+    long waited = cluster.nodesWaitedNanos();
+    long back = new Recovery(recorder, config.ttl()).awaitAfter(costs, begun);
     if (back < 0) {
-      tellStarvation(stage.nodesWaitedNanos() - waited, System.nanoTime() - healed);
+      tellStarvation(cluster.nodesWaitedNanos() - waited, System.nanoTime() - healed);
     }
     return back;
   }
@@ -164,9 +164,9 @@ public final class FaultsRun {
 
   private record Under(String kind, Fault.Injected fault) {}
 
-  private void record(RunRecorder chronicle, Under under, String evidence, long back) {
+  private void record(RunRecorder recorder, Under under, String evidence, long back) {
     String target = under.fault().target();
-    chronicle.add(new HistoryEvent.Fault(under.kind(), target, evidence));
+    recorder.add(new HistoryEvent.Fault(under.kind(), target, evidence));
     happened.add(new FaultsReport.Happened(under.kind(), target, evidence, back));
     narrator.accept(
         "  "
@@ -174,37 +174,37 @@ public final class FaultsRun {
             + (back < 0 ? "; NO WRITE since" : "; writes again after " + back + " ms"));
   }
 
-  private void drain(LabCluster stage, RunRecorder chronicle) throws InterruptedException {
+  private void drain(LabCluster cluster, RunRecorder recorder) throws InterruptedException {
     narrator.accept("draining");
-    chronicle.add(
+    recorder.add(
         new HistoryEvent.Disturbed("the end", List.of("*"), System.nanoTime(), Long.MAX_VALUE));
-    stage.candidates().forEach(c -> c.process().say("end"));
-    stage.runners().forEach(r -> r.process().signal("TERM"));
-    for (LabProcess candidate : stage.clients()) {
+    cluster.candidates().forEach(c -> c.process().say("end"));
+    cluster.runners().forEach(r -> r.process().signal("TERM"));
+    for (LabProcess candidate : cluster.clients()) {
       if (!candidate.process().awaitEnd(DRAIN)) {
         throw new IllegalStateException(candidate + " did not end when asked to");
       }
     }
-    stage.recordCommands();
-    stage.witness().process().say("drain");
-    if (!chronicle.awaitDrained(DRAIN.toNanos())) {
+    cluster.recordCommands();
+    cluster.witness().process().say("drain");
+    if (!recorder.awaitDrained(DRAIN.toNanos())) {
       throw new IllegalStateException("the storage cannot be read in the end");
     }
-    if (!chronicle.awaitLastWords(DRAIN.toNanos())) {
+    if (!recorder.awaitLastWords(DRAIN.toNanos())) {
       throw new IllegalStateException("processes that have ended still tell something");
     }
   }
 
   /** What was used by one at a time shows nothing: a run like that must not pass. */
-  private void requireOverlap(RunRecorder chronicle) {
+  private void requireOverlap(RunRecorder recorder) {
     List<HistoryEvent.RegisterUse> uses =
-        new History(chronicle.events()).all(HistoryEvent.RegisterUse.class);
+        new History(recorder.events()).all(HistoryEvent.RegisterUse.class);
     double overlap = RegisterOverlap.of(uses);
     narrator.accept(
         String.format(
             Locale.ROOT, "during a use of a register there were %.1f others of it", overlap));
     if (uses.size() >= TELLING_USES && overlap < LEAST_OVERLAP) {
-      chronicle.add(new HistoryEvent.Fault("concurrency", "the registers", ""));
+      recorder.add(new HistoryEvent.Fault("concurrency", "the registers", ""));
     }
   }
 

@@ -40,47 +40,50 @@ public final class LabCluster {
   private final List<LabProcess> nodes = new ArrayList<>();
   private final List<LabProcess> candidates = new ArrayList<>();
   private final List<LabProcess> runners = new ArrayList<>();
-  private final RunRecorder chronicle;
-  private final Path folder;
+  private final RunRecorder recorder;
+  private final Path directory;
   private long leaseNanos;
   private boolean excused;
   private List<String> commandLine = List.of();
   private Optional<LabProcess> witness = Optional.empty();
   private Optional<RunCandidates> commands = Optional.empty();
 
-  LabCluster(Path folder, RunRecorder chronicle) {
-    this.folder = folder;
-    this.chronicle = chronicle;
+  LabCluster(Path directory, RunRecorder recorder) {
+    this.directory = directory;
+    this.recorder = recorder;
   }
 
   /** Starts everything and waits until the cluster serves. */
-  void open(Lab lab, FaultsConfig config, ProcessClassPaths programs) throws InterruptedException {
+  void open(Lab lab, FaultsConfig config, ProcessClassPaths classPaths)
+      throws InterruptedException {
     leaseNanos = config.ttl().plus(TO_SAY_SO).toNanos();
     Optional<String> database =
         Postgres.missing().isEmpty()
             ? Optional.of(Postgres.start(lab.host("db")))
             : Optional.empty();
     ChildArguments calls = new ChildArguments(config, database);
-    String uri = "incumbent://" + openNodes(lab, calls, programs);
-    commandLine = programs.sound().command(List.of("dev.incumbent.cli.Main", "--coordinator", uri));
-    openWitness(lab, programs, calls.witness(uri, names("c", CANDIDATES), names("r", RUNNERS)));
+    String uri = "incumbent://" + openNodes(lab, calls, classPaths);
+    commandLine =
+        classPaths.sound().command(List.of("dev.incumbent.cli.Main", "--coordinator", uri));
+    openWitness(lab, classPaths, calls.witness(uri, names("c", CANDIDATES), names("r", RUNNERS)));
     for (int i = 1; i <= CANDIDATES; i++) {
       Host host = lab.host("c" + i);
       candidates.add(
           new LabProcess(
               host,
-              folder,
-              name -> programs.command(name, calls.candidate(uri, host, name)),
-              chronicle));
+              directory,
+              name -> classPaths.command(name, calls.candidate(uri, host, name)),
+              recorder));
     }
-    openRunners(lab, config, programs, uri);
+    openRunners(lab, config, classPaths, uri);
   }
 
   /** The first one: it makes the tables that candidates write to. */
-  private void openWitness(Lab lab, ProcessClassPaths programs, List<String> call)
+  private void openWitness(Lab lab, ProcessClassPaths classPaths, List<String> call)
       throws InterruptedException {
     LabProcess first =
-        new LabProcess(lab.host("w"), folder, name -> programs.sound().command(call), chronicle);
+        new LabProcess(
+            lab.host("w"), directory, name -> classPaths.sound().command(call), recorder);
     witness = Optional.of(first);
     first.awaitReady();
   }
@@ -91,22 +94,22 @@ public final class LabCluster {
         .collect(Collectors.joining(","));
   }
 
-  private void openRunners(Lab lab, FaultsConfig config, ProcessClassPaths programs, String uri) {
-    RunCandidates run = new RunCandidates(folder, config.ttl());
+  private void openRunners(Lab lab, FaultsConfig config, ProcessClassPaths classPaths, String uri) {
+    RunCandidates run = new RunCandidates(directory, config.ttl());
     commands = Optional.of(run);
     for (int i = 1; i <= RUNNERS; i++) {
       Host host = lab.host("r" + i);
       runners.add(
           new LabProcess(
               host,
-              folder,
-              name -> programs.command(name, run.call(uri, host.name(), name)),
-              chronicle));
+              directory,
+              name -> classPaths.command(name, run.call(uri, host.name(), name)),
+              recorder));
     }
   }
 
   /** Returns their addresses. */
-  private String openNodes(Lab lab, ChildArguments calls, ProcessClassPaths programs)
+  private String openNodes(Lab lab, ChildArguments calls, ProcessClassPaths classPaths)
       throws InterruptedException {
     List<Host> nodeHosts = new ArrayList<>();
     for (int i = 1; i <= calls.config().nodes(); i++) {
@@ -120,9 +123,9 @@ public final class LabCluster {
       nodes.add(
           new LabProcess(
               host,
-              folder,
-              name -> programs.command(name, calls.server(host, peers, dataFolder(host))),
-              chronicle));
+              directory,
+              name -> classPaths.command(name, calls.server(host, peers, dataFolder(host))),
+              recorder));
     }
     for (LabProcess node : nodes) {
       node.awaitReady();
@@ -132,7 +135,7 @@ public final class LabCluster {
 
   /** Where a node keeps its data. */
   public Path dataFolder(Host host) {
-    return folder.resolve("data-" + host.name());
+    return directory.resolve("data-" + host.name());
   }
 
   public List<LabProcess> nodes() {
@@ -175,7 +178,7 @@ public final class LabCluster {
 
   /** Starts a helper of a fault on a host, whose lines nobody reads. */
   public ChildProcess startBeside(Host host, List<String> command) {
-    Path log = folder.resolve(host.name() + ".helper.log");
+    Path log = directory.resolve(host.name() + ".helper.log");
     return host.start(command, Map.of(), log, line -> {});
   }
 
@@ -189,23 +192,23 @@ public final class LabCluster {
 
   /** How fast a member's clock has run since it was started. */
   public ClockRate clockRate(LabProcess member) {
-    return chronicle.clockRate(member.incarnationName());
+    return recorder.clockRate(member.incarnationName());
   }
 
   /** Its clock is beyond the bound: what this incarnation says of leases counts for nothing. */
   public void excuse(LabProcess member) {
     excused = true;
-    chronicle.excuse(member.incarnationName());
+    recorder.excuse(member.incarnationName());
   }
 
   /** Waits until a write that is called from now on is acknowledged; whether one was. */
   public boolean awaitWrite(Duration atMost) throws InterruptedException {
-    return chronicle.awaitAcknowledged(System.nanoTime(), atMost.toNanos());
+    return recorder.awaitAcknowledged(System.nanoTime(), atMost.toNanos());
   }
 
   /** A member stood still: it sent nothing between the two readings. */
   public void stoodStill(LabProcess member, long fromNanos, long toNanos) {
-    chronicle.add(new HistoryEvent.Stopped(member.incarnationName(), fromNanos, toNanos));
+    recorder.add(new HistoryEvent.Stopped(member.incarnationName(), fromNanos, toNanos));
   }
 
   /** The one of {@link #runners} whose command runs, waiting for one; else the last that did. */
@@ -233,10 +236,10 @@ public final class LabCluster {
 
   /** Writes down every command that was run, once nothing runs any more. */
   void recordCommands() {
-    List<HistoryEvent> ran = commands.orElseThrow().all(chronicle::isJudged);
-    ran.forEach(chronicle::add);
+    List<HistoryEvent> ran = commands.orElseThrow().all(recorder::isJudged);
+    ran.forEach(recorder::add);
     if (ran.isEmpty()) {
-      chronicle.add(new HistoryEvent.Fault("run", "its command was never started", ""));
+      recorder.add(new HistoryEvent.Fault("run", "its command was never started", ""));
     }
   }
 
@@ -246,16 +249,16 @@ public final class LabCluster {
    */
   public void noQuorum(long fromNanos, long toNanos) {
     long most = excused ? toNanos - fromNanos : leaseNanos;
-    chronicle.add(new HistoryEvent.NoQuorum(fromNanos, toNanos, most));
+    recorder.add(new HistoryEvent.NoQuorum(fromNanos, toNanos, most));
   }
 
   /** The node that leads in Raft and serves, waiting for one. */
   public LabProcess raftLeader() throws InterruptedException {
     long since = System.nanoTime();
-    if (!chronicle.await(c -> c.findReadyNode(since).isPresent(), PATIENCE_NANOS)) {
+    if (!recorder.await(c -> c.findReadyNode(since).isPresent(), PATIENCE_NANOS)) {
       throw new IllegalStateException("no node leads and serves");
     }
-    String address = chronicle.findReadyNode(since).orElseThrow().address();
+    String address = recorder.findReadyNode(since).orElseThrow().address();
     return nodes.stream()
         .filter(n -> address.equals(n.host().address() + ":" + ChildArguments.PORT))
         .findFirst()
@@ -279,7 +282,7 @@ public final class LabCluster {
   }
 
   private LabProcess leader(String election) {
-    String process = chronicle.findHolder(election).map(RunRecorder.Holder::process).orElse("");
+    String process = recorder.findHolder(election).map(RunRecorder.Holder::process).orElse("");
     return candidates.stream()
         .filter(c -> c.incarnationName().equals(process))
         .findFirst()

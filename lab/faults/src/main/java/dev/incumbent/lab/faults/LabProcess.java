@@ -34,10 +34,10 @@ public final class LabProcess {
   private final Host host;
   private final Path log;
   private final Function<String, List<String>> command;
-  private final RunRecorder chronicle;
+  private final RunRecorder recorder;
   private final Map<String, String> environment = new TreeMap<>();
   private final List<String> options = new ArrayList<>();
-  private final Optional<SystemCallShim> bend;
+  private final Optional<SystemCallShim> shim;
   private int incarnation;
   private ChildProcess process;
   private volatile boolean ready;
@@ -49,16 +49,16 @@ public final class LabProcess {
    * @param command by the incarnation's name
    */
   LabProcess(
-      Host host, Path folder, Function<String, List<String>> command, RunRecorder chronicle) {
+      Host host, Path directory, Function<String, List<String>> command, RunRecorder recorder) {
     this.host = host;
-    this.log = folder.resolve(host.name() + ".log");
+    this.log = directory.resolve(host.name() + ".log");
     this.command = command;
-    this.chronicle = chronicle;
-    this.bend =
+    this.recorder = recorder;
+    this.shim =
         LabRequirement.COMPILER.missing().isEmpty()
             ? Optional.of(SystemCallShim.of(host))
             : Optional.empty();
-    bend.ifPresent(b -> environment.putAll(b.environment()));
+    shim.ifPresent(b -> environment.putAll(b.environment()));
     this.process = launch();
   }
 
@@ -72,7 +72,7 @@ public final class LabProcess {
     ready = false;
     saidBefore = log.toFile().length();
     String name = incarnationName();
-    chronicle.add(new HistoryEvent.Started(name, System.nanoTime()));
+    recorder.add(new HistoryEvent.Started(name, System.nanoTime()));
     ChildProcess[] self = new ChildProcess[1];
     ChildProcess started =
         host.start(
@@ -92,7 +92,7 @@ public final class LabProcess {
       ready = true;
       return;
     }
-    chronicle.heard(name, line);
+    recorder.heard(name, line);
     synchronized (self) {
       while (self[0] == null) {
         try {
@@ -142,7 +142,7 @@ public final class LabProcess {
 
   /** What it sees of its machine; there is one where {@link LabRequirement#COMPILER} is met. */
   public SystemCallShim bend() {
-    return bend.orElseThrow();
+    return shim.orElseThrow();
   }
 
   /** Ends it at once; the exit code. */
@@ -179,8 +179,8 @@ public final class LabProcess {
   /** What it told before its end may still be on its way. */
   private void ended() {
     String name = incarnationName();
-    chronicle.killed(name);
-    var unused = process.onSilence().thenRun(() -> chronicle.silent(name));
+    recorder.killed(name);
+    var unused = process.onSilence().thenRun(() -> recorder.silent(name));
   }
 
   /** The last line that it has said on its stderr; the log itself goes with the run. */

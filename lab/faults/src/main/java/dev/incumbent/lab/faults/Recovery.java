@@ -11,7 +11,7 @@ import java.util.Map;
  *
  * @param ttl the sessions' time to live
  */
-record Recovery(RunRecorder chronicle, Duration ttl) {
+record Recovery(RunRecorder recorder, Duration ttl) {
   /** What L-2 allows the coordinator itself, and a small machine under load to start processes. */
   private static final Duration COORDINATOR = Duration.ofSeconds(2);
 
@@ -34,14 +34,14 @@ record Recovery(RunRecorder chronicle, Duration ttl) {
     // Not from the heal: a node that was started reads its log before it counts anybody's lease.
     long over = System.nanoTime() + settling().toNanos();
     costs.forEach(
-        (what, whose) -> chronicle.add(new HistoryEvent.Disturbed(what, whose, begunNanos, over)));
+        (what, whose) -> recorder.add(new HistoryEvent.Disturbed(what, whose, begunNanos, over)));
     return back;
   }
 
   private long awaitWrite(Duration bound) throws InterruptedException {
     long since = System.nanoTime();
-    chronicle.add(new HistoryEvent.Healed(since, bound.toNanos()));
-    boolean back = chronicle.awaitAcknowledged(since, bound.toNanos());
+    recorder.add(new HistoryEvent.Healed(since, bound.toNanos()));
+    boolean back = recorder.awaitAcknowledged(since, bound.toNanos());
     return back ? (System.nanoTime() - since) / 1_000_000 : -1;
   }
 

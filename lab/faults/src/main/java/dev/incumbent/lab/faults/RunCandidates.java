@@ -27,14 +27,14 @@ final class RunCandidates {
   private static final String SCRIPT = "command.pl";
   private static final String GRACE = "300ms";
 
-  private final Path folder;
+  private final Path directory;
   private final Path script;
   private final Duration ttl;
   private final List<String> incarnations = new ArrayList<>();
 
-  RunCandidates(Path folder, Duration ttl) {
-    this.folder = folder;
-    this.script = folder.resolve(SCRIPT);
+  RunCandidates(Path directory, Duration ttl) {
+    this.directory = directory;
+    this.script = directory.resolve(SCRIPT);
     this.ttl = ttl;
     try (InputStream in = RunCandidates.class.getResourceAsStream(SCRIPT)) {
       if (in == null) {
@@ -68,7 +68,7 @@ final class RunCandidates {
   }
 
   private Path log(String incarnation) {
-    return folder.resolve(incarnation + ".command.log");
+    return directory.resolve(incarnation + ".command.log");
   }
 
   /** When a command of this incarnation last lived; 0 if none ever did. */

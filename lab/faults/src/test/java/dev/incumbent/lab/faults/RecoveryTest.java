@@ -20,24 +20,25 @@ class RecoveryTest {
 
   /** A node that reads a long log first leads late, and the sessions of the dead expire later. */
   @Test
-  void i12_countsWhatAFaultMayCostFromTheFirstWriteAfterIt(@TempDir Path folder) throws Exception {
-    try (RunRecorder chronicle = new RunRecorder(folder.resolve("history"))) {
-      Recovery recovery = new Recovery(chronicle, TTL);
+  void i12_countsWhatAFaultMayCostFromTheFirstWriteAfterIt(@TempDir Path directory)
+      throws Exception {
+    try (RunRecorder recorder = new RunRecorder(directory.resolve("history"))) {
+      Recovery recovery = new Recovery(recorder, TTL);
       long begun = System.nanoTime();
       FutureTask<Long> back =
           new FutureTask<>(() -> recovery.awaitAfter(Map.of("a crash", List.of("c1")), begun));
       new Thread(back).start();
-      while (chronicle.events().isEmpty()) {
+      while (recorder.events().isEmpty()) {
         Thread.sleep(1);
       }
 
       long written = System.nanoTime();
-      chronicle.heard("c2.1", "call\t1\tkey-value\tcounter\t5\tc2.1#1");
-      chronicle.heard("c2.1", "done\t1\tOK\t1");
+      recorder.heard("c2.1", "call\t1\tkey-value\tcounter\t5\tc2.1#1");
+      recorder.heard("c2.1", "done\t1\tOK\t1");
 
       assertThat(back.get()).isNotNegative();
       long returned = System.nanoTime();
-      assertThat(new History(chronicle.events()).all(HistoryEvent.Disturbed.class))
+      assertThat(new History(recorder.events()).all(HistoryEvent.Disturbed.class))
           .singleElement()
           .satisfies(
               crash -> {

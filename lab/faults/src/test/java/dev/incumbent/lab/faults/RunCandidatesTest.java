@@ -14,11 +14,11 @@ import org.junit.jupiter.api.io.TempDir;
 class RunCandidatesTest {
   private static final Duration TTL = Duration.ofSeconds(2);
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void takesAllProcessesOfOneTokenForOneCommand() throws IOException {
-    RunCandidates commands = new RunCandidates(folder, TTL);
+    RunCandidates commands = new RunCandidates(directory, TTL);
     write(commands, "r1.1", "7 100 50\n7 101 40\n7 101 90\n9 102 120\n9 102 1");
 
     assertThat(commands.all(p -> true))
@@ -28,7 +28,7 @@ class RunCandidatesTest {
 
   @Test
   void aCandidateThatNeverLedRanNothing() {
-    RunCandidates commands = new RunCandidates(folder, TTL);
+    RunCandidates commands = new RunCandidates(directory, TTL);
     List<String> unused = commands.call("incumbent://n1:1", "r1", "r1.1");
 
     assertThat(commands.all(p -> true)).isEmpty();
@@ -37,7 +37,7 @@ class RunCandidatesTest {
 
   @Test
   void aClockBeyondTheBoundExcusesItsIncarnationOnly() throws IOException {
-    RunCandidates commands = new RunCandidates(folder, TTL);
+    RunCandidates commands = new RunCandidates(directory, TTL);
     write(commands, "r1.1", "7 100 50\n");
     write(commands, "r1.2", "9 100 60\n");
 

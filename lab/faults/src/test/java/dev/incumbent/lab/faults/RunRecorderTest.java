@@ -14,7 +14,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("lab")
 class RunRecorderTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @Test
   void stampsACallBeforeItsReturn() {
@@ -28,13 +28,13 @@ class RunRecorderTest {
 
   @Test
   void callsUnknownWhatAKilledProcessHadCalled() {
-    RunRecorder chronicle = new RunRecorder(folder.resolve("history"));
-    chronicle.heard("c1.1", CALL);
-    chronicle.heard("c2.1", CALL);
-    chronicle.killed("c1.1");
-    chronicle.silent("c1.1");
+    RunRecorder recorder = new RunRecorder(directory.resolve("history"));
+    recorder.heard("c1.1", CALL);
+    recorder.heard("c2.1", CALL);
+    recorder.killed("c1.1");
+    recorder.silent("c1.1");
 
-    assertThat(chronicle.events())
+    assertThat(recorder.events())
         .filteredOn(HistoryEvent.Write.class::isInstance)
         .singleElement()
         .satisfies(
@@ -44,79 +44,79 @@ class RunRecorderTest {
               assertThat(write.outcome()).isEqualTo(HistoryEvent.Outcome.UNKNOWN);
               assertThat(write.returnNanos()).isEqualTo(Long.MAX_VALUE);
             });
-    chronicle.close();
+    recorder.close();
   }
 
   /** Its line was still in the pipe when it was killed. */
   @Test
   void keepsWhatAKilledProcessHadToldInTime() throws InterruptedException {
-    RunRecorder chronicle = new RunRecorder(folder.resolve("history"));
-    chronicle.heard("c1.1", CALL);
-    chronicle.killed("c1.1");
-    assertThat(chronicle.awaitLastWords(0)).isFalse();
-    chronicle.heard("c1.1", "done\t7\tOK\t12");
-    chronicle.silent("c1.1");
+    RunRecorder recorder = new RunRecorder(directory.resolve("history"));
+    recorder.heard("c1.1", CALL);
+    recorder.killed("c1.1");
+    assertThat(recorder.awaitLastWords(0)).isFalse();
+    recorder.heard("c1.1", "done\t7\tOK\t12");
+    recorder.silent("c1.1");
 
-    assertThat(chronicle.awaitLastWords(0)).isTrue();
-    assertThat(chronicle.events())
+    assertThat(recorder.awaitLastWords(0)).isTrue();
+    assertThat(recorder.events())
         .filteredOn(HistoryEvent.Write.class::isInstance)
         .extracting(event -> ((HistoryEvent.Write) event).outcome())
         .containsExactly(HistoryEvent.Outcome.OK);
-    chronicle.close();
+    recorder.close();
   }
 
   /** The witness tells of the nodes to the very end. */
   @Test
   void hearsNobodyOnceItIsClosed() {
-    Path file = folder.resolve("history");
-    RunRecorder chronicle = new RunRecorder(file);
-    chronicle.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
-    chronicle.close();
-    chronicle.heard("w.1", "node\t10.77.0.1:7480\t4\ttrue\ttrue");
+    Path file = directory.resolve("history");
+    RunRecorder recorder = new RunRecorder(file);
+    recorder.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
+    recorder.close();
+    recorder.heard("w.1", "node\t10.77.0.1:7480\t4\ttrue\ttrue");
 
-    assertThat(HistoryFile.read(file)).isEqualTo(chronicle.events()).hasSize(1);
+    assertThat(HistoryFile.read(file)).isEqualTo(recorder.events()).hasSize(1);
   }
 
   @Test
   void keepsAsValidOnlyWhatSaidSo() {
-    RunRecorder chronicle = new RunRecorder(folder.resolve("history"));
-    chronicle.heard("c1.1", "asking\t1\tlease\t5");
-    chronicle.heard("c1.1", "invalid\t1");
-    chronicle.heard("c1.1", "asking\t2\tlease\t6");
-    chronicle.heard("c1.1", "valid\t2");
-    chronicle.close();
+    RunRecorder recorder = new RunRecorder(directory.resolve("history"));
+    recorder.heard("c1.1", "asking\t1\tlease\t5");
+    recorder.heard("c1.1", "invalid\t1");
+    recorder.heard("c1.1", "asking\t2\tlease\t6");
+    recorder.heard("c1.1", "valid\t2");
+    recorder.close();
 
-    assertThat(chronicle.events())
+    assertThat(recorder.events())
         .singleElement()
         .satisfies(e -> assertThat(((HistoryEvent.Valid) e).token()).isEqualTo(6));
   }
 
   @Test
   void writesEachEventToItsFile() {
-    Path file = folder.resolve("history");
-    RunRecorder chronicle = new RunRecorder(file);
-    chronicle.heard("w.1", "granted\tcounter\t1\tg\tc1");
-    chronicle.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
-    chronicle.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
-    chronicle.close();
+    Path file = directory.resolve("history");
+    RunRecorder recorder = new RunRecorder(file);
+    recorder.heard("w.1", "granted\tcounter\t1\tg\tc1");
+    recorder.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
+    recorder.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
+    recorder.close();
 
-    assertThat(HistoryFile.read(file)).isEqualTo(chronicle.events()).hasSize(2);
+    assertThat(HistoryFile.read(file)).isEqualTo(recorder.events()).hasSize(2);
   }
 
   @Test
   void keepsWhatUsesOfRegistersShow() {
-    RunRecorder chronicle = new RunRecorder(folder.resolve("history"));
-    chronicle.heard("c1.1", "using\t1\tr\tCOMPARE_AND_SET\told\tnew");
-    chronicle.heard("c1.1", "using\t2\tr\tREAD\t\t");
-    chronicle.heard("c1.1", "using\t3\tr\tREAD\t\t");
-    chronicle.heard("c2.1", "using\t1\tr\tCOMPARE_AND_SET\told\tother");
-    chronicle.heard("c2.1", "used\t1\tUNEQUAL\tother");
-    chronicle.heard("c1.1", "used\t2\tOK\told");
-    chronicle.killed("c1.1");
-    chronicle.silent("c1.1");
-    chronicle.close();
+    RunRecorder recorder = new RunRecorder(directory.resolve("history"));
+    recorder.heard("c1.1", "using\t1\tr\tCOMPARE_AND_SET\told\tnew");
+    recorder.heard("c1.1", "using\t2\tr\tREAD\t\t");
+    recorder.heard("c1.1", "using\t3\tr\tREAD\t\t");
+    recorder.heard("c2.1", "using\t1\tr\tCOMPARE_AND_SET\told\tother");
+    recorder.heard("c2.1", "used\t1\tUNEQUAL\tother");
+    recorder.heard("c1.1", "used\t2\tOK\told");
+    recorder.killed("c1.1");
+    recorder.silent("c1.1");
+    recorder.close();
 
-    assertThat(chronicle.events())
+    assertThat(recorder.events())
         .filteredOn(RegisterUse.class::isInstance)
         .extracting(e -> (RegisterUse) e)
         .extracting(RegisterUse::action, RegisterUse::value, RegisterUse::outcome)
@@ -128,23 +128,23 @@ class RunRecorderTest {
 
   @Test
   void findsTheReadyNodeOfTheNewestTerm() {
-    RunRecorder chronicle = new RunRecorder(folder.resolve("history"));
+    RunRecorder recorder = new RunRecorder(directory.resolve("history"));
     long since = System.nanoTime();
-    chronicle.heard("w.1", "node\told:1\t3\ttrue\ttrue");
-    chronicle.heard("w.1", "node\tnew:1\t4\ttrue\ttrue");
-    chronicle.heard("w.1", "node\tlater:1\t5\ttrue\tfalse");
-    chronicle.close();
+    recorder.heard("w.1", "node\told:1\t3\ttrue\ttrue");
+    recorder.heard("w.1", "node\tnew:1\t4\ttrue\ttrue");
+    recorder.heard("w.1", "node\tlater:1\t5\ttrue\tfalse");
+    recorder.close();
 
-    assertThat(chronicle.findReadyNode(since).orElseThrow().address()).isEqualTo("new:1");
-    assertThat(chronicle.findReadyNode(System.nanoTime())).isEmpty();
+    assertThat(recorder.findReadyNode(since).orElseThrow().address()).isEqualTo("new:1");
+    assertThat(recorder.findReadyNode(System.nanoTime())).isEmpty();
   }
 
   private static final String CALL = "call\t7\tkey-value\tcounter\t3\tc1.1#1";
 
   private <E extends HistoryEvent> E only(Class<E> type, String... lines) {
-    RunRecorder chronicle = new RunRecorder(folder.resolve("history"));
-    List.of(lines).forEach(line -> chronicle.heard("c1.1", line));
-    chronicle.close();
-    return type.cast(chronicle.events().get(0));
+    RunRecorder recorder = new RunRecorder(directory.resolve("history"));
+    List.of(lines).forEach(line -> recorder.heard("c1.1", line));
+    recorder.close();
+    return type.cast(recorder.events().get(0));
   }
 }

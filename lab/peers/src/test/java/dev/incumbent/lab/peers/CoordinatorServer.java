@@ -65,10 +65,10 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
   }
 
   /** ZooKeeper with its sample configuration, which says how long a session may be. */
-  static CoordinatorServer startZooKeeper(Path folder, Path log)
+  static CoordinatorServer startZooKeeper(Path directory, Path log)
       throws IOException, InterruptedException {
     int port = Ports.free();
-    Path data = Files.createTempDirectory(folder, "zookeeper");
+    Path data = Files.createTempDirectory(directory, "zookeeper");
     List<String> settings =
         List.of(
             "tickTime=2000",

@@ -13,19 +13,19 @@ import java.util.OptionalLong;
  * though a majority may be dead. The checker must say S-10.
  */
 final class NodeReads {
-  private final HostState situation;
-  private final HostActionList outbox;
+  private final HostState state;
+  private final HostActionList actions;
   private final QueryAnswers answers;
   private final BackupStreams backups;
 
   NodeReads(
-      HostState situation,
-      HostActionList outbox,
+      HostState state,
+      HostActionList actions,
       ProposalQueue proposals,
       QueryAnswers answers,
       BackupStreams backups) {
-    this.situation = situation;
-    this.outbox = outbox;
+    this.state = state;
+    this.actions = actions;
     this.answers = answers;
     this.backups = backups;
   }
@@ -38,10 +38,10 @@ final class NodeReads {
       backups.begin(key, linearizable, ageMillis);
       return;
     }
-    outbox.send(
+    actions.send(
         key.stream(),
         new ServerMessage.ReadAnswer(
-            key.id(), answer.get(), situation.state().index(), linearizable, ageMillis));
+            key.id(), answer.get(), state.state().index(), linearizable, ageMillis));
   }
 
   static Failure noQuorum() {

@@ -17,9 +17,9 @@ record BandwidthFault() implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) {
+  public Injected inject(LabCluster cluster, Random random) {
     int kilobits = KILOBITS.get(random.nextInt(KILOBITS.size()));
-    List<Host> hosts = stage.nodes().stream().map(LabProcess::host).toList();
+    List<Host> hosts = cluster.nodes().stream().map(LabProcess::host).toList();
     hosts.forEach(h -> HostTraffic.squeeze(h, kilobits));
     return new Squeezed(kilobits, hosts);
   }

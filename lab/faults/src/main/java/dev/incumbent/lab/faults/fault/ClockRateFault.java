@@ -33,27 +33,27 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     double rate = rates.get(random.nextInt(rates.size()));
     Map<LabProcess, Map<String, String>> before = new LinkedHashMap<>();
-    List<LabProcess> victims = ofNodes ? stage.nodes() : stage.candidates();
+    List<LabProcess> victims = ofNodes ? cluster.nodes() : cluster.candidates();
     for (LabProcess victim : victims) {
       victim.crash();
       before.put(victim, new TreeMap<>(victim.environment()));
       victim.preload(LabRequirement.faketime(), Map.of("FAKETIME", "+0 x" + rate));
     }
-    restart(stage, victims);
+    restart(cluster, victims);
     if (!withinBound) {
-      (ofNodes ? stage.clients() : victims).forEach(stage::excuse);
+      (ofNodes ? cluster.clients() : victims).forEach(cluster::excuse);
     }
-    return new Changed(stage, rate, before, ofNodes && !withinBound);
+    return new Changed(cluster, rate, before, ofNodes && !withinBound);
   }
 
-  private static void restart(LabCluster stage, Collection<LabProcess> victims)
+  private static void restart(LabCluster cluster, Collection<LabProcess> victims)
       throws InterruptedException {
     victims.forEach(LabProcess::restart);
     for (LabProcess victim : victims) {
-      if (stage.nodes().contains(victim)) {
+      if (cluster.nodes().contains(victim)) {
         victim.awaitReady();
       }
     }
@@ -82,11 +82,14 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
    * @param excused clients whose own clocks are right were excused: they begin anew, too
    */
   private record Changed(
-      LabCluster stage, double rate, Map<LabProcess, Map<String, String>> before, boolean excused)
+      LabCluster labCluster,
+      double rate,
+      Map<LabProcess, Map<String, String>> before,
+      boolean excused)
       implements Injected {
     @Override
     public String target() {
-      String who = stage.nodes().containsAll(before.keySet()) ? "node" : "candidate";
+      String who = labCluster.nodes().containsAll(before.keySet()) ? "node" : "candidate";
       return "every " + who + "'s clock at " + rate;
     }
 
@@ -94,17 +97,17 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
     public String heal() throws InterruptedException {
       Map<String, ClockRate> clocks = new TreeMap<>();
       for (LabProcess victim : before.keySet()) {
-        clocks.put(victim.toString(), stage.clockRate(victim));
+        clocks.put(victim.toString(), labCluster.clockRate(victim));
         victim.crash();
         victim.environment().clear();
         victim.environment().putAll(before.get(victim));
       }
-      restart(stage, before.keySet());
+      restart(labCluster, before.keySet());
       if (excused) {
-        for (LabProcess client : stage.clients()) {
+        for (LabProcess client : labCluster.clients()) {
           client.crash();
         }
-        restart(stage, stage.clients());
+        restart(labCluster, labCluster.clients());
       }
       return shown(rate, clocks);
     }

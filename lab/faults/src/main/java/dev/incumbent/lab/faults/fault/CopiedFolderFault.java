@@ -28,22 +28,22 @@ record CopiedFolderFault() implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    List<LabProcess> others = new ArrayList<>(stage.nodes());
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    List<LabProcess> others = new ArrayList<>(cluster.nodes());
     LabProcess victim = others.remove(random.nextInt(others.size()));
     List<LabProcess> leaving = others.subList(0, others.size() / 2);
     List<LabProcess> late = others.subList(others.size() / 2, others.size());
-    Path data = stage.dataFolder(victim.host());
+    Path data = cluster.dataFolder(victim.host());
     Path own = data.resolveSibling(data.getFileName() + ".own");
     Path copy = data.resolveSibling(data.getFileName() + ".copy");
     victim.process().signal("STOP");
     Folders.copy(data, copy);
     victim.process().signal("CONT");
     for (LabProcess member : leaving) {
-      awaitLaterMark(stage.dataFolder(member.host()), copy);
+      awaitLaterMark(cluster.dataFolder(member.host()), copy);
       member.crash();
     }
-    boolean wentOn = stage.awaitWrite(PATIENCE);
+    boolean wentOn = cluster.awaitWrite(PATIENCE);
     victim.crash();
     for (LabProcess member : late) {
       member.crash();
@@ -52,12 +52,12 @@ record CopiedFolderFault() implements Fault {
     Folders.move(copy, data);
     leaving.forEach(LabProcess::restart);
     victim.restart();
-    Optional<ProcessExit> ending = victim.findEnding(PATIENCE);
+    Optional<ProcessExit> exit = victim.findEnding(PATIENCE);
     late.forEach(LabProcess::restart);
-    boolean goOn = wentOn && stage.awaitWrite(PATIENCE);
+    boolean goOn = wentOn && cluster.awaitWrite(PATIENCE);
     String target = victim + " on a copy made while it ran";
     return new RefusedStartFault.Kept(
-        victim, target, data, own, RefusedStartFault.shown(ending, goOn));
+        victim, target, data, own, RefusedStartFault.shown(exit, goOn));
   }
 
   /** Until that peer remembers more of the node than the copy has. */

@@ -16,7 +16,7 @@ import java.util.stream.Collectors;
  * Processes must share one CPU with others that never rest and go before them: they get hardly any
  * of it.
  */
-record CpuStarvationFault(FaultTargets whom) implements Fault {
+record CpuStarvationFault(FaultTargets targets) implements Fault {
   private static final int HUNGRY = 4;
 
   /** More of the kernel's hundredths of a second than it takes to begin. */
@@ -37,14 +37,14 @@ record CpuStarvationFault(FaultTargets whom) implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    List<LabProcess> victims = whom.choose(stage, random);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    List<LabProcess> victims = targets.choose(cluster, random);
     List<ChildProcess> processes = victims.stream().map(LabProcess::process).toList();
     String cpus = processes.get(0).cpus();
     String one = cpus.split("[,-]", 2)[0];
     List<ChildProcess> hungry = new ArrayList<>();
     for (int i = 0; i < HUNGRY; i++) {
-      hungry.add(eat(stage, victims.get(0).host(), one));
+      hungry.add(eat(cluster, victims.get(0).host(), one));
     }
     awaitHungry(hungry);
     processes.forEach(p -> p.runOn(one));
@@ -66,10 +66,10 @@ record CpuStarvationFault(FaultTargets whom) implements Fault {
     return times;
   }
 
-  private static ChildProcess eat(LabCluster stage, Host host, String cpu) {
+  private static ChildProcess eat(LabCluster cluster, Host host, String cpu) {
     String loop = "ulimit -t " + CPU_SECONDS + "; while :; do :; done";
     List<String> command = List.of("taskset", "-c", cpu, "nice", "-n", "-10", "sh", "-c", loop);
-    return stage.startBeside(host, command);
+    return cluster.startBeside(host, command);
   }
 
   /**

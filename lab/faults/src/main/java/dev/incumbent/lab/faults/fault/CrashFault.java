@@ -8,25 +8,25 @@ import java.util.Random;
 import java.util.stream.Collectors;
 
 /** Ends processes at once ({@code kill -9}) and starts them again. */
-record CrashFault(FaultTargets whom) implements Fault {
+record CrashFault(FaultTargets targets) implements Fault {
   @Override
   public Layer layer() {
-    return whom.layer();
+    return targets.layer();
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    List<LabProcess> victims = whom.choose(stage, random);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    List<LabProcess> victims = targets.choose(cluster, random);
     List<Long> old = victims.stream().map(v -> v.process().pid()).toList();
     List<Integer> codes = new ArrayList<>();
     for (LabProcess victim : victims) {
       codes.add(victim.crash());
     }
-    return new Crashed(stage, victims, whom.whose(stage, victims), old, codes);
+    return new Crashed(cluster, victims, targets.whose(cluster, victims), old, codes);
   }
 
   private record Crashed(
-      LabCluster stage,
+      LabCluster labCluster,
       List<LabProcess> victims,
       List<String> whose,
       List<Long> old,
@@ -45,7 +45,7 @@ record CrashFault(FaultTargets whom) implements Fault {
       List<String> shown = new ArrayList<>();
       for (int i = 0; i < victims.size(); i++) {
         LabProcess victim = victims.get(i);
-        if (stage.nodes().contains(victim)) {
+        if (labCluster.nodes().contains(victim)) {
           victim.awaitReady();
         }
         long now = victim.process().pid();

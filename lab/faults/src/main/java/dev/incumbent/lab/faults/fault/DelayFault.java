@@ -23,11 +23,11 @@ record DelayFault() implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) {
+  public Injected inject(LabCluster cluster, Random random) {
     Duration base = Duration.ofMillis(2 + random.nextInt(19));
     Duration jitter = Duration.ofMillis(10 + random.nextInt(51));
     List<PacketDelay> delays = new ArrayList<>();
-    for (LabProcess member : stage.members()) {
+    for (LabProcess member : cluster.members()) {
       delays.add(PacketDelay.at(member.host(), base, jitter));
     }
     String target = base.toMillis() + " to " + base.plus(jitter).toMillis() + " ms to every host";

@@ -12,23 +12,23 @@ import java.util.Random;
  * The syncs of a node fail: what it wrote before may be lost, so it must acknowledge nothing any
  * more (S-8). It is started again on a disk that works.
  */
-record FailingDiskFault(FaultTargets whom) implements DiskFault {
+record FailingDiskFault(FaultTargets targets) implements DiskFault {
   private static final Duration NOW = Duration.ofMillis(1);
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess victim = whom.choose(stage, random).get(0);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess victim = targets.choose(cluster, random).get(0);
     long before = victim.bend().failedSyncs();
     victim.bend().failSyncs(true);
-    return new Failing(victim, before, whom.whose(stage, List.of(victim)));
+    return new Failing(victim, before, targets.whose(cluster, List.of(victim)));
   }
 
   /** That syncs failed, and what the node did then; empty if none failed. */
-  static String shown(long failed, Optional<ProcessExit> ending) {
+  static String shown(long failed, Optional<ProcessExit> exit) {
     return failed > 0
         ? failed
             + " syncs failed, and the node "
-            + ending.map(e -> "ended with " + e.code()).orElse("went on")
+            + exit.map(e -> "ended with " + e.code()).orElse("went on")
         : "";
   }
 
@@ -41,14 +41,14 @@ record FailingDiskFault(FaultTargets whom) implements DiskFault {
     @Override
     public String heal() throws InterruptedException {
       long failed = victim.bend().failedSyncs() - before;
-      Optional<ProcessExit> ending = victim.findEnding(NOW);
+      Optional<ProcessExit> exit = victim.findEnding(NOW);
       victim.bend().failSyncs(false);
-      if (ending.isEmpty()) {
+      if (exit.isEmpty()) {
         victim.crash();
       }
       victim.restart();
       victim.awaitReady();
-      return shown(failed, ending);
+      return shown(failed, exit);
     }
   }
 }

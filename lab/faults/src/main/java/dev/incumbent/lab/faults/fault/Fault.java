@@ -27,7 +27,7 @@ public interface Fault {
   }
 
   /** Lets it happen to whom {@code random} draws. */
-  Injected inject(LabCluster stage, Random random) throws InterruptedException;
+  Injected inject(LabCluster cluster, Random random) throws InterruptedException;
 
   /** A fault that is happening. */
   interface Injected {

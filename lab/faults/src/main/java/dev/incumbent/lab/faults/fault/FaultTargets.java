@@ -8,14 +8,14 @@ import java.util.Random;
 /** Whom a fault meets. */
 @FunctionalInterface
 interface FaultTargets {
-  List<LabProcess> choose(LabCluster stage, Random random) throws InterruptedException;
+  List<LabProcess> choose(LabCluster cluster, Random random) throws InterruptedException;
 
   /**
    * Whose leaderships it may cost if these are disturbed: their own, if they are clients; nobody's,
    * if they only follow in Raft; else everybody's.
    */
-  default List<String> whose(LabCluster stage, List<LabProcess> chosen) {
-    if (stage.clients().containsAll(chosen)) {
+  default List<String> whose(LabCluster cluster, List<LabProcess> chosen) {
+    if (cluster.clients().containsAll(chosen)) {
       return chosen.stream().map(LabProcess::toString).toList();
     }
     return this == FOLLOWER ? List.of() : List.of("*");
@@ -27,24 +27,24 @@ interface FaultTargets {
   }
 
   /** The candidates that lead where a fence is. */
-  FaultTargets LEADER = (stage, random) -> stage.leaders();
+  FaultTargets LEADER = (cluster, random) -> cluster.leaders();
 
   /** The candidate that runs the command. */
-  FaultTargets RUNNER = (stage, random) -> List.of(stage.runner());
+  FaultTargets RUNNER = (cluster, random) -> List.of(cluster.runner());
 
   /** The node that leads in Raft. */
-  FaultTargets RAFT_LEADER = (stage, random) -> List.of(stage.raftLeader());
+  FaultTargets RAFT_LEADER = (cluster, random) -> List.of(cluster.raftLeader());
 
   /** A node that does not lead in Raft. */
   FaultTargets FOLLOWER =
-      (stage, random) -> {
-        List<LabProcess> followers = stage.followers();
+      (cluster, random) -> {
+        List<LabProcess> followers = cluster.followers();
         return List.of(followers.get(random.nextInt(followers.size())));
       };
 
   /** All nodes. */
-  FaultTargets NODES = (stage, random) -> stage.nodes();
+  FaultTargets NODES = (cluster, random) -> cluster.nodes();
 
   /** All nodes and candidates. */
-  FaultTargets EVERYTHING = (stage, random) -> stage.members();
+  FaultTargets EVERYTHING = (cluster, random) -> cluster.members();
 }

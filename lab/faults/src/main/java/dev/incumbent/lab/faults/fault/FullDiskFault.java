@@ -18,12 +18,12 @@ record FullDiskFault() implements DiskFault {
   private static final String FULL = "No space left on device";
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess leader = stage.raftLeader();
-    LabProcess victim = FaultTargets.FOLLOWER.choose(stage, random).get(0);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess leader = cluster.raftLeader();
+    LabProcess victim = FaultTargets.FOLLOWER.choose(cluster, random).get(0);
     victim.crash();
     long before = victim.bend().refusedWrites();
-    SmallDisk disk = SmallDisk.below(stage.dataFolder(victim.host()), victim.host());
+    SmallDisk disk = SmallDisk.below(cluster.dataFolder(victim.host()), victim.host());
     victim.restart();
     victim.awaitReady();
     String refusal = disk.fill();
@@ -38,10 +38,10 @@ record FullDiskFault() implements DiskFault {
    *
    * @param refusal what the system said to who filled the disk
    * @param refused how many of the node's own writes it refused
-   * @param ending how the node ended, if it did
+   * @param exit how the node ended, if it did
    */
-  static String shown(String refusal, long refused, Optional<ProcessExit> ending) {
-    String then = ending.map(e -> "ended with " + e.code()).orElse("went on");
+  static String shown(String refusal, long refused, Optional<ProcessExit> exit) {
+    String then = exit.map(e -> "ended with " + e.code()).orElse("went on");
     return refusal.contains(FULL) && refused > 0
         ? refusal + ": " + refused + " writes of the node refused, and it " + then
         : "";
@@ -56,15 +56,15 @@ record FullDiskFault() implements DiskFault {
 
     @Override
     public String heal() throws InterruptedException {
-      Optional<ProcessExit> ending = victim.findEnding(NOW);
+      Optional<ProcessExit> exit = victim.findEnding(NOW);
       long refused = victim.bend().refusedWrites() - before;
-      if (ending.isEmpty()) {
+      if (exit.isEmpty()) {
         victim.crash();
       }
       disk.remove();
       victim.restart();
       victim.awaitReady();
-      return shown(refusal, refused, ending);
+      return shown(refusal, refused, exit);
     }
   }
 }

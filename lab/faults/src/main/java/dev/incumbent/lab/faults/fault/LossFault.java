@@ -15,9 +15,9 @@ record LossFault() implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) {
+  public Injected inject(LabCluster cluster, Random random) {
     double share = 0.05 * (1 + random.nextInt(6));
-    List<Host> hosts = stage.members().stream().map(LabProcess::host).toList();
+    List<Host> hosts = cluster.members().stream().map(LabProcess::host).toList();
     hosts.forEach(h -> HostTraffic.lossy(h, share));
     return new FilteredHosts(Math.round(share * 100) + " % at every host", hosts, "dropped");
   }

@@ -55,17 +55,17 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     Change change = Change.values()[random.nextInt(moment == Moment.JOINT ? 3 : 2)];
-    LabProcess subject = stage.nodes().get(random.nextInt(stage.nodes().size()));
-    Optional<PowerLossFault.Powered> power = prepare(stage, subject, change);
-    stage.awaitWrite(PATIENCE);
+    LabProcess subject = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+    Optional<PowerLossFault.Powered> power = prepare(cluster, subject, change);
+    cluster.awaitWrite(PATIENCE);
     LabProcess victim =
         random.nextBoolean()
-            ? stage.raftLeader()
-            : stage.nodes().get(random.nextInt(stage.nodes().size()));
-    long jointBefore = count(stage.nodes(), ENTERED);
-    stage.nodes().forEach(node -> node.bend().delaySyncs(SYNC_MILLIS));
+            ? cluster.raftLeader()
+            : cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+    long jointBefore = count(cluster.nodes(), ENTERED);
+    cluster.nodes().forEach(node -> node.bend().delaySyncs(SYNC_MILLIS));
     var unused = HostTraffic.unfilter(subject.host());
     if (change == Change.ADD) {
       awaitWaiting(subject);
@@ -74,17 +74,17 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         change == Change.LOST_DISK
             ? Optional.empty()
             : Optional.of(
-                stage.startMemberCommand(change == Change.ADD ? "add" : "remove", subject));
+                cluster.startMemberCommand(change == Change.ADD ? "add" : "remove", subject));
     boolean reached =
         await(
             () ->
                 moment == Moment.JOINT
-                    ? count(stage.nodes(), ENTERED) > jointBefore
+                    ? count(cluster.nodes(), ENTERED) > jointBefore
                     : subject.said().contains("admitted to cluster"));
     Thread.sleep(random.nextInt(moment == Moment.JOINT ? SYNC_MILLIS : 10 * SYNC_MILLIS));
-    Undo undo = power.isPresent() ? cutPower(stage, power.get()) : strikeOne(stage, victim);
-    long joint = count(stage.nodes(), ENTERED) - count(stage.nodes(), LEFT);
-    stage.nodes().forEach(node -> node.bend().delaySyncs(0));
+    Undo undo = power.isPresent() ? cutPower(cluster, power.get()) : strikeOne(cluster, victim);
+    long joint = count(cluster.nodes(), ENTERED) - count(cluster.nodes(), LEFT);
+    cluster.nodes().forEach(node -> node.bend().delaySyncs(0));
     String target =
         "%s, during %s of %s"
             .formatted(
@@ -92,7 +92,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
                 change.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 subject);
     return new Struck(
-        stage,
+        cluster,
         subject,
         change,
         command,
@@ -103,26 +103,26 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
 
   /** Does everything that precedes the change. */
   private Optional<PowerLossFault.Powered> prepare(
-      LabCluster stage, LabProcess subject, Change change) throws InterruptedException {
+      LabCluster cluster, LabProcess subject, Change change) throws InterruptedException {
     if (change == Change.ADD) {
-      remove(stage, subject);
-      restartEmpty(stage, subject);
+      remove(cluster, subject);
+      restartEmpty(cluster, subject);
     } else if (change == Change.LOST_DISK) {
       // Until the strike is ready, or the leader could replace the node too early.
       HostTraffic.lossy(subject.host(), 1);
-      restartEmpty(stage, subject);
+      restartEmpty(cluster, subject);
     }
     if (strike != Strike.POWER_LOSS) {
       return Optional.empty();
     }
-    PowerLossFault.Powered power = PowerLossFault.follow(stage);
-    for (LabProcess node : PartitionFault.others(stage.nodes(), List.of(subject))) {
+    PowerLossFault.Powered power = PowerLossFault.follow(cluster);
+    for (LabProcess node : PartitionFault.others(cluster.nodes(), List.of(subject))) {
       node.awaitReady();
     }
     return Optional.of(power);
   }
 
-  private Undo strikeOne(LabCluster stage, LabProcess victim) throws InterruptedException {
+  private Undo strikeOne(LabCluster cluster, LabProcess victim) throws InterruptedException {
     if (strike == Strike.CRASH) {
       int code = victim.crash();
       return () -> {
@@ -131,20 +131,20 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
       };
     }
     List<Host> others =
-        PartitionFault.others(stage.nodes(), List.of(victim)).stream()
+        PartitionFault.others(cluster.nodes(), List.of(victim)).stream()
             .map(LabProcess::host)
             .toList();
     others.forEach(other -> HostTraffic.deafTo(victim.host(), other));
     others.forEach(other -> HostTraffic.deafTo(other, victim.host()));
-    return new FilteredHosts("", stage.nodes().stream().map(LabProcess::host).toList(), "dropped")
+    return new FilteredHosts("", cluster.nodes().stream().map(LabProcess::host).toList(), "dropped")
         ::heal;
   }
 
-  private static Undo cutPower(LabCluster stage, PowerLossFault.Powered power)
+  private static Undo cutPower(LabCluster cluster, PowerLossFault.Powered power)
       throws InterruptedException {
     String evidence = power.cut();
     return () -> {
-      stage.nodes().forEach(LabProcess::restart);
+      cluster.nodes().forEach(LabProcess::restart);
       return evidence;
     };
   }
@@ -167,19 +167,20 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     return true;
   }
 
-  private static void remove(LabCluster stage, LabProcess node) throws InterruptedException {
-    repeat(stage, "remove", node);
+  private static void remove(LabCluster cluster, LabProcess node) throws InterruptedException {
+    repeat(cluster, "remove", node);
     if (node.findEnding(PATIENCE).isEmpty()) {
       throw new IllegalStateException(node + " was removed, but did not stop");
     }
   }
 
-  private static void restartEmpty(LabCluster stage, LabProcess node) throws InterruptedException {
+  private static void restartEmpty(LabCluster cluster, LabProcess node)
+      throws InterruptedException {
     if (node.process().isAlive()) {
       node.crash();
     }
-    Folders.delete(stage.dataFolder(node.host()));
-    Folders.make(stage.dataFolder(node.host()));
+    Folders.delete(cluster.dataFolder(node.host()));
+    Folders.make(cluster.dataFolder(node.host()));
     node.options().add("--join");
     node.restart();
   }
@@ -191,11 +192,11 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   }
 
   /** Runs the command until the change is done, as an operator would. */
-  private static void repeat(LabCluster stage, String action, LabProcess node)
+  private static void repeat(LabCluster cluster, String action, LabProcess node)
       throws InterruptedException {
     long deadline = System.nanoTime() + PATIENCE.toNanos();
     while (System.nanoTime() - deadline < 0) {
-      ChildProcess command = stage.startMemberCommand(action, node);
+      ChildProcess command = cluster.startMemberCommand(action, node);
       if (command.awaitEnd(PATIENCE)
           && (command.exitCode() == 0
               || (action.equals("remove") && command.exitCode() == NOT_A_MEMBER))) {
@@ -206,7 +207,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   }
 
   private record Struck(
-      LabCluster stage,
+      LabCluster labCluster,
       LabProcess subject,
       Change change,
       Optional<ChildProcess> command,
@@ -221,13 +222,13 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         throw new IllegalStateException("'member' did not end: " + target);
       }
       if (change == Change.REMOVE) {
-        remove(stage, subject);
-        restartEmpty(stage, subject);
+        remove(labCluster, subject);
+        restartEmpty(labCluster, subject);
       }
       if (change != Change.LOST_DISK) {
-        repeat(stage, "add", subject);
+        repeat(labCluster, "add", subject);
       }
-      for (LabProcess node : stage.nodes()) {
+      for (LabProcess node : labCluster.nodes()) {
         node.awaitReady();
       }
       subject.options().clear();

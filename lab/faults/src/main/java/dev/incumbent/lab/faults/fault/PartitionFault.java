@@ -16,7 +16,7 @@ record PartitionFault(Shape shape) implements Fault {
   /** Draws the cuts. */
   @FunctionalInterface
   interface Shape {
-    Split draw(LabCluster stage, Random random) throws InterruptedException;
+    Split draw(LabCluster cluster, Random random) throws InterruptedException;
   }
 
   /** The cuts, and how they are told. */
@@ -28,54 +28,54 @@ record PartitionFault(Shape shape) implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    Split split = shape.draw(stage, random);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    Split split = shape.draw(cluster, random);
     split.cuts().forEach(cut -> HostTraffic.deafTo(cut.to(), cut.from()));
     return new FilteredHosts(
         split.told(), split.cuts().stream().map(Cut::to).distinct().toList(), "dropped");
   }
 
   /** The node that leads in Raft, alone. */
-  static Split isolatedLeader(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess leader = stage.raftLeader();
-    return split(List.of(leader), others(stage.members(), List.of(leader)));
+  static Split isolatedLeader(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess leader = cluster.raftLeader();
+    return split(List.of(leader), others(cluster.members(), List.of(leader)));
   }
 
   /** The nodes in two parts, every candidate with one of them. */
-  static Split halves(LabCluster stage, Random random) throws InterruptedException {
+  static Split halves(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> minority =
-        new ArrayList<>(stage.followers().subList(0, stage.nodes().size() / 2));
-    for (LabProcess candidate : stage.clients()) {
+        new ArrayList<>(cluster.followers().subList(0, cluster.nodes().size() / 2));
+    for (LabProcess candidate : cluster.clients()) {
       if (random.nextBoolean()) {
         minority.add(candidate);
       }
     }
-    return split(minority, others(stage.members(), minority));
+    return split(minority, others(cluster.members(), minority));
   }
 
   /** The node that leads in Raft and the candidate that leads, alone together. */
-  static Split minority(LabCluster stage, Random random) throws InterruptedException {
-    List<LabProcess> together = List.of(stage.raftLeader(), stage.leader());
-    return split(together, others(stage.members(), together));
+  static Split minority(LabCluster cluster, Random random) throws InterruptedException {
+    List<LabProcess> together = List.of(cluster.raftLeader(), cluster.leader());
+    return split(together, others(cluster.members(), together));
   }
 
   /** The node that leads in Raft is heard and hears nobody, or the other way round. */
-  static Split oneWay(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess leader = stage.raftLeader();
+  static Split oneWay(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess leader = cluster.raftLeader();
     boolean deaf = random.nextBoolean();
     List<Cut> cuts = new ArrayList<>();
-    for (LabProcess other : others(stage.members(), List.of(leader))) {
+    for (LabProcess other : others(cluster.members(), List.of(leader))) {
       cuts.add(deaf ? new Cut(other.host(), leader.host()) : new Cut(leader.host(), other.host()));
     }
     return new Split(leader + (deaf ? " hears nobody" : " is heard by nobody"), cuts);
   }
 
   /** Two parts of the nodes that only one node reaches both of, one that does not lead. */
-  static Split bridge(LabCluster stage, Random random) throws InterruptedException {
-    List<LabProcess> followers = stage.followers();
+  static Split bridge(LabCluster cluster, Random random) throws InterruptedException {
+    List<LabProcess> followers = cluster.followers();
     LabProcess middle = followers.get(random.nextInt(followers.size()));
     List<Cut> cuts = new ArrayList<>();
-    List<LabProcess> rest = others(stage.nodes(), List.of(middle));
+    List<LabProcess> rest = others(cluster.nodes(), List.of(middle));
     List<LabProcess> left = rest.subList(0, rest.size() / 2);
     List<LabProcess> right = rest.subList(rest.size() / 2, rest.size());
     both(left, right, cuts);
@@ -83,8 +83,8 @@ record PartitionFault(Shape shape) implements Fault {
   }
 
   /** Each node hears only one neighbour of three, or two of five. */
-  static Split ring(LabCluster stage, Random random) {
-    List<LabProcess> nodes = stage.nodes();
+  static Split ring(LabCluster cluster, Random random) {
+    List<LabProcess> nodes = cluster.nodes();
     int size = nodes.size();
     List<Cut> cuts = new ArrayList<>();
     for (int i = 0; i < size; i++) {

@@ -8,21 +8,21 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** Stops processes ({@code SIGSTOP}) and lets them go on. */
-record PauseFault(FaultTargets whom) implements Fault {
+record PauseFault(FaultTargets targets) implements Fault {
   @Override
   public Layer layer() {
-    return whom.layer();
+    return targets.layer();
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    List<LabProcess> victims = whom.choose(stage, random);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    List<LabProcess> victims = targets.choose(cluster, random);
     victims.forEach(v -> v.process().signal("STOP"));
     for (LabProcess victim : victims) {
       awaitStopped(victim);
     }
     List<Long> ticks = victims.stream().map(v -> v.process().cpuTicks()).toList();
-    return new Paused(stage, victims, whom.whose(stage, victims), ticks, System.nanoTime());
+    return new Paused(cluster, victims, targets.whose(cluster, victims), ticks, System.nanoTime());
   }
 
   private static void awaitStopped(LabProcess victim) throws InterruptedException {
@@ -33,7 +33,7 @@ record PauseFault(FaultTargets whom) implements Fault {
   }
 
   private record Paused(
-      LabCluster stage,
+      LabCluster labCluster,
       List<LabProcess> victims,
       List<String> whose,
       List<Long> ticks,
@@ -52,7 +52,7 @@ record PauseFault(FaultTargets whom) implements Fault {
       victims.forEach(v -> v.process().signal("CONT"));
       long millis = (until - sinceNanos) / 1_000_000;
       if (still) {
-        victims.forEach(v -> stage.stoodStill(v, sinceNanos, until));
+        victims.forEach(v -> labCluster.stoodStill(v, sinceNanos, until));
       }
       return still && now.equals(ticks)
           ? "stopped, and their CPU clocks stood at " + ticks + " ticks for " + millis + " ms"

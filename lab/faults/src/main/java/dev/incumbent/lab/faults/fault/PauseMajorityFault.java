@@ -14,12 +14,13 @@ record PauseMajorityFault() implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    Injected paused = new PauseFault((s, r) -> s.followers()).inject(stage, random);
-    return new Outage(stage, paused, System.nanoTime());
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    Injected paused = new PauseFault((s, r) -> s.followers()).inject(cluster, random);
+    return new Outage(cluster, paused, System.nanoTime());
   }
 
-  private record Outage(LabCluster stage, Injected paused, long sinceNanos) implements Injected {
+  private record Outage(LabCluster labCluster, Injected paused, long sinceNanos)
+      implements Injected {
     @Override
     public String target() {
       return paused.target();
@@ -30,7 +31,7 @@ record PauseMajorityFault() implements Fault {
       long until = System.nanoTime();
       String evidence = paused.heal();
       if (!evidence.isEmpty()) {
-        stage.noQuorum(sinceNanos, until);
+        labCluster.noQuorum(sinceNanos, until);
       }
       return evidence;
     }

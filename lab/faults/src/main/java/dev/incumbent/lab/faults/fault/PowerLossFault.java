@@ -18,24 +18,24 @@ record PowerLossFault() implements DiskFault {
   private static final int KILLED = 128 + 9;
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    Powered powered = follow(stage);
-    for (LabProcess node : stage.nodes()) {
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    Powered powered = follow(cluster);
+    for (LabProcess node : cluster.nodes()) {
       node.awaitReady();
     }
     return powered;
   }
 
   /** Restarts every node so that its syncs are followed; does not wait until they are ready. */
-  static Powered follow(LabCluster stage) throws InterruptedException {
+  static Powered follow(LabCluster cluster) throws InterruptedException {
     Map<LabProcess, Followed> followed = new LinkedHashMap<>();
-    for (LabProcess node : stage.nodes()) {
+    for (LabProcess node : cluster.nodes()) {
       node.crash();
       Map<String, String> before = new TreeMap<>(node.environment());
-      SyncedFiles shadow = SyncedFiles.of(stage.dataFolder(node.host()), node.host());
-      node.preload(shadow.library(), shadow.environment());
+      SyncedFiles syncedFiles = SyncedFiles.of(cluster.dataFolder(node.host()), node.host());
+      node.preload(syncedFiles.library(), syncedFiles.environment());
       node.restart();
-      followed.put(node, new Followed(shadow, before));
+      followed.put(node, new Followed(syncedFiles, before));
     }
     return new Powered(followed);
   }

@@ -29,16 +29,16 @@ record RefusedStartFault(String folder, Prepared prepared) implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess victim = stage.nodes().get(random.nextInt(stage.nodes().size()));
-    Path data = stage.dataFolder(victim.host());
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess victim = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
+    Path data = cluster.dataFolder(victim.host());
     Path own = data.resolveSibling(data.getFileName() + ".own");
     victim.crash();
     prepared.prepare(victim, data, own);
     victim.restart();
-    Optional<ProcessExit> ending = victim.findEnding(PATIENCE);
-    boolean others = stage.awaitWrite(PATIENCE);
-    return new Kept(victim, victim + " on " + folder, data, own, shown(ending, others));
+    Optional<ProcessExit> exit = victim.findEnding(PATIENCE);
+    boolean others = cluster.awaitWrite(PATIENCE);
+    return new Kept(victim, victim + " on " + folder, data, own, shown(exit, others));
   }
 
   /** The node's folder is emptied. */
@@ -59,9 +59,9 @@ record RefusedStartFault(String folder, Prepared prepared) implements Fault {
   }
 
   /** That it refused by itself, in so many words, while others wrote; empty if it did not. */
-  static String shown(Optional<ProcessExit> ending, boolean othersWrote) {
-    return ending
-        .filter(e -> othersWrote && e.code() == REJECTED && e.said().contains("lost its votes"))
+  static String shown(Optional<ProcessExit> exit, boolean othersWrote) {
+    return exit.filter(
+            e -> othersWrote && e.code() == REJECTED && e.said().contains("lost its votes"))
         .map(e -> "refused with " + e.code() + ", the others wrote on: " + lastLine(e.said()))
         .orElse("");
   }

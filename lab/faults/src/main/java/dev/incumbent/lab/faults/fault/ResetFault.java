@@ -18,10 +18,10 @@ record ResetFault() implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess victim = random.nextInt(3) > 0 ? stage.raftLeader() : stage.followers().get(0);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess victim = random.nextInt(3) > 0 ? cluster.raftLeader() : cluster.followers().get(0);
     List<Host> hosts = new ArrayList<>(List.of(victim.host()));
-    for (LabProcess other : PartitionFault.others(stage.members(), List.of(victim))) {
+    for (LabProcess other : PartitionFault.others(cluster.members(), List.of(victim))) {
       HostTraffic.resets(victim.host(), other.host());
       HostTraffic.resets(other.host(), victim.host());
       hosts.add(other.host());

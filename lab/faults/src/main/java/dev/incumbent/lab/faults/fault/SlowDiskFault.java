@@ -6,16 +6,16 @@ import java.util.List;
 import java.util.Random;
 
 /** Each sync of a node takes long. */
-record SlowDiskFault(FaultTargets whom) implements DiskFault {
+record SlowDiskFault(FaultTargets targets) implements DiskFault {
   private static final List<Integer> MILLIS = List.of(20, 100, 500, 2_000);
 
   @Override
-  public Injected inject(LabCluster stage, Random random) throws InterruptedException {
-    LabProcess victim = whom.choose(stage, random).get(0);
+  public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
+    LabProcess victim = targets.choose(cluster, random).get(0);
     int millis = MILLIS.get(random.nextInt(MILLIS.size()));
     long before = victim.bend().delayedSyncs();
     victim.bend().delaySyncs(millis);
-    return new Slow(victim, millis, before, whom.whose(stage, List.of(victim)));
+    return new Slow(victim, millis, before, targets.whose(cluster, List.of(victim)));
   }
 
   /** That syncs took long; empty if none did. */

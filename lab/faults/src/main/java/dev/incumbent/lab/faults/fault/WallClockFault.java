@@ -33,15 +33,15 @@ record WallClockFault(int sign) implements Fault {
   }
 
   @Override
-  public Injected inject(LabCluster stage, Random random) {
+  public Injected inject(LabCluster cluster, Random random) {
     List<Jumped> jumped = new ArrayList<>();
-    for (LabProcess member : stage.members()) {
+    for (LabProcess member : cluster.members()) {
       Duration by = JUMPS.get(random.nextInt(JUMPS.size())).multipliedBy(sign);
-      SystemCallShim bend = member.bend();
-      jumped.add(new Jumped(member, by, bend.shiftedReadings()));
-      bend.shiftWall(by.toMillis());
+      SystemCallShim shim = member.bend();
+      jumped.add(new Jumped(member, by, shim.shiftedReadings()));
+      shim.shiftWall(by.toMillis());
     }
-    return new Shifted(jumped, stage.nodes());
+    return new Shifted(jumped, cluster.nodes());
   }
 
   private record Jumped(LabProcess member, Duration by, long before) {

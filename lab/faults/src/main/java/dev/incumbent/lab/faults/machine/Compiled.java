@@ -14,23 +14,23 @@ final class Compiled {
   private Compiled() {}
 
   /** The library {@code bend}, which is loaded before all others. */
-  static Path bend(Path folder) {
-    return compile(folder, "bend", List.of("-shared", "-fPIC"), "-ldl");
+  static Path bend(Path directory) {
+    return compile(directory, "bend", List.of("-shared", "-fPIC"), "-ldl");
   }
 
   /** The library {@code shadow}, which is loaded before that. */
-  static Path shadow(Path folder) {
-    return compile(folder, "shadow", List.of("-shared", "-fPIC"), "-ldl");
+  static Path shadow(Path directory) {
+    return compile(directory, "shadow", List.of("-shared", "-fPIC"), "-ldl");
   }
 
   /** The program {@code delay}. */
-  static Path delay(Path folder) {
-    return compile(folder, "delay", List.of(), "-lnetfilter_queue");
+  static Path delay(Path directory) {
+    return compile(directory, "delay", List.of(), "-lnetfilter_queue");
   }
 
-  private static Path compile(Path folder, String name, List<String> flags, String library) {
-    Path source = folder.resolve(name + ".c");
-    Path target = folder.resolve(name);
+  private static Path compile(Path directory, String name, List<String> flags, String library) {
+    Path source = directory.resolve(name + ".c");
+    Path target = directory.resolve(name);
     if (Files.exists(target)) {
       return target;
     }

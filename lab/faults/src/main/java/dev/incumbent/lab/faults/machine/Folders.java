@@ -18,17 +18,17 @@ public final class Folders {
   }
 
   /** Makes an empty one. */
-  public static void make(Path folder) {
-    Shell.run("mkdir", folder.toString());
+  public static void make(Path directory) {
+    Shell.run("mkdir", directory.toString());
   }
 
   /** Deletes it with what it holds; nothing happens if it is gone. */
-  public static void delete(Path folder) {
-    Shell.run("rm", "-rf", folder.toString());
+  public static void delete(Path directory) {
+    Shell.run("rm", "-rf", directory.toString());
   }
 
   /** What it takes on its disk. */
-  static long kilobytes(Path folder) {
-    return Long.parseLong(Shell.run("du", "-sk", folder.toString()).split("\t", 2)[0]);
+  static long kilobytes(Path directory) {
+    return Long.parseLong(Shell.run("du", "-sk", directory.toString()).split("\t", 2)[0]);
   }
 }

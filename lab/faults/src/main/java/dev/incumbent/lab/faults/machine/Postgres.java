@@ -48,10 +48,10 @@ public final class Postgres {
 
   /** Makes a database cluster and starts a server; returns the URL of its database. */
   public static String start(Host host) {
-    Path folder = host.registry().folder().resolve("postgres");
-    List<String> command = new ArrayList<>(make(folder));
+    Path directory = host.registry().folder().resolve("postgres");
+    List<String> command = new ArrayList<>(make(directory));
     command.addAll(listeningOn(host.address(), PORT));
-    allow(folder.resolve(DATA), host);
+    allow(directory.resolve(DATA), host);
     Path log = host.registry().folder().resolve(host.name() + ".log");
     ChildProcess unused = host.start(command, Map.of(), log, line -> {});
     return url(host.address(), PORT);
@@ -62,10 +62,10 @@ public final class Postgres {
    *
    * @return the command of a server of it, but for {@link #listeningOn}
    */
-  public static List<String> make(Path folder) {
-    Folders.make(folder);
+  public static List<String> make(Path directory) {
+    Folders.make(directory);
     Path programs = programs().orElseThrow();
-    Path data = folder.resolve(DATA);
+    Path data = directory.resolve(DATA);
     List<String> as = System.getProperty("user.name").equals("root") ? asNobody() : List.of();
     List<String> init = new ArrayList<>(as);
     init.addAll(List.of(programs.resolve("initdb").toString(), "-D", data.toString()));

@@ -18,30 +18,30 @@ public final class SmallDisk {
 
   private static final String FILLER = "filler";
 
-  private final Path folder;
+  private final Path directory;
   private final Path aside;
 
-  private SmallDisk(Path folder, Path aside) {
-    this.folder = folder;
+  private SmallDisk(Path directory, Path aside) {
+    this.directory = directory;
     this.aside = aside;
   }
 
   /** Puts one below a folder that nobody uses. */
-  public static SmallDisk below(Path folder, Host host) {
-    Path aside = folder.resolveSibling(folder.getFileName() + ".aside");
-    Folders.move(folder, aside);
-    Folders.make(folder);
-    host.registry().mount(folder);
+  public static SmallDisk below(Path directory, Host host) {
+    Path aside = directory.resolveSibling(directory.getFileName() + ".aside");
+    Folders.move(directory, aside);
+    Folders.make(directory);
+    host.registry().mount(directory);
     long size = Folders.kilobytes(aside) + ROOM_KILOBYTES;
-    Shell.run("mount", "-t", "tmpfs", "-o", "size=" + size + "k", "tmpfs", folder.toString());
-    Folders.copy(aside, folder);
-    return new SmallDisk(folder, aside);
+    Shell.run("mount", "-t", "tmpfs", "-o", "size=" + size + "k", "tmpfs", directory.toString());
+    Folders.copy(aside, directory);
+    return new SmallDisk(directory, aside);
   }
 
   /** Writes until nothing fits any more; returns what the system said then. */
   public String fill() {
     byte[] block = new byte[4096];
-    try (OutputStream out = Files.newOutputStream(folder.resolve(FILLER))) {
+    try (OutputStream out = Files.newOutputStream(directory.resolve(FILLER))) {
       for (long written = 0; written <= 2 * ROOM_KILOBYTES * 1024; written += block.length) {
         out.write(block);
       }
@@ -53,11 +53,11 @@ public final class SmallDisk {
 
   /** Takes it away from a folder that nobody uses any more; the folder keeps what it holds. */
   public void remove() {
-    Folders.delete(folder.resolve(FILLER));
+    Folders.delete(directory.resolve(FILLER));
     Folders.delete(aside);
-    Folders.copy(folder, aside);
-    Shell.run("umount", folder.toString());
-    Folders.delete(folder);
-    Folders.move(aside, folder);
+    Folders.copy(directory, aside);
+    Shell.run("umount", directory.toString());
+    Folders.delete(directory);
+    Folders.move(aside, directory);
   }
 }

@@ -42,8 +42,8 @@ public final class SystemCallShim {
     return in(host.registry().folder(), host.name());
   }
 
-  static SystemCallShim in(Path folder, String name) {
-    Path file = folder.resolve(name + ".bend");
+  static SystemCallShim in(Path directory, String name) {
+    Path file = directory.resolve(name + ".bend");
     try (FileChannel channel =
         FileChannel.open(
             file,
@@ -52,7 +52,7 @@ public final class SystemCallShim {
             StandardOpenOption.WRITE)) {
       ByteBuffer bent =
           channel.map(FileChannel.MapMode.READ_WRITE, 0, SIZE).order(ByteOrder.nativeOrder());
-      return new SystemCallShim(Compiled.bend(folder), file, bent);
+      return new SystemCallShim(Compiled.bend(directory), file, bent);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make " + file, e);
     }

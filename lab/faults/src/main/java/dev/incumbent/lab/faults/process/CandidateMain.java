@@ -24,38 +24,38 @@ public final class CandidateMain {
 
   public static void main(String[] args) throws InterruptedException {
     LeaseTimings timings = LeaseTimings.ofTtl(Duration.ofMillis(Long.parseLong(args[3])));
-    CollectorLine wire = new CollectorLine();
-    new ClockReporter(wire).start();
+    CollectorLine line = new CollectorLine();
+    new ClockReporter(line).start();
     CandidateName candidate = new CandidateName(args[1]);
     Coordinator coordinator =
         Coordinators.connect(
             args[0], new ClientConfig(timings, args[2], Optional.of(CALL_TIMEOUT)));
-    stand(coordinator, candidate, args[2], wire);
+    stand(coordinator, candidate, args[2], line);
     if (args.length > 4) {
-      LedgerTask booking = new LedgerTask(args[2], WitnessMain.ledger(args[4]), wire);
-      campaign(coordinator, booking.campaign(candidate), booking);
+      LedgerTask ledgerTask = new LedgerTask(args[2], WitnessMain.ledger(args[4]), line);
+      campaign(coordinator, ledgerTask.campaign(candidate), ledgerTask);
     }
-    var unused = coordinator.elections().observe(List.of(), new EventWatcher(wire));
-    new CounterReader(coordinator.store(), wire).start();
-    while (!wire.order().equals("end")) {
+    var unused = coordinator.elections().observe(List.of(), new EventWatcher(line));
+    new CounterReader(coordinator.store(), line).start();
+    while (!line.order().equals("end")) {
       // Nothing else is asked of a candidate.
     }
     coordinator.close();
-    wire.tell("closed");
+    line.tell("closed");
     Runtime.getRuntime().halt(0);
   }
 
   /** Stands in all elections, and reads the registers whoever leads. */
   private static void stand(
-      Coordinator coordinator, CandidateName candidate, String process, CollectorLine wire) {
-    CounterTask counting = new CounterTask(process, coordinator.store(), wire);
+      Coordinator coordinator, CandidateName candidate, String process, CollectorLine line) {
+    CounterTask counting = new CounterTask(process, coordinator.store(), line);
     campaign(coordinator, counting.campaign(candidate), counting);
-    campaign(coordinator, ValidityTask.campaign(candidate), new ValidityTask(wire));
-    RegisterTask registering = new RegisterTask(process, coordinator.store(), wire);
+    campaign(coordinator, ValidityTask.campaign(candidate), new ValidityTask(line));
+    RegisterTask registering = new RegisterTask(process, coordinator.store(), line);
     campaign(coordinator, registering.campaign(candidate), registering);
     registering.startReading();
     for (ElectionName election : ManyElectionsTask.ELECTIONS) {
-      ManyElectionsTask standing = new ManyElectionsTask(election, wire);
+      ManyElectionsTask standing = new ManyElectionsTask(election, line);
       campaign(coordinator, standing.campaign(candidate), standing);
     }
   }

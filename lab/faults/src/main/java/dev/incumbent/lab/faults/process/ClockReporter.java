@@ -10,7 +10,7 @@ import java.nio.file.Path;
  * Tells, again and again, what this process's clock shows, and the kernel's own, which nothing
  * bends.
  */
-record ClockReporter(CollectorLine wire) {
+record ClockReporter(CollectorLine collectorLine) {
   private static final Path KERNEL = Path.of("/proc/uptime");
   private static final long PAUSE_MILLIS = 200;
 
@@ -28,7 +28,7 @@ record ClockReporter(CollectorLine wire) {
         long ownMillis = System.nanoTime() / 1_000_000;
         // Otherwise this thread had to wait in between.
         if (kernelMillis() == kernelMillis) {
-          wire.tell("clock", ownMillis, kernelMillis);
+          collectorLine.tell("clock", ownMillis, kernelMillis);
         }
         Thread.sleep(PAUSE_MILLIS);
       }

@@ -8,7 +8,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /** Reads the counter again and again, as it is and as a node knows it. */
-record CounterReader(FencedStore store, CollectorLine wire) {
+record CounterReader(FencedStore store, CollectorLine collectorLine) {
   private static final long PAUSE_MILLIS = 100;
 
   /**
@@ -35,14 +35,14 @@ record CounterReader(FencedStore store, CollectorLine wire) {
   }
 
   private void read(Freshness freshness) {
-    long call = wire.nextCall();
-    wire.tell("reading", call, CounterTask.STORAGE);
+    long call = collectorLine.nextCall();
+    collectorLine.tell("reading", call, CounterTask.STORAGE);
     try {
       Read<Optional<FencedStore.Stored>> read = store.get(CounterTask.KEY, freshness).join();
       long version = read.value().map(FencedStore.Stored::version).orElse(0L);
-      wire.tell("read", call, read.linearizable(), version);
+      collectorLine.tell("read", call, read.linearizable(), version);
     } catch (CompletionException e) {
-      wire.tell("unread", call);
+      collectorLine.tell("unread", call);
     }
   }
 }

@@ -25,20 +25,20 @@ final class CounterTask implements LeaderTask {
 
   private final String process;
   private final FencedStore store;
-  private final CollectorLine wire;
+  private final CollectorLine line;
   private final LeaderTaskBase leading;
   private long count;
 
-  CounterTask(String process, FencedStore store, CollectorLine wire) {
+  CounterTask(String process, FencedStore store, CollectorLine line) {
     this.process = process;
     this.store = store;
-    this.wire = wire;
-    this.leading = new LeaderTaskBase(ELECTION, wire, PAUSE_MILLIS);
+    this.line = line;
+    this.leading = new LeaderTaskBase(ELECTION, line, PAUSE_MILLIS);
   }
 
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
-        .fencedBy(new ToldFence(store.asFence(), STORAGE, wire))
+        .fencedBy(new ToldFence(store.asFence(), STORAGE, line))
         .build();
   }
 
@@ -55,18 +55,18 @@ final class CounterTask implements LeaderTask {
   private void put(Leadership leadership) {
     count++;
     String value = process + "#" + count;
-    long call = wire.nextCall();
-    wire.tell("call", call, STORAGE, ELECTION, leadership.token(), value);
+    long call = line.nextCall();
+    line.tell("call", call, STORAGE, ELECTION, leadership.token(), value);
     try {
       long version =
           store
               .put(FencedStore.Writer.of(leadership), KEY, Bytes.utf8(value), OptionalLong.empty())
               .join();
-      wire.tell("done", call, "OK", version);
+      line.tell("done", call, "OK", version);
     } catch (CompletionException e) {
       boolean surely =
           e.getCause() instanceof IncumbentException refusal && refusal.code().surelyNotApplied();
-      wire.tell("done", call, surely ? "REFUSED" : "UNKNOWN", "-");
+      line.tell("done", call, surely ? "REFUSED" : "UNKNOWN", "-");
     }
   }
 }

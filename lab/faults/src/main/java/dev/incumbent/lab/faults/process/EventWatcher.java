@@ -6,16 +6,16 @@ import dev.incumbent.election.ElectionView;
 import java.util.List;
 
 /** Observes all elections, and tells each event with its position (I13). */
-record EventWatcher(CollectorLine wire) implements ElectionObserver {
+record EventWatcher(CollectorLine collectorLine) implements ElectionObserver {
   @Override
   public void resync(ElectionEvent.Position at, List<ElectionView> views) {
-    wire.tell("observed", "resync", at.index(), at.ordinal(), "");
+    collectorLine.tell("observed", "resync", at.index(), at.ordinal(), "");
   }
 
   @Override
   public void event(ElectionEvent event) {
     String token = event.token().map(Object::toString).orElse("-");
-    wire.tell(
+    collectorLine.tell(
         "observed",
         "event",
         event.position().index(),

@@ -14,7 +14,7 @@ import java.util.concurrent.CompletionException;
  * asked for again.
  */
 record HandoverRequester(
-    CollectorLine wire,
+    CollectorLine collectorLine,
     Elections elections,
     List<CandidateName> candidates,
     List<CandidateName> runners) {
@@ -45,7 +45,7 @@ record HandoverRequester(
   }
 
   private void ask(ElectionName election, CandidateName to) {
-    wire.tell("handing-over", election);
+    collectorLine.tell("handing-over", election);
     try {
       var unused = elections.requestHandover(election, to).join();
     } catch (CompletionException e) {

@@ -26,20 +26,20 @@ final class LedgerTask implements LeaderTask {
 
   private final String process;
   private final LedgerTable ledger;
-  private final CollectorLine wire;
+  private final CollectorLine line;
   private final LeaderTaskBase leading;
   private long count;
 
-  LedgerTask(String process, LedgerTable ledger, CollectorLine wire) {
+  LedgerTask(String process, LedgerTable ledger, CollectorLine line) {
     this.process = process;
     this.ledger = ledger;
-    this.wire = wire;
-    this.leading = new LeaderTaskBase(ELECTION, wire, PAUSE_MILLIS);
+    this.line = line;
+    this.leading = new LeaderTaskBase(ELECTION, line, PAUSE_MILLIS);
   }
 
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
-        .fencedBy(new ToldFence(ledger.fence(), LedgerTable.STORAGE, wire))
+        .fencedBy(new ToldFence(ledger.fence(), LedgerTable.STORAGE, line))
         .build();
   }
 
@@ -56,8 +56,8 @@ final class LedgerTask implements LeaderTask {
   private void book(Leadership leadership) {
     count++;
     String value = process + "#" + count;
-    long call = wire.nextCall();
-    wire.tell("call", call, LedgerTable.STORAGE, ELECTION, leadership.token(), value);
+    long call = line.nextCall();
+    line.tell("call", call, LedgerTable.STORAGE, ELECTION, leadership.token(), value);
     FencedWriter writer =
         new FencedWriter(
             leadership.space(), leadership.token(), leadership.grant(), () -> UNLOOKED_AT);
@@ -65,11 +65,11 @@ final class LedgerTask implements LeaderTask {
       ledger.fence().check(connection, writer);
       LedgerTable.increment(connection, leadership.token().value(), value);
       connection.commit();
-      wire.tell("done", call, "OK", "-");
+      line.tell("done", call, "OK", "-");
     } catch (SQLException e) {
-      wire.tell("done", call, "UNKNOWN", "-");
+      line.tell("done", call, "UNKNOWN", "-");
     } catch (IncumbentException e) {
-      wire.tell("done", call, e.code().surelyNotApplied() ? "REFUSED" : "UNKNOWN", "-");
+      line.tell("done", call, e.code().surelyNotApplied() ? "REFUSED" : "UNKNOWN", "-");
     }
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /** One of many elections of one session: its leader waits for the word to stop. */
-record ManyElectionsTask(ElectionName election, CollectorLine wire) implements LeaderTask {
+record ManyElectionsTask(ElectionName election, CollectorLine collectorLine) implements LeaderTask {
   static final List<ElectionName> ELECTIONS =
       IntStream.rangeClosed(1, 8).mapToObj(n -> new ElectionName("many-" + n)).toList();
 
@@ -20,14 +20,14 @@ record ManyElectionsTask(ElectionName election, CollectorLine wire) implements L
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    wire.tell("elected", election, leadership.token());
+    collectorLine.tell("elected", election, leadership.token());
     leadership.stopSignal().await();
-    wire.tell("stop", election, leadership.token());
-    wire.tell("returned", election, leadership.token());
+    collectorLine.tell("stop", election, leadership.token());
+    collectorLine.tell("returned", election, leadership.token());
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    wire.tell("ended", election, leadership.token());
+    collectorLine.tell("ended", election, leadership.token());
   }
 }

@@ -29,23 +29,23 @@ final class RegisterTask implements LeaderTask {
   private final String process;
   private final FencedStore store;
   private final Registers registers;
-  private final CollectorLine wire;
+  private final CollectorLine line;
   private final LeaderTaskBase leading;
   private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
   private final Random random = new Random();
   private final AtomicLong count = new AtomicLong();
 
-  RegisterTask(String process, FencedStore store, CollectorLine wire) {
+  RegisterTask(String process, FencedStore store, CollectorLine line) {
     this.process = process;
     this.store = store;
-    this.registers = new Registers(store, wire);
-    this.wire = wire;
-    this.leading = new LeaderTaskBase(ELECTION, wire, PAUSE_MILLIS);
+    this.registers = new Registers(store, line);
+    this.line = line;
+    this.leading = new LeaderTaskBase(ELECTION, line, PAUSE_MILLIS);
   }
 
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
-        .fencedBy(new ToldFence(store.asFence(), STORAGE, wire))
+        .fencedBy(new ToldFence(store.asFence(), STORAGE, line))
         .build();
   }
 

@@ -17,7 +17,7 @@ import java.util.stream.IntStream;
  * Some keys that the leader of {@link RegisterTask} writes and everybody reads: each use is told,
  * so that it can be judged whether they are linearizable. No value is written twice.
  */
-record Registers(FencedStore store, CollectorLine wire) {
+record Registers(FencedStore store, CollectorLine collectorLine) {
   static final List<String> NAMES =
       IntStream.rangeClosed(1, 6).mapToObj(n -> "faults/register/" + n).toList();
 
@@ -26,32 +26,32 @@ record Registers(FencedStore store, CollectorLine wire) {
 
   /** Reads; empty if there is no answer, or none that is linearizable. */
   Optional<Seen> read(String register) {
-    long call = wire.nextCall();
-    wire.tell("using", call, register, "READ", "", "");
+    long call = collectorLine.nextCall();
+    collectorLine.tell("using", call, register, "READ", "", "");
     try {
       Read<Optional<Stored>> read = store.get(register, Freshness.LINEARIZABLE).join();
       Seen seen =
           read.value().map(s -> new Seen(s.value().toUtf8(), s.version())).orElse(new Seen("", 0));
-      wire.tell("used", call, read.linearizable() ? "OK" : "UNKNOWN", seen.value());
+      collectorLine.tell("used", call, read.linearizable() ? "OK" : "UNKNOWN", seen.value());
       return Optional.of(seen).filter(s -> read.linearizable());
     } catch (CompletionException e) {
-      wire.tell("used", call, "UNKNOWN", "");
+      collectorLine.tell("used", call, "UNKNOWN", "");
       return Optional.empty();
     }
   }
 
   void write(FencedStore.Writer writer, String register, String value) {
-    long call = wire.nextCall();
-    wire.tell("using", call, register, "WRITE", "", value);
-    wire.tell("used", call, put(writer, register, value, OptionalLong.empty()), value);
+    long call = collectorLine.nextCall();
+    collectorLine.tell("using", call, register, "WRITE", "", value);
+    collectorLine.tell("used", call, put(writer, register, value, OptionalLong.empty()), value);
   }
 
   /** Writes if the register is as it was seen. */
   void compareAndSet(FencedStore.Writer writer, String register, Seen expected, String value) {
-    long call = wire.nextCall();
-    wire.tell("using", call, register, "COMPARE_AND_SET", expected.value(), value);
+    long call = collectorLine.nextCall();
+    collectorLine.tell("using", call, register, "COMPARE_AND_SET", expected.value(), value);
     String outcome = put(writer, register, value, OptionalLong.of(expected.version()));
-    wire.tell("used", call, outcome, value);
+    collectorLine.tell("used", call, outcome, value);
   }
 
   /** Returns what is known of it: UNEQUAL if the register had another version. */

@@ -5,7 +5,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.GrantId;
 
 /** A fence whose claims are told once they have succeeded. */
-record ToldFence(Fence fence, String storage, CollectorLine wire) implements Fence {
+record ToldFence(Fence fence, String storage, CollectorLine collectorLine) implements Fence {
   @Override
   public String name() {
     return fence.name();
@@ -14,7 +14,7 @@ record ToldFence(Fence fence, String storage, CollectorLine wire) implements Fen
   @Override
   public void claim(Claim claim) throws InterruptedException {
     fence.claim(claim);
-    wire.tell("claimed", storage, claim.space().election(), claim.token());
+    collectorLine.tell("claimed", storage, claim.space().election(), claim.token());
   }
 
   @Override

@@ -13,10 +13,10 @@ final class ValidityTask implements LeaderTask {
 
   private static final long PAUSE_MILLIS = 30;
 
-  private final CollectorLine wire;
+  private final CollectorLine line;
 
-  ValidityTask(CollectorLine wire) {
-    this.wire = wire;
+  ValidityTask(CollectorLine line) {
+    this.line = line;
   }
 
   static CampaignConfig campaign(CandidateName candidate) {
@@ -25,24 +25,24 @@ final class ValidityTask implements LeaderTask {
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    wire.tell("elected", ELECTION, leadership.token());
+    line.tell("elected", ELECTION, leadership.token());
     while (leadership.stopSignal().cause().isEmpty()) {
       ask(leadership);
       Thread.sleep(PAUSE_MILLIS);
     }
-    wire.tell("stop", ELECTION, leadership.token());
+    line.tell("stop", ELECTION, leadership.token());
     ask(leadership);
-    wire.tell("returned", ELECTION, leadership.token());
+    line.tell("returned", ELECTION, leadership.token());
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    wire.tell("ended", ELECTION, leadership.token());
+    line.tell("ended", ELECTION, leadership.token());
   }
 
   private void ask(Leadership leadership) {
-    long call = wire.nextCall();
-    wire.tell("asking", call, ELECTION, leadership.token());
-    wire.tell(leadership.remaining().isZero() ? "invalid" : "valid", call);
+    long call = line.nextCall();
+    line.tell("asking", call, ELECTION, leadership.token());
+    line.tell(leadership.remaining().isZero() ? "invalid" : "valid", call);
   }
 }

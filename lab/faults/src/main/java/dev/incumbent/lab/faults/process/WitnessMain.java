@@ -32,7 +32,7 @@ public final class WitnessMain {
   private WitnessMain() {}
 
   public static void main(String[] args) throws InterruptedException, SQLException {
-    CollectorLine wire = new CollectorLine();
+    CollectorLine line = new CollectorLine();
     Coordinator coordinator =
         Coordinators.connect(
             args[0],
@@ -43,19 +43,19 @@ public final class WitnessMain {
     if (ledger.isPresent()) {
       create(ledger.get(), coordinator);
     }
-    wire.ready();
-    var unused = coordinator.elections().observe(List.of(), grants(wire));
-    coordinator.elections().observe(List.of(), new EventWatcher(wire));
-    Thread nodes = new Thread(() -> watchNodes(coordinator, wire), "faults-nodes");
+    line.ready();
+    var unused = coordinator.elections().observe(List.of(), grants(line));
+    coordinator.elections().observe(List.of(), new EventWatcher(line));
+    Thread nodes = new Thread(() -> watchNodes(coordinator, line), "faults-nodes");
     nodes.setDaemon(true);
     nodes.start();
-    new HandoverRequester(wire, coordinator.elections(), names(args[1]), names(args[2])).start();
-    awaitDrain(wire);
+    new HandoverRequester(line, coordinator.elections(), names(args[1]), names(args[2])).start();
+    awaitDrain(line);
     if (ledger.isPresent()) {
-      drain(ledger.get(), wire);
+      drain(ledger.get(), line);
     }
-    drain(coordinator.store(), wire);
-    awaitDrain(wire);
+    drain(coordinator.store(), line);
+    awaitDrain(line);
   }
 
   /** The ledger in the database at that URL; no answer of it takes for ever. */
@@ -64,24 +64,24 @@ public final class WitnessMain {
         url + "?user=postgres&connectTimeout=2&socketTimeout=5&tcpKeepAlive=true", "faults");
   }
 
-  private static GrantObserver grants(CollectorLine wire) {
+  private static GrantObserver grants(CollectorLine line) {
     return new GrantObserver(
         new GrantObserver.Listener() {
           @Override
           public void granted(
               String election, FencingToken token, GrantId grant, String candidate) {
-            wire.tell("granted", election, token, grant, candidate);
+            line.tell("granted", election, token, grant, candidate);
           }
 
           @Override
           public void ended(String election, FencingToken token, GrantId grant, String reason) {
-            wire.tell("finished", election, token, grant, reason);
+            line.tell("finished", election, token, grant, reason);
           }
         });
   }
 
-  private static void awaitDrain(CollectorLine wire) throws InterruptedException {
-    while (!wire.order().equals("drain")) {
+  private static void awaitDrain(CollectorLine line) throws InterruptedException {
+    while (!line.order().equals("drain")) {
       // Nothing else is asked of a witness.
     }
   }
@@ -104,10 +104,10 @@ public final class WitnessMain {
     }
   }
 
-  private static void drain(LedgerTable ledger, CollectorLine wire) throws SQLException {
+  private static void drain(LedgerTable ledger, CollectorLine line) throws SQLException {
     ledger.read(
         (position, token, label) ->
-            wire.tell(
+            line.tell(
                 "committed", LedgerTable.STORAGE, LedgerTask.ELECTION, position, token, label));
   }
 
@@ -115,11 +115,11 @@ public final class WitnessMain {
     return Arrays.stream(list.split(",")).map(CandidateName::new).toList();
   }
 
-  private static void watchNodes(Coordinator coordinator, CollectorLine wire) {
+  private static void watchNodes(Coordinator coordinator, CollectorLine line) {
     try {
       while (true) {
         for (NodeReport report : coordinator.nodes()) {
-          report.view().ifPresent(view -> tell(view, wire));
+          report.view().ifPresent(view -> tell(view, line));
         }
         Thread.sleep(PAUSE_MILLIS);
       }
@@ -129,12 +129,12 @@ public final class WitnessMain {
   }
 
   /** A node that has not joined its group again yet is in no term. */
-  private static void tell(NodeView view, CollectorLine wire) {
+  private static void tell(NodeView view, CollectorLine line) {
     if (view.role() == NodeView.Role.FORMING) {
       return;
     }
     boolean leads = view.role() == NodeView.Role.LEADER;
-    wire.tell("node", view.address(), view.term(), leads, leads && view.ready());
+    line.tell("node", view.address(), view.term(), leads, leads && view.ready());
   }
 
   private static void drainRegisters(Registers registers) throws InterruptedException {
@@ -145,22 +145,22 @@ public final class WitnessMain {
     }
   }
 
-  private static void drain(FencedStore store, CollectorLine wire) throws InterruptedException {
-    drainRegisters(new Registers(store, wire));
+  private static void drain(FencedStore store, CollectorLine line) throws InterruptedException {
+    drainRegisters(new Registers(store, line));
     while (true) {
       try {
         Optional<FencedStore.Stored> stored =
             store.get(CounterTask.KEY, Freshness.LINEARIZABLE).join().value();
         stored.ifPresent(
             s ->
-                wire.tell(
+                line.tell(
                     "committed",
                     CounterTask.STORAGE,
                     s.election(),
                     s.version(),
                     s.token(),
                     s.value().toUtf8()));
-        wire.tell("drained");
+        line.tell("drained");
         return;
       } catch (CompletionException e) {
         Thread.sleep(PAUSE_MILLIS);

@@ -15,23 +15,23 @@ import org.junit.jupiter.api.io.TempDir;
 /** What survives a power loss, and what does not; skipped where no compiler is. */
 @Tag("lab")
 class SyncedFilesTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
   private Path data;
   private Path file;
-  private SyncedFiles shadow;
+  private SyncedFiles syncedFiles;
 
   @BeforeEach
   void follow() throws Exception {
     assumeTrue(LabRequirement.COMPILER.missing().isEmpty(), "no C compiler");
-    data = Files.createDirectory(folder.resolve("data"));
+    data = Files.createDirectory(directory.resolve("data"));
     file = Files.writeString(data.resolve("file"), "first");
-    shadow = SyncedFiles.of(data, folder);
+    syncedFiles = SyncedFiles.of(data, directory);
     sync(data);
   }
 
   @Test
   void whatWasThereBeforeStays() throws IOException {
-    assertThat(shadow.lose()).isEqualTo(new SyncedFiles.Loss(1, 0));
+    assertThat(syncedFiles.lose()).isEqualTo(new SyncedFiles.Loss(1, 0));
     assertThat(file).hasContent("first");
   }
 
@@ -41,7 +41,7 @@ class SyncedFilesTest {
     sync(file);
     Files.writeString(file, "third");
 
-    assertThat(shadow.lose()).isEqualTo(new SyncedFiles.Loss(1, 1));
+    assertThat(syncedFiles.lose()).isEqualTo(new SyncedFiles.Loss(1, 1));
     assertThat(file).hasContent("second");
   }
 
@@ -50,7 +50,7 @@ class SyncedFilesTest {
     Path unsynced = Files.writeString(data.resolve("new"), "acknowledged");
     sync(unsynced);
 
-    shadow.lose();
+    syncedFiles.lose();
 
     assertThat(unsynced).doesNotExist();
   }
@@ -61,7 +61,7 @@ class SyncedFilesTest {
     sync(synced);
     sync(data);
 
-    shadow.lose();
+    syncedFiles.lose();
 
     assertThat(synced).hasContent("acknowledged");
   }
@@ -72,7 +72,7 @@ class SyncedFilesTest {
     sync(next);
     Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
 
-    shadow.lose();
+    syncedFiles.lose();
 
     assertThat(file).hasContent("first");
   }
@@ -81,7 +81,7 @@ class SyncedFilesTest {
   void aDeletedFileIsBackWithoutASyncOfItsFolder() throws Exception {
     Files.delete(file);
 
-    shadow.lose();
+    syncedFiles.lose();
 
     assertThat(file).hasContent("first");
   }
@@ -95,7 +95,7 @@ class SyncedFilesTest {
     sync(data);
     Files.writeString(below.resolve("late"), "lost");
 
-    shadow.lose();
+    syncedFiles.lose();
 
     assertThat(deep).hasContent("kept");
     assertThat(below.resolve("late")).doesNotExist();
@@ -104,8 +104,8 @@ class SyncedFilesTest {
   /** By a process that the library is loaded into. */
   private void sync(Path what) throws IOException, InterruptedException {
     ProcessBuilder builder = new ProcessBuilder("sync", what.toString()).inheritIO();
-    builder.environment().putAll(shadow.environment());
-    builder.environment().put("LD_PRELOAD", shadow.library().toString());
+    builder.environment().putAll(syncedFiles.environment());
+    builder.environment().put("LD_PRELOAD", syncedFiles.library().toString());
     assertThat(builder.start().waitFor()).isZero();
   }
 }

@@ -16,7 +16,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** What a preloaded library bends, as a process sees it; skipped where no compiler is. */
 @Tag("lab")
 class SystemCallShimTest {
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
   @BeforeEach
   void requireCompiler() {
@@ -25,60 +25,60 @@ class SystemCallShimTest {
 
   @Test
   void shiftsTheWallClockAndCountsItsReadings() throws Exception {
-    SystemCallShim bend = SystemCallShim.in(folder, "some");
-    bend.shiftWall(-86_400_000);
+    SystemCallShim shim = SystemCallShim.in(directory, "some");
+    shim.shiftWall(-86_400_000);
 
-    long shown = Long.parseLong(run(bend, "date", "+%s"));
+    long shown = Long.parseLong(run(shim, "date", "+%s"));
 
     assertThat(shown)
         .isBetween(
             Instant.now().getEpochSecond() - 86_460, Instant.now().getEpochSecond() - 86_390);
-    assertThat(bend.shiftedReadings()).isPositive();
+    assertThat(shim.shiftedReadings()).isPositive();
   }
 
   @Test
   void bendsNothingUntilItIsAskedTo() throws Exception {
-    SystemCallShim bend = SystemCallShim.in(folder, "some");
+    SystemCallShim shim = SystemCallShim.in(directory, "some");
 
-    long shown = Long.parseLong(run(bend, "date", "+%s"));
+    long shown = Long.parseLong(run(shim, "date", "+%s"));
 
     assertThat(shown).isCloseTo(Instant.now().getEpochSecond(), within(60L));
-    assertThat(run(bend, "sync", "--data", folder.toString())).isEmpty();
-    assertThat(bend.shiftedReadings() + bend.failedSyncs() + bend.delayedSyncs()).isZero();
+    assertThat(run(shim, "sync", "--data", directory.toString())).isEmpty();
+    assertThat(shim.shiftedReadings() + shim.failedSyncs() + shim.delayedSyncs()).isZero();
   }
 
   @Test
   void letsSyncsFailAndCountsThem() throws Exception {
-    SystemCallShim bend = SystemCallShim.in(folder, "some");
-    bend.failSyncs(true);
+    SystemCallShim shim = SystemCallShim.in(directory, "some");
+    shim.failSyncs(true);
 
-    assertThat(run(bend, "sync", folder.toString())).contains("Input/output error");
-    assertThat(bend.failedSyncs()).isEqualTo(1);
+    assertThat(run(shim, "sync", directory.toString())).contains("Input/output error");
+    assertThat(shim.failedSyncs()).isEqualTo(1);
   }
 
   @Test
   void holdsSyncsUpAndCountsThem() throws Exception {
-    SystemCallShim bend = SystemCallShim.in(folder, "some");
-    bend.delaySyncs(50);
+    SystemCallShim shim = SystemCallShim.in(directory, "some");
+    shim.delaySyncs(50);
     long begun = System.nanoTime();
 
-    assertThat(run(bend, "sync", "--data", folder.toString())).isEmpty();
+    assertThat(run(shim, "sync", "--data", directory.toString())).isEmpty();
     assertThat(System.nanoTime() - begun).isGreaterThan(50_000_000);
-    assertThat(bend.delayedSyncs()).isEqualTo(1);
+    assertThat(shim.delayedSyncs()).isEqualTo(1);
   }
 
   @Test
   void countsTheWritesThatAFullDiskRefused() throws Exception {
-    SystemCallShim bend = SystemCallShim.in(folder, "some");
+    SystemCallShim shim = SystemCallShim.in(directory, "some");
 
-    assertThat(run(bend, "dd", "if=/dev/zero", "of=/dev/full", "bs=1", "count=1"))
+    assertThat(run(shim, "dd", "if=/dev/zero", "of=/dev/full", "bs=1", "count=1"))
         .contains("No space left on device");
-    assertThat(bend.refusedWrites()).isEqualTo(1);
+    assertThat(shim.refusedWrites()).isEqualTo(1);
   }
 
-  private static String run(SystemCallShim bend, String... command) throws IOException {
+  private static String run(SystemCallShim shim, String... command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command).redirectErrorStream(true);
-    builder.environment().putAll(bend.environment());
+    builder.environment().putAll(shim.environment());
     return new String(builder.start().getInputStream().readAllBytes(), StandardCharsets.UTF_8)
         .strip();
   }
