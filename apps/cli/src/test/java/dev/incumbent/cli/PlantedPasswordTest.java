@@ -33,6 +33,8 @@ final class PlantedPasswordTest {
           "resume e",
           "confirm-dead e --token 1",
           "fence retire e f",
+          "fence create --url URI --scope s --election e --cluster c",
+          "fence show --url URI --scope s",
           "fence move --url URI --scope s --to-election e --to-cluster c",
           "jobs list",
           "jobs run j --url URI",
@@ -48,7 +50,7 @@ final class PlantedPasswordTest {
 
   private final String nobody = "127.0.0.1:" + Ports.free(1).get(0);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static Stream<String> everyCommand() {
     return Stream.concat(
@@ -70,7 +72,8 @@ final class PlantedPasswordTest {
 
   @Test
   void everyCommandHidesThePasswordOfAWorkingUri() {
-    String uri = "jdbc:h2:" + folder.resolve("db") + ";USER=app;PASSWORD=Sesame;DB_CLOSE_DELAY=5";
+    String uri =
+        "jdbc:h2:" + directory.resolve("db") + ";USER=app;PASSWORD=Sesame;DB_CLOSE_DELAY=5";
     assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
     everyCommand().forEach(line -> assertHidden(run(uri, line)));
     CommandLineRun observed = CommandLineRun.at(uri, "observe", "--timeout", "2s");
@@ -137,7 +140,7 @@ final class PlantedPasswordTest {
   @Test
   void aProcessLogsNoPassword() throws Exception {
     String uri = "jdbc:postgresql://" + nobody + "/db?password=Sesame";
-    try (CommandProcesses processes = new CommandProcesses(folder, uri)) {
+    try (CommandProcesses processes = new CommandProcesses(directory, uri)) {
       CommandLineRun waited = processes.run("run", "e", "--wait", "1s", "--", "true");
       assertThat(waited.err()).contains(nobody);
       assertHidden(waited);

@@ -2,7 +2,7 @@ package dev.incumbent.cli.jobs;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.cli.fence.DatabaseUrl;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.error.Failure;
@@ -16,6 +16,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
 
@@ -30,7 +31,7 @@ final class JobDatabase {
       description = {
         "The JDBC URL of the application's database. Default: the coordinator, if that is a "
             + "database.",
-        "The password is read from $" + DriverDataSource.PASSWORD + "[_FILE]."
+        "The password is read from $" + DatabaseUrl.PASSWORD + "[_FILE]."
       })
   private @Nullable String url;
 
@@ -86,8 +87,8 @@ final class JobDatabase {
           "--url is missing, and the coordinator is not a database: expected the JDBC URL of "
               + "the application's database");
     }
-    DriverDataSource database =
-        DriverDataSource.of(
+    DataSource database =
+        DatabaseUrl.open(
             url == null ? options.coordinatorUri() : url,
             Optional.ofNullable(user),
             options.surroundings().environment());

@@ -25,7 +25,8 @@ import picocli.CommandLine.Parameters;
       JobsCommand.ShowHistory.class,
       RunJobCommand.class,
       JobsCommand.PauseJob.class,
-      JobsCommand.ResumeJob.class
+      JobsCommand.ResumeJob.class,
+      JobsCommand.RemoveJob.class
     })
 public final class JobsCommand {
   /** What the subcommands share. */
@@ -80,7 +81,7 @@ public final class JobsCommand {
     @Parameters(paramLabel = "NAME", description = "The job.")
     private String job = "";
 
-    @Option(names = "--limit", paramLabel = "N", description = "The most runs. Default: 20.")
+    @Option(names = "--limit", paramLabel = "N", description = "List at most N runs. Default: 20.")
     private int limit = 20;
 
     public ShowHistory(GlobalOptions options) {
@@ -122,7 +123,7 @@ public final class JobsCommand {
   /** {@code jobs resume}. */
   @Command(
       name = "resume",
-      description = "Ends a pause. By default, the instants that it missed cause one run.")
+      description = "Resumes a paused job. By default, it runs once if it missed any runs.")
   public static final class ResumeJob extends JobsSubcommand implements Runnable {
     @Parameters(paramLabel = "NAME", description = "The job.")
     private String job = "";
@@ -134,6 +135,34 @@ public final class JobsCommand {
     @Override
     public void run() {
       setPaused(job, false);
+    }
+  }
+
+  /** {@code jobs remove}. */
+  @Command(
+      name = "remove",
+      description = "Deletes a retired job and its history. A replica that has it adds it again.")
+  public static final class RemoveJob extends JobsSubcommand implements Runnable {
+    @Parameters(paramLabel = "NAME", description = "The job.")
+    private String job = "";
+
+    public RemoveJob(GlobalOptions options) {
+      super(options);
+    }
+
+    @Override
+    public void run() {
+      JobInfo unused = database.read(store -> store.get(job));
+      JsonObject object = new JsonObject();
+      object.addProperty("job", job);
+      object.addProperty(
+          "removed",
+          database.write(
+              store -> {
+                store.remove(job);
+                return true;
+              }));
+      options.output().answer(() -> "job '" + job + "' is removed", () -> object);
     }
   }
 }

@@ -7,7 +7,7 @@ import com.google.gson.JsonParser;
 import dev.incumbent.Incumbent;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
-import dev.incumbent.cli.fence.DriverDataSource;
+import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.jobs.JobDefinition;
@@ -83,6 +83,9 @@ class JobsCommandTest {
     assertThat(json("list").get("paused").getAsBoolean()).isFalse();
     assertThat(json("history invoices --limit 1").get("state").getAsString())
         .isEqualTo("succeeded");
+
+    assertThat(jobs("remove invoices").out()).contains("is removed");
+    assertThat(jobs("history invoices").out()).doesNotContain("succeeded");
   }
 
   @Test

@@ -15,6 +15,7 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.regex.Pattern;
@@ -169,7 +170,7 @@ record JdbcAddress(
     for (int depth = 0; first.getCause() != null && depth < MAX_CAUSES; depth++) {
       first = first.getCause();
     }
-    String why = Secrets.mask(String.valueOf(first.getMessage()));
+    String why = Secrets.mask(Objects.requireNonNullElse(first.getMessage(), ""));
     return new UnavailableException(
         Failure.of(
             FailureCode.UNAVAILABLE,

@@ -10,6 +10,7 @@ import dev.incumbent.kit.fence.FenceUnderTest.PassedWrites;
 import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.kit.fence.MemoryStorage.Passed;
 import java.time.Duration;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * An honest fence. Each decision is a method of its own, so that a liar can break just that one.
@@ -56,6 +57,37 @@ class MemoryFence implements Fence {
       check(writer);
       land(effect);
     }
+  }
+
+  void writeLosingTheReply(Claim writer, String effect) {
+    write(writer, effect);
+    throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "the reply was lost").toException();
+  }
+
+  void claimLosingTheReply(Claim claim) throws InterruptedException {
+    claim(claim);
+    throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "the reply was lost").toException();
+  }
+
+  void claimInSteps(Claim claim, Runnable betweenSteps) throws InterruptedException {
+    betweenSteps.run();
+    claim(claim);
+    betweenSteps.run();
+  }
+
+  /** The race's control. */
+  void writeInTwoSteps(Claim writer, String effect) {
+    synchronized (storage) {
+      check(writer);
+    }
+    LockSupport.parkNanos(2_000_000);
+    synchronized (storage) {
+      land(effect);
+    }
+  }
+
+  Duration raceLength() {
+    return Duration.ofMillis(50);
   }
 
   void writeWithoutToken(String effect) {

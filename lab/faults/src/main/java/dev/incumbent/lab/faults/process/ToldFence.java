@@ -2,9 +2,10 @@ package dev.incumbent.lab.faults.process;
 
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.GrantId;
 
 /** A fence whose claims are told once they have succeeded. */
-record ToldFence(Fence fence, String storage, CollectorLine wire) implements Fence {
+record ToldFence(Fence fence, String storage, CollectorLine collectorLine) implements Fence {
   @Override
   public String name() {
     return fence.name();
@@ -13,6 +14,11 @@ record ToldFence(Fence fence, String storage, CollectorLine wire) implements Fen
   @Override
   public void claim(Claim claim) throws InterruptedException {
     fence.claim(claim);
-    wire.tell("claimed", storage, claim.space().election(), claim.token());
+    collectorLine.tell("claimed", storage, claim.space().election(), claim.token());
+  }
+
+  @Override
+  public void release(GrantId grant) {
+    fence.release(grant);
   }
 }

@@ -1,6 +1,5 @@
-package dev.incumbent.cli.fence;
+package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.cli.MariadbDriver;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
 import java.io.PrintWriter;
@@ -53,22 +52,21 @@ public class DriverDataSource implements DataSource {
           "database URL '"
               + CoordinatorUri.of(url)
               + "' has no driver: expected jdbc:postgresql:, jdbc:h2: or jdbc:sqlite:, or "
-              + "jdbc:mariadb: or jdbc:mysql: with "
-              + MariadbDriver.JAR
-              + " next to incumbent.jar");
+              + "jdbc:mariadb: or jdbc:mysql: with mariadb-java-client.jar next to incumbent.jar."
+              + " In an application, add the driver to the class path");
     }
     this.user = user;
     this.password = password;
   }
 
-  /** A data source for a command's {@code --url} and {@code --user}. */
+  /** Returns a data source for a URL. The password is in the URL or in {@value #PASSWORD}. */
   public static DriverDataSource of(
       String url, Optional<String> user, Map<String, String> environment) {
     CoordinatorUri uri = CoordinatorUri.of(url);
     Optional<CoordinatorUri.UserInfo> login = uri.userInfo();
     if (login.isPresent()) {
       // Rejects a password whose unescaped characters would make it read as a host.
-      var unused = uri.toUri();
+      var unused = uri.toUri("database URL");
     }
     return new DriverDataSource(
         uri.withoutUserInfo(),
