@@ -246,6 +246,11 @@ final class NodeRuntime {
 
   /** The node cannot go on: it is taken apart, and says why. */
   private void fail(Throwable why) {
+    if (removed.get()) {
+      // Ratis may close itself when it is no longer a voter. The node is stopping anyway.
+      LOG.log(Level.DEBUG, "a removed node failed while it was stopping", why);
+      return;
+    }
     Throwable cause =
         disk.explain(
             why instanceof CompletionException && why.getCause() != null ? why.getCause() : why);
@@ -276,7 +281,7 @@ final class NodeRuntime {
    */
   void close() {
     if (closing.compareAndSet(false, true)) {
-      engine.engine().ifPresent(this::handOver);
+      engine.engine().filter(it -> !removed.get()).ifPresent(this::handOver);
       leave();
       takeApart();
       ready.completeExceptionally(new IllegalStateException("the node was closed"));
