@@ -34,8 +34,8 @@ final class CommitFile {
 
   private final Path file;
 
-  CommitFile(Path folder) {
-    this.file = folder.resolveSibling(folder.getFileName() + ".committed");
+  CommitFile(Path directory) {
+    this.file = directory.resolveSibling(directory.getFileName() + ".committed");
   }
 
   Path path() {

@@ -19,7 +19,7 @@ public record EngineConfig(
   }
 
   /** With the default timings and limits. */
-  public static EngineConfig of(EngineGroup group, Path folder) {
-    return new EngineConfig(group, folder, EngineTimings.defaults(), EngineLimits.defaults());
+  public static EngineConfig of(EngineGroup group, Path directory) {
+    return new EngineConfig(group, directory, EngineTimings.defaults(), EngineLimits.defaults());
   }
 }

@@ -34,7 +34,7 @@ public final class EngineWarmUp {
   private static final int NOBODY = -1;
   private static final Duration BOUND = Duration.ofSeconds(10);
 
-  private final Path folder;
+  private final Path directory;
   private final BlockingQueue<Integer> ready = new ArrayBlockingQueue<>(MOST_WAITING);
   private final List<Engine> engines = new ArrayList<>();
   private volatile boolean stopped;
@@ -42,10 +42,10 @@ public final class EngineWarmUp {
   /**
    * One that can be run once.
    *
-   * @param folder for what the engines write; deleted before and afterwards
+   * @param directory for what the engines write; deleted before and afterwards
    */
-  public EngineWarmUp(Path folder) {
-    this.folder = folder;
+  public EngineWarmUp(Path directory) {
+    this.directory = directory;
   }
 
   /**
@@ -55,11 +55,11 @@ public final class EngineWarmUp {
    * @throws InterruptedException if it was told to stop
    */
   public void run() throws IOException, InterruptedException {
-    GroupFolder.deleteTree(folder);
+    GroupFolder.deleteTree(directory);
     try {
       elect();
     } finally {
-      GroupFolder.deleteTree(folder);
+      GroupFolder.deleteTree(directory);
     }
   }
 
@@ -121,7 +121,7 @@ public final class EngineWarmUp {
       requireWanted();
       EngineConfig config =
           EngineConfig.of(
-              new EngineGroup(peer.nodeId(), group, peers), folder.resolve(peer.nodeId()));
+              new EngineGroup(peer.nodeId(), group, peers), directory.resolve(peer.nodeId()));
       engines.add(RaftEngine.start(config, new Nothing(), new Announcer(engines.size())));
     }
   }

@@ -37,16 +37,16 @@ import org.apache.ratis.proto.RaftProtos.LogEntryProto;
  */
 final class GroupFolder implements AutoCloseable {
 
-  private final Path folder;
+  private final Path dir;
   private final Path group;
   private final DirectorySync port;
   private final DurableNames names;
   private volatile boolean pathIsDurable;
   private Optional<FolderLock> lock = Optional.empty();
 
-  GroupFolder(Path folder, UUID groupId, DirectorySync port) {
-    this.folder = folder;
-    this.group = folder.resolve(groupId.toString());
+  GroupFolder(Path dir, UUID groupId, DirectorySync port) {
+    this.dir = dir;
+    this.group = dir.resolve(groupId.toString());
     this.port = port;
     this.names = new DurableNames(port, KeptVote::keep);
   }
@@ -70,24 +70,24 @@ final class GroupFolder implements AutoCloseable {
    */
   void prepare() throws IOException {
     try {
-      new DurableFiles(port).makeDirectories(folder);
-      port.sync(folder);
+      new DurableFiles(port).makeDirectories(dir);
+      port.sync(dir);
     } catch (IOException e) {
       throw new IOException(
           "Directory "
-              + folder
+              + dir
               + " cannot be used: it cannot be synced to disk, so a vote or a log file could"
               + " be lost in a power failure",
           e);
     }
     // The library has a lock of its own but takes it only after the check, which already repairs
     // files.
-    lock = Optional.of(FolderLock.take(folder));
-    try (DirectoryStream<Path> others = Files.newDirectoryStream(folder, this::isOtherGroup)) {
+    lock = Optional.of(FolderLock.take(dir));
+    try (DirectoryStream<Path> others = Files.newDirectoryStream(dir, this::isOtherGroup)) {
       for (Path other : others) {
         throw new IOException(
             "Directory %s contains Raft group %s, not %s"
-                .formatted(folder, other.getFileName(), group.getFileName()));
+                .formatted(dir, other.getFileName(), group.getFileName()));
       }
     }
   }
@@ -99,8 +99,7 @@ final class GroupFolder implements AutoCloseable {
    * @throws IOException naming the file, and for a log the offset, that cannot be trusted
    */
   void check(int maxEntryBytes) throws IOException {
-    LogCheck checked =
-        new StoredLog(folder, group.getFileName().toString(), maxEntryBytes).inspect();
+    LogCheck checked = new StoredLog(dir, group.getFileName().toString(), maxEntryBytes).inspect();
     if (!Files.isDirectory(group)) {
       return;
     }
@@ -211,7 +210,7 @@ final class GroupFolder implements AutoCloseable {
   }
 
   CommitFile commitFile() {
-    return new CommitFile(folder);
+    return new CommitFile(dir);
   }
 
   private Path voteFile() {
@@ -237,7 +236,7 @@ final class GroupFolder implements AutoCloseable {
 
   /** Everything from the folder itself down. */
   void syncAll() throws IOException {
-    for (Path directory : List.of(folder, group, log(), snapshotFolder())) {
+    for (Path directory : List.of(dir, group, log(), snapshotFolder())) {
       if (Files.isDirectory(directory)) {
         names.ensure(directory);
       }

@@ -55,7 +55,7 @@ final class LeaderProcessWatch implements AutoCloseable {
     void onUp(Leader leader);
 
     /** Nobody listens at the leader's address any more. */
-    void onGone(LeaderProcessWatch line, Leader leader) throws InterruptedException;
+    void onGone(LeaderProcessWatch processWatch, Leader leader) throws InterruptedException;
   }
 
   private final Watcher watcher;

@@ -38,21 +38,21 @@ final class LogCheck {
   private static final Pattern CLOSED = Pattern.compile("log_(\\d+)-(\\d+)");
   static final String VOTE_FILE = "raft-meta";
 
-  private final Path folder;
+  private final Path directory;
   private final long snapshotIndex;
   private final int maxEntryBytes;
   private final Consumer<LogEntryProto> entries;
   private final List<Repair> repairs = new ArrayList<>();
 
   /**
-   * @param folder of the log
+   * @param directory of the log
    * @param snapshotIndex the last entry in the newest snapshot, or -1
    * @param maxEntryBytes as stored
    * @param entries receives each intact entry after the snapshot, in order
    */
-  LogCheck(Path folder, long snapshotIndex, int maxEntryBytes, Consumer<LogEntryProto> entries) {
+  LogCheck(Path directory, long snapshotIndex, int maxEntryBytes, Consumer<LogEntryProto> entries) {
     this.entries = entries;
-    this.folder = folder;
+    this.directory = directory;
     this.snapshotIndex = snapshotIndex;
     this.maxEntryBytes = maxEntryBytes;
   }
@@ -95,10 +95,10 @@ final class LogCheck {
 
   private List<Segment> segments() throws IOException {
     List<Segment> found = new ArrayList<>();
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return found;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "log_*")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "log_*")) {
       for (Path file : files) {
         Matcher open = OPEN.matcher(file.getFileName().toString());
         Matcher closed = CLOSED.matcher(file.getFileName().toString());

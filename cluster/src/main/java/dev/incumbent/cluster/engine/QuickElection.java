@@ -58,12 +58,13 @@ final class QuickElection implements LeaderProcessWatch.Watcher {
   }
 
   @Override
-  public void onGone(LeaderProcessWatch line, LeaderProcessWatch.Leader gone)
+  public void onGone(LeaderProcessWatch processWatch, LeaderProcessWatch.Leader gone)
       throws InterruptedException {
     TermIndex own = logs.own();
     Map<String, TermIndex> found = logs.ask(others(gone), turnMillis);
     long before = found.entrySet().stream().filter(other -> goesBefore(other, own)).count();
-    if (!line.stillCurrentAfter(gone, before * turnMillis) || !node.getInfo().isFollower()) {
+    if (!processWatch.stillCurrentAfter(gone, before * turnMillis)
+        || !node.getInfo().isFollower()) {
       return;
     }
     LOG.log(

@@ -26,11 +26,11 @@ import org.apache.ratis.util.MD5FileUtil;
  */
 final class ReceivedSnapshot {
 
-  private final Path folder;
+  private final Path directory;
   private final DirectorySync sync;
 
-  ReceivedSnapshot(Path folder, DirectorySync sync) {
-    this.folder = folder;
+  ReceivedSnapshot(Path directory, DirectorySync sync) {
+    this.directory = directory;
     this.sync = sync;
   }
 
@@ -54,7 +54,7 @@ final class ReceivedSnapshot {
   }
 
   private Path folderOf(SnapshotChunkProto piece) {
-    return folder.resolve("snapshot-" + UUID.fromString(piece.getRequestId()));
+    return directory.resolve("snapshot-" + UUID.fromString(piece.getRequestId()));
   }
 
   /** The Raft configuration in the snapshot that this piece has completed, if it has one. */
@@ -66,10 +66,10 @@ final class ReceivedSnapshot {
 
   /** What was begun and never finished would fill the disk. */
   private void deleteAllBut(Path files) throws IOException {
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return;
     }
-    try (DirectoryStream<Path> others = Files.newDirectoryStream(folder)) {
+    try (DirectoryStream<Path> others = Files.newDirectoryStream(directory)) {
       for (Path other : others) {
         if (!other.equals(files)) {
           GroupFolder.deleteTree(other);

@@ -43,11 +43,11 @@ final class SnapshotFiles {
   private static final String UNFINISHED = ".unfinished";
   private static final String DIGEST = ".md5";
 
-  private final Path folder;
+  private final Path directory;
   private final DirectorySync sync;
 
-  SnapshotFiles(Path folder, DirectorySync sync) {
-    this.folder = folder;
+  SnapshotFiles(Path directory, DirectorySync sync) {
+    this.directory = directory;
     this.sync = sync;
   }
 
@@ -61,10 +61,10 @@ final class SnapshotFiles {
   /** Newest first. */
   List<Snapshot> list() throws IOException {
     List<Snapshot> found = new ArrayList<>();
-    if (!Files.isDirectory(folder)) {
+    if (!Files.isDirectory(directory)) {
       return found;
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder)) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory)) {
       for (Path file : files) {
         find(file).ifPresent(found::add);
       }
@@ -79,14 +79,14 @@ final class SnapshotFiles {
 
   /** Writes a snapshot; when this returns, it is on disk under its name. */
   Snapshot write(long term, long index, ReplicatedMachine.View view) throws IOException {
-    Path file = folder.resolve("snapshot." + term + "_" + index);
-    Path unfinished = folder.resolve(file.getFileName() + UNFINISHED);
+    Path file = directory.resolve("snapshot." + term + "_" + index);
+    Path unfinished = directory.resolve(file.getFileName() + UNFINISHED);
     MD5Hash digest = writeForced(unfinished, view);
     // The digest is written by way of a temporary file of its own, forced before it is renamed.
     MD5FileUtil.saveMD5File(file.toFile(), digest);
     Files.move(
         unfinished, file, StandardCopyOption.ATOMIC_MOVE, StandardCopyOption.REPLACE_EXISTING);
-    sync.sync(folder);
+    sync.sync(directory);
     return new Snapshot(file, term, index, digest);
   }
 
@@ -138,7 +138,7 @@ final class SnapshotFiles {
       keptNames.add(snapshot.file().getFileName().toString());
       keptNames.add(snapshot.file().getFileName() + DIGEST);
     }
-    try (DirectoryStream<Path> files = Files.newDirectoryStream(folder, "snapshot.*")) {
+    try (DirectoryStream<Path> files = Files.newDirectoryStream(directory, "snapshot.*")) {
       for (Path file : files) {
         if (!keptNames.contains(file.getFileName().toString())) {
           Files.deleteIfExists(file);

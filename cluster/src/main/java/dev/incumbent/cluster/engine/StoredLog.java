@@ -30,14 +30,14 @@ public final class StoredLog {
   public record End(long term, long index) {}
 
   /** The log of a group in an engine's directory, written with the default limits. */
-  public StoredLog(Path folder, UUID groupId) {
-    this(folder, groupId.toString(), RatisSettings.maxStoredEntryBytes(EngineLimits.defaults()));
+  public StoredLog(Path directory, UUID groupId) {
+    this(directory, groupId.toString(), RatisSettings.maxStoredEntryBytes(EngineLimits.defaults()));
   }
 
-  StoredLog(Path folder, String groupName, int maxEntryBytes) {
-    this.group = folder.resolve(groupName);
+  StoredLog(Path directory, String groupName, int maxEntryBytes) {
+    this.group = directory.resolve(groupName);
     this.log = group.resolve("current");
-    this.commitFile = new CommitFile(folder);
+    this.commitFile = new CommitFile(directory);
     this.maxEntryBytes = maxEntryBytes;
   }
 
@@ -91,15 +91,15 @@ public final class StoredLog {
 
   /** A crash during an installation can leave the snapshots moved aside. */
   private SnapshotFiles snapshots() throws IOException {
-    Path folder = group.resolve("sm");
-    if (!Files.exists(folder) && Files.isDirectory(group)) {
+    Path directory = group.resolve("sm");
+    if (!Files.exists(directory) && Files.isDirectory(group)) {
       try (DirectoryStream<Path> aside = Files.newDirectoryStream(group, "sm.tmp*")) {
         for (Path old : aside) {
           return new SnapshotFiles(old, DirectorySync.system());
         }
       }
     }
-    return new SnapshotFiles(folder, DirectorySync.system());
+    return new SnapshotFiles(directory, DirectorySync.system());
   }
 
   private LogCheck scan(Optional<SnapshotFiles.Snapshot> snapshot, Consumer<LogEntryProto> entries)

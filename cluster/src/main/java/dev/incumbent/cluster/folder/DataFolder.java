@@ -73,15 +73,15 @@ public final class DataFolder implements AutoCloseable {
    *
    * @return empty if the directory is missing or empty
    */
-  public static Optional<NodeIdentity> findIdentity(Path folder) throws IOException {
-    Path file = folder.resolve(IdentityFile.NAME);
+  public static Optional<NodeIdentity> findIdentity(Path directory) throws IOException {
+    Path file = directory.resolve(IdentityFile.NAME);
     if (Files.exists(file)) {
       return Optional.of(new IdentityFile(file).decode(Files.readAllBytes(file)));
     }
-    SortedSet<String> others = entries(folder);
+    SortedSet<String> others = entries(directory);
     if (!others.isEmpty()) {
       throw StartRefusals.folder(
-          folder,
+          directory,
           "has no file '" + IdentityFile.NAME + "' but contains " + others,
           "use an empty directory, or the complete data directory of a node");
     }
@@ -98,14 +98,14 @@ public final class DataFolder implements AutoCloseable {
 
   static DataFolder open(Path path, RandomSource random, DirectorySync directories)
       throws IOException {
-    Path folder = path.toAbsolutePath().normalize();
+    Path directory = path.toAbsolutePath().normalize();
     DurableFiles files = new DurableFiles(directories);
-    requireUsable(folder, files);
-    FolderLock lock = FolderLock.take(folder);
+    requireUsable(directory, files);
+    FolderLock lock = FolderLock.take(directory);
     boolean opened = false;
     try {
-      DataFolder data = new DataFolder(folder, files, lock, identity(folder, files, random));
-      requireNotRefused(folder);
+      DataFolder data = new DataFolder(directory, files, lock, identity(directory, files, random));
+      requireNotRefused(directory);
       data.requireVotes();
       data.unsavedStart = Optional.of(RandomId.draw(random));
       if (data.identity.group().isEmpty()) {
@@ -121,38 +121,38 @@ public final class DataFolder implements AutoCloseable {
     }
   }
 
-  private static void requireUsable(Path folder, DurableFiles files) throws IOException {
-    if (Files.exists(folder) && !Files.isDirectory(folder)) {
-      throw StartRefusals.folder(folder, "is not a directory", "specify a directory");
+  private static void requireUsable(Path directory, DurableFiles files) throws IOException {
+    if (Files.exists(directory) && !Files.isDirectory(directory)) {
+      throw StartRefusals.folder(directory, "is not a directory", "specify a directory");
     }
     try {
-      files.makeDirectories(folder);
-      files.syncDirectory(folder);
+      files.makeDirectories(directory);
+      files.syncDirectory(directory);
     } catch (IOException e) {
       throw StartRefusals.folder(
-          folder,
+          directory,
           "cannot be created, or its file system cannot sync directories (" + e + ")",
           "use a local file system on which synced data survives a power failure");
     }
   }
 
-  private static NodeIdentity identity(Path folder, DurableFiles files, RandomSource random)
+  private static NodeIdentity identity(Path directory, DurableFiles files, RandomSource random)
       throws IOException {
-    Optional<NodeIdentity> found = findIdentity(folder);
+    Optional<NodeIdentity> found = findIdentity(directory);
     if (found.isPresent()) {
       return found.get();
     }
-    Path file = folder.resolve(IdentityFile.NAME);
+    Path file = directory.resolve(IdentityFile.NAME);
     NodeIdentity made = new NodeIdentity(RandomId.draw(random), Optional.empty());
     files.replace(file, new IdentityFile(file).encode(made));
     return made;
   }
 
   /** What is in the folder, less what opening it leaves behind before there is a node. */
-  private static SortedSet<String> entries(Path folder) throws IOException {
+  private static SortedSet<String> entries(Path directory) throws IOException {
     SortedSet<String> names = new TreeSet<>();
-    if (Files.isDirectory(folder)) {
-      try (Stream<Path> entries = Files.list(folder)) {
+    if (Files.isDirectory(directory)) {
+      try (Stream<Path> entries = Files.list(directory)) {
         entries.forEach(entry -> names.add(entry.getFileName().toString()));
       }
     }
@@ -202,8 +202,8 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /** The same for a data directory that is not open. */
-  public static Path raftIn(Path folder) {
-    return folder.resolve(RAFT);
+  public static Path raftIn(Path directory) {
+    return directory.resolve(RAFT);
   }
 
   /** Who the node is. Never waits for the disk. */
@@ -339,8 +339,8 @@ public final class DataFolder implements AutoCloseable {
   }
 
   /** The same for a data directory that is not open. */
-  public static Path copyIn(Path folder) {
-    return folder.resolve(COPY);
+  public static Path copyIn(Path directory) {
+    return directory.resolve(COPY);
   }
 
   /**

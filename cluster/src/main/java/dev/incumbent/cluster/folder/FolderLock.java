@@ -40,8 +40,8 @@ public final class FolderLock implements AutoCloseable {
    *
    * @throws dev.incumbent.error.RejectedException if another node has it, naming the process
    */
-  public static FolderLock take(Path folder) throws IOException {
-    return take(folder, false);
+  public static FolderLock take(Path directory) throws IOException {
+    return take(directory, false);
   }
 
   /**
@@ -49,18 +49,19 @@ public final class FolderLock implements AutoCloseable {
    *
    * @throws dev.incumbent.error.RejectedException if a node has it, naming the process
    */
-  public static FolderLock takeForReading(Path folder) throws IOException {
-    return take(folder, true);
+  public static FolderLock takeForReading(Path directory) throws IOException {
+    return take(directory, true);
   }
 
-  private static FolderLock take(Path folder, boolean forReading) throws IOException {
-    Path key = folder.toRealPath();
+  private static FolderLock take(Path directory, boolean forReading) throws IOException {
+    Path key = directory.toRealPath();
     if (!HELD.add(key)) {
-      throw inUse(folder, "by another node in this process");
+      throw inUse(directory, "by another node in this process");
     }
     boolean taken = false;
     try {
-      FolderLock lock = new FolderLock(key, forReading ? share(folder) : Optional.of(lock(folder)));
+      FolderLock lock =
+          new FolderLock(key, forReading ? share(directory) : Optional.of(lock(directory)));
       taken = true;
       return lock;
     } finally {
@@ -70,15 +71,15 @@ public final class FolderLock implements AutoCloseable {
     }
   }
 
-  private static FileChannel lock(Path folder) throws IOException {
-    Path file = folder.resolve("lock");
+  private static FileChannel lock(Path directory) throws IOException {
+    Path file = directory.resolve("lock");
     FileChannel channel =
         FileChannel.open(file, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
     boolean locked = false;
     try {
       FileLock lock = channel.tryLock();
       if (lock == null) {
-        throw inUse(folder, "by " + holder(file));
+        throw inUse(directory, "by " + holder(file));
       }
       channel.truncate(0);
       String text = "process " + ProcessHandle.current().pid() + "\n";
@@ -93,8 +94,8 @@ public final class FolderLock implements AutoCloseable {
   }
 
   /** Empty if there is no lock file, which every running node has. */
-  private static Optional<FileChannel> share(Path folder) throws IOException {
-    Path file = folder.resolve("lock");
+  private static Optional<FileChannel> share(Path directory) throws IOException {
+    Path file = directory.resolve("lock");
     if (!Files.exists(file)) {
       return Optional.empty();
     }
@@ -103,7 +104,8 @@ public final class FolderLock implements AutoCloseable {
     try {
       locked = channel.tryLock(0, Long.MAX_VALUE, true) != null;
       if (!locked) {
-        throw StartRefusals.folder(folder, "is in use by " + holder(file), "stop that node first");
+        throw StartRefusals.folder(
+            directory, "is in use by " + holder(file), "stop that node first");
       }
       return Optional.of(channel);
     } finally {
@@ -118,9 +120,9 @@ public final class FolderLock implements AutoCloseable {
     return text.matches("process [0-9]{1,19}") ? text : "another process";
   }
 
-  private static RuntimeException inUse(Path folder, String by) {
+  private static RuntimeException inUse(Path directory, String by) {
     return StartRefusals.folder(
-        folder,
+        directory,
         "is in use " + by,
         "stop that node first, or give this node its own data directory");
   }

@@ -33,7 +33,7 @@ final class DiskSpace implements AutoCloseable {
   private static final long PERIOD_SECONDS = 5;
   private static final int BITS_OF_MIB = 20;
 
-  private final Path folder;
+  private final Path directory;
   private final Reading free;
   private final ScheduledExecutorService timer =
       Daemon.timer(task -> Daemon.thread("incumbent-disk-space", task));
@@ -45,14 +45,14 @@ final class DiskSpace implements AutoCloseable {
     long bytes() throws IOException;
   }
 
-  DiskSpace(Path folder, Reading free) {
-    this.folder = folder;
+  DiskSpace(Path directory, Reading free) {
+    this.directory = directory;
     this.free = free;
   }
 
   /** That of the disk on which the folder is. */
-  static DiskSpace of(Path folder) {
-    return new DiskSpace(folder, () -> Files.getFileStore(folder).getUsableSpace());
+  static DiskSpace of(Path directory) {
+    return new DiskSpace(directory, () -> Files.getFileStore(directory).getUsableSpace());
   }
 
   /**
@@ -84,7 +84,7 @@ final class DiskSpace implements AutoCloseable {
 
   /** What is free for others and for this process differs, by quotas and reserves. */
   private void probe(Consumer<Throwable> onFull) throws IOException {
-    Path file = folder.resolve("space.probe");
+    Path file = directory.resolve("space.probe");
     try {
       Files.write(file, new byte[PROBE_BYTES]);
     } catch (IOException e) {
@@ -104,10 +104,10 @@ final class DiskSpace implements AutoCloseable {
           Level.WARNING,
           "the disk of data directory {0} is nearly full ({1} MiB free); the node will"
               + " stop if it cannot write",
-          folder,
+          directory,
           Long.toString(bytes >> BITS_OF_MIB));
     } else if (before && !few) {
-      LOG.log(Level.INFO, "the disk of data directory {0} has enough free space again", folder);
+      LOG.log(Level.INFO, "the disk of data directory {0} has enough free space again", directory);
     }
   }
 
@@ -116,8 +116,8 @@ final class DiskSpace implements AutoCloseable {
     for (Throwable cause = why; cause != null; cause = cause.getCause()) {
       if (cause instanceof IOException && saysFull(String.valueOf(cause.getMessage()))) {
         return StartRefusals.refusal(
-            "the disk of data directory " + folder + " is full (" + cause.getMessage() + ")",
-            folder.toString(),
+            "the disk of data directory " + directory + " is full (" + cause.getMessage() + ")",
+            directory.toString(),
             "free some space, then restart the node with the same data directory");
       }
     }

@@ -22,7 +22,7 @@ import java.util.function.Consumer;
 final class EngineBridge implements EngineListener {
   private static final System.Logger LOG = System.getLogger("dev.incumbent.node");
 
-  private final NodeServices parts;
+  private final NodeServices services;
   private final NodeLoop loop;
   private final HostDriver host;
   private final Consumer<MemberState> onMembers;
@@ -35,13 +35,13 @@ final class EngineBridge implements EngineListener {
   private long leaderTerm;
 
   EngineBridge(
-      NodeServices parts,
+      NodeServices services,
       Consumer<MemberState> onMembers,
       Duration electionTimeoutMax,
       Consumer<Throwable> onFailure) {
-    this.parts = parts;
-    this.loop = parts.loop();
-    this.host = parts.host();
+    this.services = services;
+    this.loop = services.loop();
+    this.host = services.host();
     this.onMembers = onMembers;
     this.onFailure = onFailure;
     this.quorum = new QuorumWatch(electionTimeoutMax);
@@ -63,20 +63,20 @@ final class EngineBridge implements EngineListener {
 
   private void look(Engine engine) {
     EngineStatus status = engine.status();
-    boolean member = parts.status().self().identity().get().isMember();
+    boolean member = services.status().self().identity().get().isMember();
     boolean seen = quorum.sees(status.contact(), loop.now()) && member;
     if (seen != quorumTold) {
       quorumTold = seen;
-      parts.status().quorum(seen);
+      services.status().quorum(seen);
       host.tellNow(new HostEvent.QuorumSeen(seen));
     }
     boolean follows = status.role() == EngineStatus.Role.FOLLOWER && status.leaderId().isPresent();
     boolean caughtUp = engine.isCaughtUp();
-    parts.status().counters().set(Node.CAUGHT_UP, caughtUp ? 1 : 0);
+    services.status().counters().set(Node.CAUGHT_UP, caughtUp ? 1 : 0);
     if (seen && caughtUp && (follows || status.role() == EngineStatus.Role.LEADER_READY)) {
       ready.complete(null);
     }
-    parts.count();
+    services.count();
     loop.at(loop.now() + periodNanos, () -> look(engine));
   }
 
@@ -88,7 +88,7 @@ final class EngineBridge implements EngineListener {
           // A majority has just committed: the host takes a quorum for granted.
           quorum.contact(loop.now());
           quorumTold = true;
-          parts.status().quorum(true);
+          services.status().quorum(true);
         });
   }
 
@@ -109,19 +109,19 @@ final class EngineBridge implements EngineListener {
   }
 
   private void tellLeader() {
-    FormedCluster group = parts.status().self().group();
+    FormedCluster group = services.status().self().group();
     Optional<FormedCluster.Member> leader =
         leaderId.flatMap(node -> group.member(RandomId.parse(node)));
     host.tellNow(
         new HostEvent.LeaderKnown(leaderTerm, leader.map(member -> member.front().toString())));
-    parts.peers().leader(leader);
+    services.peers().leader(leader);
   }
 
   /** The stored member list changed. It may only now contain the leader's address. */
   void membersChanged() {
     loop.execute(
         () -> {
-          host.tellNow(NodeServices.members(parts.status().self().group()));
+          host.tellNow(NodeServices.members(services.status().self().group()));
           tellLeader();
         });
   }
@@ -139,6 +139,6 @@ final class EngineBridge implements EngineListener {
   @Override
   public void onSnapshotFailed(Throwable why) {
     LOG.log(Level.WARNING, "cannot write a snapshot; the log keeps growing", why);
-    parts.status().counters().add("snapshots.failed", 1);
+    services.status().counters().add("snapshots.failed", 1);
   }
 }

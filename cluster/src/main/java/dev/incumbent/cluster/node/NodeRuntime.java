@@ -63,7 +63,7 @@ final class NodeRuntime {
   private final MemberService memberService;
   private final FrontServer front;
   private final EngineSlot engine = new EngineSlot();
-  private final NodeWarmUp rehearsal;
+  private final NodeWarmUp warmUp;
   private final DiskSpace disk;
   private final CompletableFuture<Void> ready = new CompletableFuture<>();
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
@@ -77,7 +77,7 @@ final class NodeRuntime {
     this.sources = sources;
     this.insecure = requireAllowed(config);
     this.folder = FolderCheck.open(config, sources.random());
-    this.rehearsal = new NodeWarmUp(folder.path(), ProcessorLoad::leavesRoom);
+    this.warmUp = new NodeWarmUp(folder.path(), ProcessorLoad::leavesRoom);
     this.disk = DiskSpace.of(folder.path());
     this.loop = new NodeLoop("incumbent-node-" + config.listen(), sources.clock(), this::fail);
     this.clients = new ClientStreams(loop, ClientStreams.Bounds.DEFAULT);
@@ -210,23 +210,23 @@ final class NodeRuntime {
                     folder.identity().group().orElseThrow(),
                     memberService.failuresTolerated()));
     CoordinatorState initial = Restore.initial(folder, NodeServices.stateConfig(group.settings()));
-    NodeServices parts = NodeServices.begin(status, initial, sources, loop, clients, peers);
-    disk.watch(parts.status().counters(), this::fail);
-    serving = Optional.of(parts);
+    NodeServices services = NodeServices.begin(status, initial, sources, loop, clients, peers);
+    disk.watch(services.status().counters(), this::fail);
+    serving = Optional.of(services);
   }
 
   private void takePart() {
-    NodeServices parts = serving.orElseThrow();
+    NodeServices services = serving.orElseThrow();
     EngineBridge bridge =
         new EngineBridge(
-            parts, memberService::applied, config.timings().electionTimeoutMax(), this::fail);
-    memberHost.attach(bridge, parts.replica());
+            services, memberService::applied, config.timings().electionTimeoutMax(), this::fail);
+    memberHost.attach(bridge, services.replica());
     try {
       Optional<Engine> started =
-          engine.start(EngineConfigs.config(folder, config.timings()), parts.replica(), bridge);
+          engine.start(EngineConfigs.config(folder, config.timings()), services.replica(), bridge);
       if (started.isPresent()) {
         folder.noteVoter();
-        parts.engine(started.orElseThrow());
+        services.engine(started.orElseThrow());
         bridge.watch(started.orElseThrow());
         var unused = bridge.ready().thenRun(() -> ready.complete(null));
       }
@@ -319,13 +319,13 @@ final class NodeRuntime {
   }
 
   private void takeApart() {
-    CompletableFuture<Void> rehearsed = rehearsal.stop();
+    CompletableFuture<Void> rehearsed = warmUp.stop();
     disk.close();
     CountDownLatch told = new CountDownLatch(1);
     loop.execute(
         () -> {
           peers.close();
-          serving.ifPresent(parts -> parts.host().tellNow(new HostEvent.Stopping()));
+          serving.ifPresent(services -> services.host().tellNow(new HostEvent.Stopping()));
           clients.stopping();
           told.countDown();
         });
@@ -378,13 +378,13 @@ final class NodeRuntime {
   }
 
   void rehearse() {
-    var unused = inBackground("rehearse", rehearsal::run);
+    var unused = inBackground("rehearse", warmUp::run);
   }
 
   /** See {@link Node#status}. */
   CompletableFuture<Optional<NodeView>> status() {
     CompletableFuture<Optional<NodeView>> view = new CompletableFuture<>();
-    loop.execute(() -> view.complete(serving.map(parts -> parts.status().view())));
+    loop.execute(() -> view.complete(serving.map(services -> services.status().view())));
     return view;
   }
 

@@ -28,7 +28,7 @@ public final class WireStream {
   private final long id = IDS.incrementAndGet();
   private final WireLoop loop;
   private final WireLimits limits;
-  private final WriteQueue outbox = new WriteQueue();
+  private final WriteQueue writeQueue = new WriteQueue();
   private final AtomicInteger unconsumed = new AtomicInteger();
   private final Function<WireService, StreamListener> services;
   private volatile Optional<StreamListener> owner;
@@ -95,14 +95,14 @@ public final class WireStream {
     if (over) {
       return;
     }
-    if (!outbox.hasRoomFor(frame)) {
+    if (!writeQueue.hasRoomFor(frame)) {
       refuse(
           "the reader is %d bytes behind, and the limit is %d"
-              .formatted(outbox.bytes(), WriteQueue.MAX_QUEUED_BYTES));
+              .formatted(writeQueue.bytes(), WriteQueue.MAX_QUEUED_BYTES));
       return;
     }
     put(frame);
-    if (!congested && outbox.bytes() >= WriteQueue.CONGESTED_BYTES) {
+    if (!congested && writeQueue.bytes() >= WriteQueue.CONGESTED_BYTES) {
       congested = true;
       owner.ifPresent(it -> it.congested(this, true));
     }
@@ -111,12 +111,12 @@ public final class WireStream {
   /** A connection that fails here is found broken by its reader, behind what it still carried. */
   private synchronized void put(ByteBuffer frame) {
     try {
-      outbox.add(frame);
-      if (!outbox.isEmpty()) {
+      writeQueue.add(frame);
+      if (!writeQueue.isEmpty()) {
         connection.ifPresent(SocketConnection::awaitWritable);
       }
     } catch (IOException e) {
-      outbox.clear();
+      writeQueue.clear();
     }
   }
 
@@ -135,7 +135,7 @@ public final class WireStream {
   /** Ends the stream and tells the other side why; what waits to be sent is dropped. */
   public synchronized void refuse(String reason) {
     if (!over) {
-      outbox.dropUnsent();
+      writeQueue.dropUnsent();
       end(false, reason, reason);
     }
   }
@@ -181,7 +181,7 @@ public final class WireStream {
     InetSocketAddress other = (InetSocketAddress) channel.getRemoteAddress();
     peer = other.getAddress().getHostAddress() + ":" + other.getPort();
     synchronized (this) {
-      outbox.connected(channel);
+      writeQueue.connected(channel);
       connection = Optional.of(made);
     }
     if (isOver()) {
@@ -214,15 +214,15 @@ public final class WireStream {
 
   /** On the loop: sends what waits; whether that was all, so that the key need not tell again. */
   synchronized boolean sendRest(SelectionKey key) throws IOException {
-    outbox.flush();
-    if (outbox.isEmpty()) {
+    writeQueue.flush();
+    if (writeQueue.isEmpty()) {
       key.interestOpsAnd(~SelectionKey.OP_WRITE);
     }
-    if (congested && !over && outbox.bytes() <= WriteQueue.CONGESTED_BYTES / 2) {
+    if (congested && !over && writeQueue.bytes() <= WriteQueue.CONGESTED_BYTES / 2) {
       congested = false;
       owner.ifPresent(it -> it.congested(this, false));
     }
-    return outbox.isEmpty();
+    return writeQueue.isEmpty();
   }
 
   void askForLife() {

@@ -53,8 +53,8 @@ class CatchUpTest {
   @Test
   @Tag("cluster")
   @Timeout(180)
-  void aFollowerWhoseDiskStallsIsNotCaughtUpUntilItResumes(@TempDir Path folder) {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+  void aFollowerWhoseDiskStallsIsNotCaughtUpUntilItResumes(@TempDir Path directory) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       cluster.write("a");
       Node follower = cluster.other(cluster.leader());
       Await.until(() -> follower.engine().isCaughtUp());

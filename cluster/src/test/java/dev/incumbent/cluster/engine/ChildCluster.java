@@ -20,13 +20,13 @@ import java.util.concurrent.TimeUnit;
 /** Nodes as processes of their own, to be killed. */
 final class ChildCluster implements AutoCloseable {
 
-  private final Path folder;
+  private final Path directory;
   private final List<String> ports = new ArrayList<>();
   private final Map<String, Child> children = new TreeMap<>();
   private List<String> options = List.of();
 
-  ChildCluster(Path folder, int size) {
-    this.folder = folder;
+  ChildCluster(Path directory, int size) {
+    this.directory = directory;
     Ports.free(size).forEach(port -> ports.add(Integer.toString(port)));
   }
 
@@ -68,7 +68,7 @@ final class ChildCluster implements AutoCloseable {
     command.addAll(options);
     command.addAll(
         List.of("-cp", System.getProperty("java.class.path"), ChildNode.class.getName()));
-    command.addAll(List.of(id, folder.resolve(id).toString()));
+    command.addAll(List.of(id, directory.resolve(id).toString()));
     command.addAll(ports);
     try {
       Process process =

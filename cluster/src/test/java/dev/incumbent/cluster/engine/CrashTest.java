@@ -17,12 +17,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class CrashTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s8_whatWasAppliedSurvivesTheCrashOfTheLeaderAndThenOfAll() throws IOException {
     List<String> applied = new ArrayList<>();
-    try (ChildCluster cluster = new ChildCluster(folder, 3).startAll()) {
+    try (ChildCluster cluster = new ChildCluster(directory, 3).startAll()) {
       write(cluster, applied, "a", 20);
       cluster.kill(cluster.leader().id());
       write(cluster, applied, "b", 20);
@@ -37,7 +37,7 @@ class CrashTest {
 
   @Test
   void leavesTheProcesssHandlerOfUncaughtExceptionsAlone() throws IOException {
-    try (ChildCluster cluster = new ChildCluster(folder, 1).startAll()) {
+    try (ChildCluster cluster = new ChildCluster(directory, 1).startAll()) {
       assertThat(cluster.leader().ask("handler")).isEqualTo("none");
     }
   }
@@ -46,7 +46,7 @@ class CrashTest {
   void aKilledLeaderIsReplacedLongBeforeTheElectionTimeout() throws IOException {
     String slow = "9000";
     try (ChildCluster cluster =
-        new ChildCluster(folder, 3).electionTimeouts(slow, "9999").startAll()) {
+        new ChildCluster(directory, 3).electionTimeouts(slow, "9999").startAll()) {
       ChildCluster.Child leader = cluster.leader();
       write(cluster, new ArrayList<>(), "a", 5);
       long deadline = System.nanoTime() + Duration.ofMillis(Long.parseLong(slow)).toNanos();

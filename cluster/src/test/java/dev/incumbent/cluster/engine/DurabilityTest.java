@@ -31,11 +31,11 @@ class DurabilityTest {
 
   private static final byte[] LARGE = "x".repeat(500_000).getBytes(StandardCharsets.US_ASCII);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s8_whatAnAcknowledgedWriteReliesOnSurvivesAPowerLoss() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       fillASegment(cluster.leader()).forEach(CompletableFuture::join);
       cluster.write("b");
@@ -46,7 +46,7 @@ class DurabilityTest {
 
   @Test
   void s8_thatCheckConvictsASyncThatDoesNothing() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3)) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3)) {
       cluster.ids().forEach(id -> cluster.sync(id).lie());
       cluster.startAll().write("a");
       assertThat(cluster.ids()).allSatisfy(id -> assertThat(lost(cluster, id)).isNotEmpty());
@@ -55,7 +55,7 @@ class DurabilityTest {
 
   @Test
   void s8_theOwnVoteIsSyncedBeforeOthersAreAskedForTheirs() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).timings(PATIENT).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       Node candidate = cluster.other(leader);
@@ -81,7 +81,7 @@ class DurabilityTest {
 
   @Test
   void s8_aVoteIsSyncedBeforeItIsGiven() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).timings(PATIENT).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       Node candidate = cluster.other(leader);
@@ -133,7 +133,7 @@ class DurabilityTest {
 
   @Test
   void s8_aNewLogFileIsSyncedBeforeAFollowerAnswers() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       List<String> followers =
@@ -154,7 +154,7 @@ class DurabilityTest {
 
   @Test
   void s8_aNewLogFileIsSyncedBeforeTheLeaderCountsItself() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       WatchedSync sync = cluster.sync(node.id());
       sync.hold();
@@ -170,7 +170,7 @@ class DurabilityTest {
   /** A process that is killed may have written entries that it had not forced. */
   @Test
   void s8_theLogThatAProcessLeftIsOnDiskBeforeItCounts() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       cluster.write("a");
       cluster.stop("n1");
       Path log = cluster.group("n1").resolve("current/log_inprogress_0");
@@ -182,7 +182,7 @@ class DurabilityTest {
 
   @Test
   void s8_refusesAFolderThatCannotBeSynced() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1)) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1)) {
       cluster.sync("n1").fail();
       assertThatThrownBy(() -> cluster.start("n1"))
           .isInstanceOf(IOException.class)
@@ -192,7 +192,7 @@ class DurabilityTest {
 
   @Test
   void s8_aNodeThatCannotSyncAnyMoreGoesOutOfService() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       cluster.sync("n1").fail();
       List<CompletableFuture<SubmitOutcome>> writes = fillASegment(node);

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.io.TempDir;
 
 class DurableNamesTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final WatchedSync sync = new WatchedSync();
   private final DurableNames names = new DurableNames(sync, file -> {});
@@ -21,46 +21,46 @@ class DurableNamesTest {
   @Test
   void syncsADirectoryOnceUntilItChanges() throws IOException {
     changedAt(System.currentTimeMillis() - 10_000);
-    names.ensure(folder);
-    names.ensure(folder);
+    names.ensure(directory);
+    names.ensure(directory);
     assertThat(sync.count()).isEqualTo(1);
   }
 
   @Test
   void syncsAgainAfterAChange() throws IOException {
     changedAt(System.currentTimeMillis() - 10_000);
-    names.ensure(folder);
-    Files.createFile(folder.resolve("new"));
-    names.ensure(folder);
+    names.ensure(directory);
+    Files.createFile(directory.resolve("new"));
+    names.ensure(directory);
     assertThat(sync.count()).isEqualTo(2);
-    assertThat(sync.isDurable(folder.resolve("new"))).isTrue();
+    assertThat(sync.isDurable(directory.resolve("new"))).isTrue();
   }
 
   @Test
   void syncsAgainWhileASecondChangeCouldCarryTheSameTime() throws IOException {
     long now = System.currentTimeMillis();
     changedAt(now);
-    names.ensure(folder);
-    Files.createFile(folder.resolve("new"));
+    names.ensure(directory);
+    Files.createFile(directory.resolve("new"));
     changedAt(now);
-    names.ensure(folder);
-    assertThat(sync.isDurable(folder.resolve("new"))).isTrue();
+    names.ensure(directory);
+    assertThat(sync.isDurable(directory.resolve("new"))).isTrue();
   }
 
   @Test
   void syncsEachTimeWhileTheDirectoryIsFromTheFuture() throws IOException {
     changedAt(System.currentTimeMillis() + 3_600_000);
-    names.ensure(folder);
-    names.ensure(folder);
+    names.ensure(directory);
+    names.ensure(directory);
     assertThat(sync.count()).isEqualTo(2);
   }
 
   @Test
   void syncsAReplacedFileOnceUntilItIsReplacedAgain() throws IOException {
-    Path file = folder.resolve("vote");
+    Path file = directory.resolve("vote");
     Files.writeString(file, "term 1");
     names.ensureReplaced(file);
-    Files.createFile(folder.resolve("another"));
+    Files.createFile(directory.resolve("another"));
     names.ensureReplaced(file);
     assertThat(sync.count()).isEqualTo(1);
     Files.writeString(file, "term 2");
@@ -71,11 +71,11 @@ class DurableNamesTest {
   @Test
   void anInterruptIsNoFailureAndIsKept() throws IOException {
     Thread.currentThread().interrupt();
-    DirectorySync.system().sync(folder);
+    DirectorySync.system().sync(directory);
     assertThat(Thread.interrupted()).isTrue();
   }
 
   private void changedAt(long millis) throws IOException {
-    Files.setLastModifiedTime(folder, FileTime.fromMillis(millis));
+    Files.setLastModifiedTime(directory, FileTime.fromMillis(millis));
   }
 }

@@ -31,7 +31,7 @@ class EarlyAnswerTest {
   /** Several of its election timeouts. */
   private static final Duration ENOUGH = Duration.ofSeconds(10);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final AtomicInteger batches = new AtomicInteger();
   private final AtomicInteger answers = new AtomicInteger();
@@ -39,7 +39,7 @@ class EarlyAnswerTest {
 
   @Test
   void s8_entriesSentAgainAfterAResetAreAnsweredOnceTheyAreOnDisk() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 3);
+    EngineCluster cluster = new EngineCluster(directory, 3);
     try (MessageProxy proxy = new MessageProxy(cluster.raftPort("n3"));
         cluster) {
       cluster.reachedBy("n3", proxy.port());
@@ -108,7 +108,7 @@ class EarlyAnswerTest {
 
   /** Three nodes, of which n1 has led alone: nobody else has its last entries. */
   private final class Divided implements AutoCloseable {
-    private final EngineCluster cluster = new EngineCluster(folder, 3);
+    private final EngineCluster cluster = new EngineCluster(directory, 3);
     private final MessageProxy toFirst = new MessageProxy(cluster.raftPort("n1"));
     private final MessageProxy toSecond = new MessageProxy(cluster.raftPort("n2"));
     private final MessageProxy toThird = new MessageProxy(cluster.raftPort("n3"));

@@ -29,7 +29,7 @@ final class EngineCluster implements AutoCloseable {
   private static final EngineTimings STEADY =
       new EngineTimings(Duration.ofSeconds(2), Duration.ofSeconds(3), Duration.ofSeconds(1));
 
-  private final Path folder;
+  private final Path directory;
   private final List<EnginePeer> peers = new ArrayList<>();
   private final UUID groupId = new UUID(0x1234, 0x5678);
   private final Map<String, Node> nodes = new ConcurrentHashMap<>();
@@ -55,8 +55,8 @@ final class EngineCluster implements AutoCloseable {
     }
   }
 
-  EngineCluster(Path folder, int size) {
-    this.folder = folder;
+  EngineCluster(Path directory, int size) {
+    this.directory = directory;
     List<Integer> ports = Ports.free(size);
     for (int i = 1; i <= size; i++) {
       peers.add(
@@ -154,7 +154,7 @@ final class EngineCluster implements AutoCloseable {
   }
 
   Path folder(String id) {
-    return folder.resolve(id);
+    return directory.resolve(id);
   }
 
   Path group(String id) {

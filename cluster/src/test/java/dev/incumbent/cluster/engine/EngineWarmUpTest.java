@@ -14,18 +14,18 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Tag("cluster")
 @Isolated("it looks for threads that are left")
 final class EngineWarmUpTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   @Timeout(60)
   void leavesNothingBehind() throws IOException, InterruptedException {
-    Path stage = folder.resolve("rehearsal");
+    Path stage = directory.resolve("rehearsal");
     Files.createDirectories(stage);
     Files.writeString(stage.resolve("left"), "by a process that was killed meanwhile");
 
     new EngineWarmUp(stage).run();
 
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
     // A thread says that it is done a moment before it ends.
     for (Thread thread : Thread.getAllStackTraces().keySet()) {
       if (thread.getName().contains("rehearsal")) {

@@ -18,13 +18,13 @@ class FirstEntryTest {
 
   private static final int HEARTBEATS = 2;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final AtomicInteger heartbeats = new AtomicInteger();
 
   @Test
   void aFirstLeaderWhoseFirstEntryNobodyHasFollowsTheNext() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 3);
+    EngineCluster cluster = new EngineCluster(directory, 3);
     try (MessageProxy toFirst = new MessageProxy(cluster.raftPort("n1"));
         MessageProxy toSecond = new MessageProxy(cluster.raftPort("n2"));
         cluster) {

@@ -20,19 +20,19 @@ final class KeptVoteTest {
   private static final String FIRST = "votedFor=a\nterm=1\n";
   private static final String SECOND = "votedFor=b\nterm=2\n";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
   private Path vote = Path.of("");
 
   @BeforeEach
   void setUp() throws IOException {
-    vote = folder.resolve("raft-meta");
+    vote = directory.resolve("raft-meta");
     replace(FIRST);
     KeptVote.keep(vote);
   }
 
   /** As the library does, also with what it could not write. */
   private void replace(String contents) throws IOException {
-    Path written = Files.writeString(folder.resolve("written"), contents);
+    Path written = Files.writeString(directory.resolve("written"), contents);
     Files.move(written, vote, StandardCopyOption.REPLACE_EXISTING);
   }
 
@@ -59,7 +59,7 @@ final class KeptVoteTest {
   /** As on some memory cards and network drives; a zip file has none either. */
   @Test
   void keepsNoOlderVoteWhereNoLinkCanBeMade() throws IOException {
-    URI zip = URI.create("jar:" + folder.resolve("disk.zip").toUri());
+    URI zip = URI.create("jar:" + directory.resolve("disk.zip").toUri());
     try (FileSystem disk = FileSystems.newFileSystem(zip, Map.of("create", "true"))) {
       Path file = Files.writeString(disk.getPath("raft-meta"), SECOND);
       Path older = Files.writeString(disk.getPath("raft-meta.kept"), FIRST);

@@ -21,7 +21,7 @@ class LeaderProcessWatchTest {
 
   private final AtomicInteger ups = new AtomicInteger();
   private final AtomicInteger alarms = new AtomicInteger();
-  private final LeaderProcessWatch line =
+  private final LeaderProcessWatch processWatch =
       new LeaderProcessWatch(
           "n1",
           new LeaderProcessWatch.Watcher() {
@@ -38,7 +38,7 @@ class LeaderProcessWatchTest {
 
   @AfterEach
   void close() {
-    line.close();
+    processWatch.close();
   }
 
   @Test
@@ -82,11 +82,11 @@ class LeaderProcessWatchTest {
     try (ServerSocket server = listen()) {
       nobody = address(server);
     }
-    line.follow(Optional.of(new LeaderProcessWatch.Leader("n2", 1, nobody)));
-    line.start();
+    processWatch.follow(Optional.of(new LeaderProcessWatch.Leader("n2", 1, nobody)));
+    processWatch.start();
     // The next leader is reached only after the line has given up on this one.
     try (ServerSocket server = listen()) {
-      line.follow(Optional.of(new LeaderProcessWatch.Leader("n3", 2, address(server))));
+      processWatch.follow(Optional.of(new LeaderProcessWatch.Leader("n3", 2, address(server))));
       try (Socket accepted = server.accept()) {
         Await.until("the line is up", () -> ups.get() == 1);
         assertThat(accepted.isClosed()).isFalse();
@@ -102,7 +102,7 @@ class LeaderProcessWatchTest {
       follow(server, 1);
       try (Socket accepted = server.accept()) {
         Await.until("the line is up", () -> ups.get() == 1);
-        line.follow(Optional.of(new LeaderProcessWatch.Leader("n3", 2, address(next))));
+        processWatch.follow(Optional.of(new LeaderProcessWatch.Leader("n3", 2, address(next))));
         stop(server);
         assertThat(accepted.isClosed()).isFalse();
       }
@@ -124,8 +124,8 @@ class LeaderProcessWatchTest {
   }
 
   private void follow(ServerSocket server, long term) {
-    line.follow(Optional.of(new LeaderProcessWatch.Leader("n2", term, address(server))));
-    line.start();
+    processWatch.follow(Optional.of(new LeaderProcessWatch.Leader("n2", term, address(server))));
+    processWatch.start();
   }
 
   private static void stop(ServerSocket server) throws IOException {

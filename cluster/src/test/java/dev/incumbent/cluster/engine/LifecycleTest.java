@@ -31,11 +31,11 @@ class LifecycleTest {
 
   private static final Duration BOUND = Duration.ofSeconds(60);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void closesWithoutAQuorum() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3)) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3)) {
       Node alone = cluster.start("n1");
       assertThat(alone.submit("a")).isInstanceOf(SubmitOutcome.Refused.class);
       alone.engine().close();
@@ -45,7 +45,7 @@ class LifecycleTest {
 
   @Test
   void endsWhatIsUnderWayAsUnknownWhenItIsClosed() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       cluster.nodes().stream()
@@ -64,7 +64,7 @@ class LifecycleTest {
 
   @Test
   void refusesEverythingOnceClosed() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       node.engine().close();
       assertThat(node.submit("a")).isInstanceOf(SubmitOutcome.Refused.class);
@@ -77,7 +77,7 @@ class LifecycleTest {
 
   @Test
   void anEntryThatCannotBeAppliedStopsTheNode() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       cluster.write("a");
       assertThat(node.submit(LineMachine.POISON)).isInstanceOf(SubmitOutcome.Unknown.class);
@@ -95,7 +95,7 @@ class LifecycleTest {
   @Test
   void closesThoughAnEntryCannotBeAppliedMeanwhile() throws IOException {
     // Closed only by the test: what never ends must not hold up the others.
-    EngineCluster cluster = new EngineCluster(folder, 1).startAll();
+    EngineCluster cluster = new EngineCluster(directory, 1).startAll();
     Node node = cluster.leader();
     CountDownLatch waitedFor = heldWhileApplied(node, LineMachine.POISON);
     CompletableFuture<Void> closed = CompletableFuture.runAsync(node.engine()::close);
@@ -109,7 +109,7 @@ class LifecycleTest {
    */
   @Test
   void closesThoughTheLogCannotBeWrittenMeanwhile() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 1).startAll();
+    EngineCluster cluster = new EngineCluster(directory, 1).startAll();
     Node node = cluster.leader();
     CountDownLatch waitedFor = heldWhileApplied(node, "a");
     var committed = node.engine().submit(bytes("b"));
@@ -130,7 +130,7 @@ class LifecycleTest {
   /** Whoever submits would wait for the disk, with the locks that closing needs. */
   @Test
   void closesThoughAllThatMayBeOutstandingWaitsForTheDisk() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 1).startAll();
+    EngineCluster cluster = new EngineCluster(directory, 1).startAll();
     Node node = cluster.leader();
     cluster.sync("n1").holdLog();
     int most = EngineLimits.defaults().maxOutstanding();
@@ -148,7 +148,7 @@ class LifecycleTest {
   @Test
   @Tag("long")
   void givesUpWaitingForAnEntryThatIsNotApplied() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 1).startAll();
+    EngineCluster cluster = new EngineCluster(directory, 1).startAll();
     Node node = cluster.leader();
     CountDownLatch waitedFor = heldWhileApplied(node, "a");
     assertThat(CompletableFuture.runAsync(node.engine()::close)).succeedsWithin(BOUND);
@@ -206,7 +206,7 @@ class LifecycleTest {
 
   @Test
   void refusesAPortInUse() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1);
+    try (EngineCluster cluster = new EngineCluster(directory, 1);
         ServerSocket taken = new ServerSocket()) {
       EnginePeer.HostPort address = cluster.config("n1").group().self().raftAddress();
       taken.bind(new InetSocketAddress(address.host(), address.port()));
@@ -218,7 +218,7 @@ class LifecycleTest {
 
   @Test
   void refusesAFolderOfAnotherGroup() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1)) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1)) {
       String other = "00000000-0000-4321-0000-000000008765";
       Files.createDirectories(cluster.folder("n1").resolve(other));
       assertThatThrownBy(() -> cluster.start("n1")).hasMessageContaining(other);
@@ -228,7 +228,7 @@ class LifecycleTest {
   @Test
   void refusesAnEntryOverTheBoundAndMoreThanTheBoundOutstanding() throws IOException {
     try (EngineCluster cluster =
-        new EngineCluster(folder, 1).limits(new EngineLimits(10, 1, 100, 1 << 20)).startAll()) {
+        new EngineCluster(directory, 1).limits(new EngineLimits(10, 1, 100, 1 << 20)).startAll()) {
       Node node = cluster.leader();
       assertThat(node.submit("12345678901"))
           .isInstanceOfSatisfying(

@@ -27,7 +27,7 @@ class LogDamageTest {
 
   private static final List<String> LINES = List.of("a", "b", "c", "d", "e");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void cutsOffALastEntryThatTheFileEndsIn() throws IOException {
@@ -55,7 +55,7 @@ class LogDamageTest {
     byte[] bytes = Files.readAllBytes(file);
     List<Integer> entries = entries(bytes);
     Files.write(file, Arrays.copyOf(bytes, entries.get(entries.size() - 1) + 1));
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       cluster.write("f");
     }
     assertThat(restartedLines()).containsExactly("a", "b", "c", "d", "f");
@@ -165,7 +165,7 @@ class LogDamageTest {
   @Test
   void refusesADamagedSnapshot() throws IOException {
     Path snapshots = writtenLog().resolveSibling("../sm").normalize();
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       assertThat(cluster.leader().engine().snapshot().toCompletableFuture().join()).isPositive();
     }
     Path file = only(snapshots, "snapshot.*_?");
@@ -177,7 +177,7 @@ class LogDamageTest {
 
   @Test
   void refusesAFolderInUse() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       assertThatThrownBy(restart()).hasMessageContaining("is in use");
       assertThat(node.submit("a")).isInstanceOf(SubmitOutcome.Applied.class);
@@ -187,13 +187,13 @@ class LogDamageTest {
   /** As a power loss during the write of the last entry leaves it. */
   private Path logWithUncommittedLastEntry() throws IOException {
     Path file = writtenLog();
-    CommitFile commits = new CommitFile(folder.resolve("n1"));
+    CommitFile commits = new CommitFile(directory.resolve("n1"));
     commits.write(new CommitFile.Progress(commits.read().term(), commits.read().index() - 1), true);
     return file;
   }
 
   private Path writtenLog() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       LINES.forEach(cluster::write);
       return cluster.group("n1").resolve("current/log_inprogress_0");
     }
@@ -202,7 +202,7 @@ class LogDamageTest {
   /** Returns the older one. */
   private Path writtenInTwoFiles() throws IOException {
     String large = "x".repeat(500_000);
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       for (int i = 0; i < 20; i++) {
         assertThat(cluster.leader().submit(large)).isInstanceOf(SubmitOutcome.Applied.class);
       }
@@ -211,14 +211,14 @@ class LogDamageTest {
   }
 
   private List<String> restartedLines() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       return cluster.leader().machine().texts();
     }
   }
 
   private ThrowingCallable restart() {
     return () -> {
-      try (EngineCluster cluster = new EngineCluster(folder, 1)) {
+      try (EngineCluster cluster = new EngineCluster(directory, 1)) {
         cluster.start("n1");
       }
     };
@@ -247,9 +247,9 @@ class LogDamageTest {
     return at + length + Integer.BYTES;
   }
 
-  private static Path only(Path folder, String glob) throws IOException {
-    try (Stream<Path> files = Files.list(folder)) {
-      var matcher = folder.getFileSystem().getPathMatcher("glob:" + glob);
+  private static Path only(Path directory, String glob) throws IOException {
+    try (Stream<Path> files = Files.list(directory)) {
+      var matcher = directory.getFileSystem().getPathMatcher("glob:" + glob);
       List<Path> found = files.filter(file -> matcher.matches(file.getFileName())).toList();
       assertThat(found).hasSize(1);
       return found.get(0);

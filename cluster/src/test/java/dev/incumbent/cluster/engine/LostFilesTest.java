@@ -24,7 +24,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 @Timeout(180)
 class LostFilesTest {
-  @TempDir Path folder;
+  @TempDir Path dir;
 
   private EngineCluster cluster;
   private Path group;
@@ -33,12 +33,12 @@ class LostFilesTest {
   /** Two terms, with a copy of the directory from the first. */
   @BeforeEach
   void writeTwoTerms() throws IOException {
-    cluster = new EngineCluster(folder, 1).startAll();
+    cluster = new EngineCluster(dir, 1).startAll();
     group = cluster.group("n1");
     commitFile = new CommitFile(cluster.folder("n1"));
     cluster.write("a");
     cluster.stop("n1");
-    copy(group, folder.resolve("old"));
+    copy(group, dir.resolve("old"));
     cluster.startAll().write("b");
   }
 
@@ -68,7 +68,7 @@ class LostFilesTest {
   void rejectsAnOlderCopyOfTheRaftDirectory() throws IOException {
     cluster.stop("n1");
     GroupFolder.deleteTree(group);
-    copy(folder.resolve("old"), group);
+    copy(dir.resolve("old"), group);
 
     assertRejected("ends at entry 1");
   }
@@ -78,7 +78,7 @@ class LostFilesTest {
     cluster.stop("n1");
     Path vote = group.resolve("current/raft-meta");
     Files.delete(vote);
-    Files.copy(folder.resolve("old/current/raft-meta"), vote);
+    Files.copy(dir.resolve("old/current/raft-meta"), vote);
 
     assertRejected("had reached term 2");
   }
@@ -129,7 +129,7 @@ class LostFilesTest {
   /** L-2: unlike a lost log, a log that never had an entry does not cost a node its vote. */
   @Test
   void l2_aNodeThatWasDownSinceFormationHelpsToElect() throws IOException {
-    try (EngineCluster three = new EngineCluster(folder.resolve("three"), 3)) {
+    try (EngineCluster three = new EngineCluster(dir.resolve("three"), 3)) {
       three.startAll(List.of("n1", "n2"));
       three.write("a");
       Node lost = three.leader();

@@ -35,7 +35,7 @@ class PeerProtocolTest {
   private static final String HELLO_OF_VERSION_1 =
       "00000018" + "01" + "0000000000000000" + "494e43554d42454e542d52414654" + "01";
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void refusesAnotherVersionByName() throws IOException {
@@ -123,7 +123,7 @@ class PeerProtocolTest {
 
   /** Two of three, so that the test can be the third. */
   private EngineCluster started() {
-    EngineCluster cluster = new EngineCluster(folder, 3);
+    EngineCluster cluster = new EngineCluster(directory, 3);
     cluster.startAll(List.of("n1", "n3"));
     return cluster;
   }

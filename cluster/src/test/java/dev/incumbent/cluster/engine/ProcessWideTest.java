@@ -18,7 +18,7 @@ import org.junit.jupiter.api.parallel.Isolated;
 @Timeout(180)
 @Isolated
 class ProcessWideTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void closesTwiceAndLeavesNoThread() throws IOException {
@@ -42,7 +42,7 @@ class ProcessWideTest {
   }
 
   private void startAndClose(String name) throws IOException {
-    EngineCluster cluster = new EngineCluster(folder.resolve(name), 3).startAll();
+    EngineCluster cluster = new EngineCluster(directory.resolve(name), 3).startAll();
     cluster.write("a");
     cluster.leader().engine().snapshot().toCompletableFuture().join();
     cluster.close();

@@ -24,11 +24,11 @@ class QuorumTest {
 
   private static final int HANDOVERS = 30;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s10_aLeadersContactIsFreshWhileAMajorityAnswers() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       cluster.stop(cluster.other(leader).id());
@@ -42,7 +42,7 @@ class QuorumTest {
 
   @Test
   void s10_aLeaderWithoutItsMajorityGrowsOldOrStepsDown() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       List<String> others = cluster.ids().stream().filter(id -> !id.equals(leader.id())).toList();
@@ -63,7 +63,7 @@ class QuorumTest {
 
   @Test
   void s10_aLeaderThatStepsDownDoesNotHearItself() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       cluster.ids().stream().filter(id -> !id.equals(leader.id())).forEach(cluster::stop);
@@ -80,7 +80,7 @@ class QuorumTest {
 
   @Test
   void followersKnowWhenTheyHeardTheirLeader() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node follower = cluster.other(cluster.leader());
       Await.until(
@@ -94,7 +94,7 @@ class QuorumTest {
 
   @Test
   void theLostLeaderIsTold() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       List<String> others = cluster.ids().stream().filter(id -> !id.equals(leader.id())).toList();
@@ -114,7 +114,7 @@ class QuorumTest {
   /** Often, because it may fail before the library looks, which then refuses all changes. */
   @Test
   void aHandoverToANodeThatIsAwayGivesUpAndTheClusterGoesOn() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       String away = cluster.other(cluster.leader()).id();
       cluster.stop(away);
@@ -135,7 +135,7 @@ class QuorumTest {
   /** The library looks at answers only, and commits nothing that its leader has not on disk. */
   @Test
   void aLeaderWhoseDiskDoesNotAnswerIsReplaced() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       Node leader = cluster.leader();
       cluster.sync(leader.id()).holdLog();

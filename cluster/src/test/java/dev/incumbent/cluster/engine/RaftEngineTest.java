@@ -24,11 +24,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Timeout(180)
 class RaftEngineTest {
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void singleNodeAppliesWhatWasSubmitted() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       SubmitOutcome outcome = node.submit("a");
       LineMachine.Line line = node.machine().lines().get(0);
@@ -39,7 +39,7 @@ class RaftEngineTest {
 
   @Test
   void threeNodesApplyTheSameLinesInTheOrderOfTheCalls() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       List<String> lines = IntStream.range(0, 500).mapToObj(i -> "line " + i).toList();
       List<CompletableFuture<SubmitOutcome>> outcomes = new ArrayList<>();
@@ -61,7 +61,7 @@ class RaftEngineTest {
 
   @Test
   void readinessIsToldOnceATermWithTheTermOfTheEntriesThatFollow() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       SubmitOutcome.Applied applied = (SubmitOutcome.Applied) leader.submit("a");
       Await.until(
@@ -74,7 +74,7 @@ class RaftEngineTest {
 
   @Test
   void followerRefusesWithTheLeaderAsHint() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       Node follower = cluster.other(leader);
       Await.until(
@@ -92,7 +92,7 @@ class RaftEngineTest {
 
   @Test
   void handsLeadershipToTheNamedNodeAndToldSoOnce() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       leader.submit("a");
       Node successor = cluster.other(leader);
@@ -112,7 +112,7 @@ class RaftEngineTest {
 
   @Test
   void handsLeadershipToAnyFollower() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).steady().startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).steady().startAll()) {
       Node leader = cluster.leader();
       assertThat(
               leader
@@ -127,7 +127,7 @@ class RaftEngineTest {
 
   @Test
   void restartedNodesKeepWhatWasApplied() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("a");
       cluster.write("b");
       cluster.ids().forEach(cluster::stop);
@@ -140,7 +140,7 @@ class RaftEngineTest {
   @ParameterizedTest
   @ValueSource(ints = {5, 7})
   void largerGroupsApplyTheSame(int size) throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, size).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, size).startAll()) {
       cluster.write("a");
       cluster.write("b");
       for (Node node : cluster.nodes()) {

@@ -21,14 +21,14 @@ class ReceivedSnapshotTest {
   private static final UUID FIRST = new UUID(0, 1);
   private static final UUID SECOND = new UUID(0, 2);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final WatchedSync sync = new WatchedSync();
   private ReceivedSnapshot received;
 
   @BeforeEach
   void prepare() {
-    received = new ReceivedSnapshot(folder.resolve("tmp"), sync);
+    received = new ReceivedSnapshot(directory.resolve("tmp"), sync);
   }
 
   @Test
@@ -74,13 +74,13 @@ class ReceivedSnapshotTest {
   }
 
   private Path files(UUID attempt) {
-    return folder.resolve("tmp").resolve("snapshot-" + attempt);
+    return directory.resolve("tmp").resolve("snapshot-" + attempt);
   }
 
   /** Of a file that contains "abcd"; its name would lead out of the folder. */
   private SnapshotChunkProto piece(UUID attempt, int offset, String data, boolean done)
       throws IOException {
-    Path whole = Files.writeString(folder.resolve("whole"), "abcd");
+    Path whole = Files.writeString(directory.resolve("whole"), "abcd");
     ByteString digest =
         ByteString.copyFrom(MD5FileUtil.computeMd5ForFile(whole.toFile()).getDigest());
     return SnapshotChunkProto.newBuilder()

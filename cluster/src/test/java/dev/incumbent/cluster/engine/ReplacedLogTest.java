@@ -31,12 +31,12 @@ class ReplacedLogTest {
   /** Further than the snapshot reaches that replaces them. */
   private static final int ALONE = 30;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   /** Were it to keep them, it would send them as leader, in the place of what is committed. */
   @Test
   void s8_entriesThatNobodyElseHadEndWithTheSnapshotThatReplacesThem() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).timings(PATIENT).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT).startAll()) {
       Node divided = cluster.leader();
       writeToAll(cluster, "a");
       List<String> others = cluster.ids().stream().filter(id -> !id.equals(divided.id())).toList();
@@ -66,7 +66,7 @@ class ReplacedLogTest {
 
   @Test
   void followsAgainAfterACrashBetweenASnapshotAndTheEndOfTheLogBeforeIt() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       writeToAll(cluster, "a");
       String behind = cluster.other(cluster.leader()).id();
       cluster.stop(behind);
@@ -88,7 +88,7 @@ class ReplacedLogTest {
    */
   @Test
   void s8_aLogThatGoesFurtherThanTheSnapshotStaysAndGoesOn() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 3).timings(PATIENT);
+    EngineCluster cluster = new EngineCluster(directory, 3).timings(PATIENT);
     try (MessageProxy proxy = new MessageProxy(cluster.raftPort("n3"));
         cluster) {
       cluster.reachedBy("n3", proxy.port());

@@ -15,11 +15,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 final class ShownTermTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s8_showsNoTermThatIsNotOnItsDisk() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).startAll()) {
       cluster.write("one");
       EngineCluster.Node leader = cluster.leader();
       EngineCluster.Node watched = cluster.other(leader);

@@ -31,7 +31,7 @@ class SlowFollowerTest {
   /** So many take longer than a leader stays without answers. */
   private static final int HEARTBEATS = 10;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private final AtomicInteger heartbeats = new AtomicInteger();
   private final Map<Long, Integer> heartbeatsOf = new ConcurrentHashMap<>();
@@ -43,7 +43,7 @@ class SlowFollowerTest {
 
   @BeforeEach
   void prepare() throws IOException {
-    cluster = new EngineCluster(folder, 3);
+    cluster = new EngineCluster(directory, 3);
     proxy = new MessageProxy(cluster.raftPort("n3"));
   }
 

@@ -26,11 +26,11 @@ class SnapshotTest {
 
   private static final String LARGE = "x".repeat(500_000);
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void appliesOnWhileASnapshotIsWritten() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       cluster.write("a");
       CountDownLatch written = new CountDownLatch(1);
@@ -50,7 +50,7 @@ class SnapshotTest {
 
   @Test
   void startsFromTheNewestSnapshotAndTheLogAfterIt() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       cluster.write("a");
       snapshot(cluster.leader());
       cluster.write("b");
@@ -64,7 +64,7 @@ class SnapshotTest {
 
   @Test
   void writesASnapshotAfterTheGivenNumberOfEntriesAndKeepsTwo() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).limits(every(50)).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).limits(every(50)).startAll()) {
       for (int i = 0; i < 400; i++) {
         cluster.write("line " + i);
       }
@@ -82,7 +82,7 @@ class SnapshotTest {
   @Test
   void writesASnapshotAfterTheGivenBytesAndDeletesTheLogBeforeIt() throws IOException {
     EngineLimits limits = everyBytes(10_000_000);
-    try (EngineCluster cluster = new EngineCluster(folder, 1).limits(limits).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).limits(limits).startAll()) {
       Node node = cluster.leader();
       for (int i = 0; i < 19; i++) {
         cluster.write(LARGE);
@@ -99,7 +99,7 @@ class SnapshotTest {
 
   @Test
   void aFailedWriteIsToldAndCountsAsNoSnapshot() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Node node = cluster.leader();
       cluster.write("a");
       node.machine()
@@ -122,7 +122,7 @@ class SnapshotTest {
 
   @Test
   void anUnfinishedFileIsNoSnapshot() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       cluster.write("a");
       snapshot(cluster.leader());
       Path snapshots = cluster.group("n1").resolve("sm");
@@ -134,7 +134,7 @@ class SnapshotTest {
 
   @Test
   void deletesTheLogBeforeTheSnapshotAndSendsTheSnapshotToANodeThatMissedIt() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).limits(every(5)).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).limits(every(5)).startAll()) {
       cluster.write("a");
       String absent = cluster.other(cluster.leader()).id();
       cluster.stop(absent);
@@ -151,7 +151,7 @@ class SnapshotTest {
 
   @Test
   void installsASnapshotOnALiveFollowerThatFellBehind() throws IOException {
-    EngineCluster cluster = new EngineCluster(folder, 3).limits(every(5));
+    EngineCluster cluster = new EngineCluster(directory, 3).limits(every(5));
     try (TcpProxy proxy = new TcpProxy(cluster.raftPort("n3"));
         cluster) {
       cluster.reachedBy("n3", proxy.port());
@@ -179,11 +179,11 @@ class SnapshotTest {
 
   @Test
   void finishesAnInstallThatACrashInterrupted() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       cluster.write("a");
       snapshot(cluster.leader());
     }
-    Path group = new EngineCluster(folder, 1).group("n1");
+    Path group = new EngineCluster(directory, 1).group("n1");
     Files.move(group.resolve("sm"), group.resolve("sm.tmp20260101-000000.000"));
     Files.createDirectories(group.resolve("tmp/snapshot-x"));
     assertThat(restarted().texts()).containsExactly("a");
@@ -204,7 +204,7 @@ class SnapshotTest {
   }
 
   private LineMachine restarted() throws IOException {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       return cluster.leader().machine();
     }
   }

@@ -23,11 +23,11 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("cluster")
 @Timeout(180)
 class VotersTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void aNodeThatLostRatisConfigurationFileDoesNotFallBackToItsFormation() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).formedBy(1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).formedBy(1).startAll()) {
       change(cluster, cluster.peers("n1"), cluster.peers("n1", "n2"));
       change(cluster, cluster.peers("n1", "n2"), cluster.peers("n1", "n2", "n3"));
       purge(cluster, "n1");
@@ -44,7 +44,7 @@ class VotersTest {
 
   @Test
   void aLateFollowerTakesTheVotersFromASnapshotOfALeaderItNeverKnew() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 4).formedBy(3).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 4).formedBy(3).startAll()) {
       cluster.write("before");
       cluster.stop("n3");
       change(cluster, cluster.peers("n1", "n2", "n3"), cluster.peers("n1", "n2", "n3", "n4"));
@@ -64,7 +64,7 @@ class VotersTest {
 
   @Test
   void theStagingOfASilentNodeEndsWhileWritesContinue() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 2).formedBy(1)) {
+    try (EngineCluster cluster = new EngineCluster(directory, 2).formedBy(1)) {
       cluster.start("n1");
       CompletableFuture<Voters.Outcome> outcome =
           begin(cluster, cluster.peers("n1"), cluster.peers("n1", "n2"));
@@ -83,7 +83,7 @@ class VotersTest {
 
   @Test
   void aNewNodeThatRestartsInTheJointStateVotes() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 2).formedBy(1);
+    try (EngineCluster cluster = new EngineCluster(directory, 2).formedBy(1);
         MessageProxy proxy = new MessageProxy(cluster.raftPort("n2"))) {
       cluster.reachedBy("n2", proxy.port());
       AtomicBoolean withheld = new AtomicBoolean();
@@ -108,7 +108,7 @@ class VotersTest {
 
   @Test
   void aNewNodeThatNeverGotTheJointEntryVotes() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 2).formedBy(1);
+    try (EngineCluster cluster = new EngineCluster(directory, 2).formedBy(1);
         MessageProxy proxy = new MessageProxy(cluster.raftPort("n2"))) {
       cluster.reachedBy("n2", proxy.port());
       AtomicBoolean cut = new AtomicBoolean();
@@ -138,7 +138,7 @@ class VotersTest {
   @ParameterizedTest(name = "restarted: {0}")
   @ValueSource(booleans = {false, true})
   void aNodeThatAnUncommittedJointEntryRemovesStillVotes(boolean restarted) throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 2);
+    try (EngineCluster cluster = new EngineCluster(directory, 2);
         MessageProxy proxy = new MessageProxy(cluster.raftPort("n2"))) {
       cluster.reachedBy("n2", proxy.port());
       cluster.startAll();
@@ -170,7 +170,7 @@ class VotersTest {
 
   @Test
   void changesOneVoterAtATimeAndOnlyAfterTheLevelWasRaised() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 3).formedBy(1)) {
+    try (EngineCluster cluster = new EngineCluster(directory, 3).formedBy(1)) {
       Voters voters = cluster.start("n1").engine().voters();
       cluster.write("before");
 
@@ -184,7 +184,7 @@ class VotersTest {
 
   @Test
   void anOfflineReplaySeesNeitherAnnouncementsNorTheSnapshotHeader() throws Exception {
-    try (EngineCluster cluster = new EngineCluster(folder, 1).startAll()) {
+    try (EngineCluster cluster = new EngineCluster(directory, 1).startAll()) {
       Engine engine = cluster.leader().engine();
       Await.answer(engine.voters().announce(Optional.empty()));
       cluster.write("one");

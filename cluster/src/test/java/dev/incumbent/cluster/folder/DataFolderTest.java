@@ -225,7 +225,7 @@ class DataFolderTest {
   void goesOnFromAnyDirectorySyncThatFailed() throws IOException {
     int failed = 0;
     for (int at = 1; at <= 12; at++) {
-      Path folder = temporary.resolve("crash" + at);
+      Path dir = temporary.resolve("crash" + at);
       AtomicInteger left = new AtomicInteger(at);
       DirectorySync failing =
           directory -> {
@@ -235,11 +235,11 @@ class DataFolderTest {
             DirectorySync.system().sync(directory);
           };
       try {
-        DataFolder.open(folder, counting, failing).close();
+        DataFolder.open(dir, counting, failing).close();
       } catch (IOException | RejectedException e) {
         failed++;
       }
-      try (DataFolder opened = DataFolder.open(folder, counting)) {
+      try (DataFolder opened = DataFolder.open(dir, counting)) {
         assertThat(opened.starts()).isNotEmpty();
       }
     }

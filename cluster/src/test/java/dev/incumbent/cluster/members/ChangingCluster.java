@@ -22,13 +22,13 @@ final class ChangingCluster implements AutoCloseable {
 
   private static final int PLACES = 7;
 
-  private final Path folder;
+  private final Path directory;
   private final List<Integer> ports = Ports.free(2 * PLACES);
   private final int[] disks = new int[PLACES];
   private final Map<Integer, Node> nodes = new TreeMap<>();
 
-  ChangingCluster(Path folder) {
-    this.folder = folder;
+  ChangingCluster(Path directory) {
+    this.directory = directory;
   }
 
   ChangingCluster form(int size) throws InterruptedException {
@@ -57,7 +57,7 @@ final class ChangingCluster implements AutoCloseable {
   }
 
   Path data(int number) {
-    return folder.resolve("node" + number + "-" + disks[number]);
+    return directory.resolve("node" + number + "-" + disks[number]);
   }
 
   /** The timeouts outlast the pauses of a busy machine. */

@@ -38,11 +38,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("members")
 @Timeout(300)
 class MemberChangesTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void growsReplacesADeadNodeAndShrinksUnderLoad() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(1);
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(1);
         WriteLoad load = new WriteLoad(cluster.address(0), 64)) {
       ClusterMembers members = cluster.members();
       assertThat(members.list().formatLevel()).isEqualTo(1);
@@ -84,7 +84,7 @@ class MemberChangesTest {
 
   @Test
   void movesAClusterOfOneToAnotherAddress() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(1);
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(1);
         WriteLoad load = new WriteLoad(cluster.address(0), 1)) {
       cluster.join(1);
 
@@ -101,7 +101,7 @@ class MemberChangesTest {
 
   @Test
   void aNodeThatLostItsDiskTakesItsOldPlaceAndNoOtherIsAdded() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(3);
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(3);
         WriteLoad load = new WriteLoad(cluster.address(0), 1)) {
       Node bystander =
           cluster.start(3, cluster.config(3).join(true).peers(cluster.addresses(0, 1, 2, 3)));
@@ -126,7 +126,7 @@ class MemberChangesTest {
 
   @Test
   void theNextLeaderCompletesAReplacementThatWasInterrupted() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(3)) {
       cluster.stop(2);
       NodeConfig successor = cluster.config(3).join(true).build();
       cluster.join(3);
@@ -154,7 +154,7 @@ class MemberChangesTest {
   void aWorkingMemberStaysUntilASuccessorThatFailedIsBack() throws Exception {
     Logger voting = Logger.getLogger("dev.incumbent.cluster.engine.rpc.TransitionVoting");
     CompletableFuture<Void> checked = new CompletableFuture<>();
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(3)) {
       Node successor = cluster.join(3);
       // The successor fails when it has caught up, before it acknowledges the joint configuration.
       voting.setFilter(
@@ -183,7 +183,7 @@ class MemberChangesTest {
 
   @Test
   void aFollowerThatMissedEveryChangeReturnsAndARemovedOneStops() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(3)) {
       ClusterMembers members = cluster.members();
       cluster.stop(0);
       cluster.join(3);
@@ -213,13 +213,13 @@ class MemberChangesTest {
 
   @Test
   void aRestoredClusterGrowsAndItsNewNodeHasTheBackupsState() throws Exception {
-    Path backup = folder.resolve("backup");
-    try (ChangingCluster old = new ChangingCluster(folder.resolve("old")).form(1);
+    Path backup = directory.resolve("backup");
+    try (ChangingCluster old = new ChangingCluster(directory.resolve("old")).form(1);
         WriteLoad load = new WriteLoad(old.address(0), 1)) {
       load.assertNothingLost();
       Files.write(backup, load.coordinator().elections().backup().get().toArray());
     }
-    try (ChangingCluster cluster = new ChangingCluster(folder.resolve("new"))) {
+    try (ChangingCluster cluster = new ChangingCluster(directory.resolve("new"))) {
       Restore.prepare(backup, cluster.data(0));
       assertThatThrownBy(() -> cluster.join(0))
           .isInstanceOf(RejectedException.class)
@@ -246,7 +246,7 @@ class MemberChangesTest {
 
   @Test
   void aNewNodeCanUseTheFoundersConfiguration() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(1)) {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(1)) {
       NodeConfig.Builder shared =
           cluster.config(1).bootstrap(true).join(true).peers(cluster.addresses(0));
       cluster.start(1, shared);
@@ -267,7 +267,7 @@ class MemberChangesTest {
 
   @Test
   void aNodeThatLostItsDiskIsToldToJoin() throws Exception {
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(3)) {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(3)) {
       cluster.loseDisk(1);
 
       Node empty =
@@ -292,7 +292,7 @@ class MemberChangesTest {
           }
         };
     audit.addHandler(handler);
-    try (ChangingCluster cluster = new ChangingCluster(folder).form(1)) {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(1)) {
       ClusterMembers members = cluster.node(0).members().withLabel("ann");
       cluster.start(2, cluster.config(2).bootstrap(true));
       cluster.start(3, cluster.config(3).join(true).maxTtl(Duration.ofSeconds(7)));

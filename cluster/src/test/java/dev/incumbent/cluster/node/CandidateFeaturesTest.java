@@ -55,7 +55,7 @@ class CandidateFeaturesTest {
   private static final CandidateName LOW = new CandidateName("low");
   private static final CandidateName HIGH = new CandidateName("high");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static CampaignConfig preferredAt(String address) {
     return CampaignConfig.of(ELECTION, HIGH)
@@ -68,7 +68,7 @@ class CandidateFeaturesTest {
   @Test
   void aPreferredCandidateTakesOverInGoodOrderAndObserversSeeItsAddress() throws Exception {
     ConcurrentLinkedQueue<String> seen = new ConcurrentLinkedQueue<>();
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         coordinator.elections().observe(List.of(ELECTION), new Notes(seen));
@@ -93,7 +93,7 @@ class CandidateFeaturesTest {
 
   @Test
   void handsOnAtTheEndOfItsTenureToTheNextThatWaits() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         CompletableFuture<Leadership> first = new CompletableFuture<>();
@@ -113,7 +113,7 @@ class CandidateFeaturesTest {
   @Test
   void aCandidateThatWaitsRehearsesItsClaims() throws Exception {
     CompletableFuture<String> rehearsed = new CompletableFuture<>();
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         lead(coordinator, LOW);
@@ -140,7 +140,7 @@ class CandidateFeaturesTest {
 
   @Test
   void s4_aNewLeaderFencesTheOneWhoseConnectionsWereSeenClosed() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       TestSession old = new TestSession(1, cluster.addresses()).open();
       SessionEvent.Granted grant = old.lead("nightly", Revocation.ON_SUSPICION);
@@ -180,7 +180,7 @@ class CandidateFeaturesTest {
   @Test
   void s10_goesOnInADegradedModeWithoutAQuorum() throws Exception {
     ConcurrentLinkedQueue<CoordinatorHealth.State> states = new ConcurrentLinkedQueue<>();
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       try (Coordinator coordinator = connect(cluster)) {
         Leadership held = lead(coordinator, LOW);

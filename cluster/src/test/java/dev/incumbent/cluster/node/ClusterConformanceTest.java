@@ -16,12 +16,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @SideBySide
 final class ClusterConformanceTest extends CoordinatorKit {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
   private static TestCluster cluster;
 
   @BeforeAll
   static void start() throws InterruptedException {
-    cluster = TestCluster.steady(folder, 3);
+    cluster = TestCluster.steady(directory, 3);
     cluster.startAll(true);
   }
 

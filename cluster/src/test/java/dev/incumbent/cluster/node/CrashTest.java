@@ -20,13 +20,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 class CrashTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void goesOnWithoutACrashedNodeAndTakesItBack() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       NodeConfig third = cluster.config(2).build();
-      Process process = NodeProcess.start(third, folder.resolve("third.log"));
+      Process process = NodeProcess.start(third, directory.resolve("third.log"));
       try (BufferedReader out =
           new BufferedReader(
               new InputStreamReader(process.getInputStream(), StandardCharsets.UTF_8))) {

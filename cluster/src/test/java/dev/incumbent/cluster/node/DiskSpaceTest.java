@@ -15,13 +15,13 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 final class DiskSpaceTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
   private final AtomicLong free = new AtomicLong(DiskSpace.FEW_BYTES);
   private final NodeCounters counters = new NodeCounters();
   private final List<Throwable> failures = new ArrayList<>();
 
   private DiskSpace look() {
-    DiskSpace disk = new DiskSpace(folder, free::get);
+    DiskSpace disk = new DiskSpace(directory, free::get);
     disk.look(counters, failures::add);
     return disk;
   }
@@ -44,7 +44,7 @@ final class DiskSpaceTest {
     free.set(0);
     look();
     assertThat(failures).isEmpty();
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
   }
 
   /** Linux has a file that is always full. */
@@ -52,7 +52,7 @@ final class DiskSpaceTest {
   void stopsTheNodeOnAFullDiskAndNamesIt() throws IOException {
     Path full = Path.of("/dev/full");
     assumeTrue(Files.exists(full));
-    Files.createSymbolicLink(folder.resolve("space.probe"), full);
+    Files.createSymbolicLink(directory.resolve("space.probe"), full);
     free.set(0);
 
     DiskSpace disk = look();
@@ -62,7 +62,7 @@ final class DiskSpaceTest {
     assertThat(why)
         .isInstanceOf(RejectedException.class)
         .hasMessageContainingAll(
-            "disk of data directory " + folder + " is full", "free some space");
+            "disk of data directory " + directory + " is full", "free some space");
     assertThat(Files.exists(full)).isTrue();
   }
 

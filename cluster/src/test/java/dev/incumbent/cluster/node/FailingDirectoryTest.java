@@ -24,11 +24,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 class FailingDirectoryTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s11_aStartThatFailsLeavesNoMarkAndTheRepairedNodeReturns() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = new TestCluster(directory, 3)) {
       cluster.startAll(true);
       Await.until(() -> Await.answer(cluster.node(0).status()).orElseThrow().lastCommitted() >= 0);
       cluster.stop(0);
@@ -36,7 +36,7 @@ class FailingDirectoryTest {
       String marks = Files.readString(starts);
       List<Path> logs = logFiles(cluster.folder(0));
       for (Path log : logs) {
-        Files.move(log, folder.resolve(log.getFileName()));
+        Files.move(log, directory.resolve(log.getFileName()));
       }
 
       Node damaged = cluster.start(0, false);
@@ -51,7 +51,7 @@ class FailingDirectoryTest {
 
       assertThat(starts).hasContent(marks);
       for (Path log : logs) {
-        Files.move(folder.resolve(log.getFileName()), log);
+        Files.move(directory.resolve(log.getFileName()), log);
       }
       cluster.start(0, false);
       cluster.awaitReady();
@@ -67,7 +67,7 @@ class FailingDirectoryTest {
   /** A named pipe without a reader blocks its writer, as a hanging disk does. */
   @Test
   void connectsAndClosesWhileAWriteOfTheMarksHangs() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 3)) {
+    try (TestCluster cluster = new TestCluster(directory, 3)) {
       cluster.startAll(true);
       Node node = cluster.node(0);
       Path pipe = cluster.folder(0).resolve("peers.tmp");

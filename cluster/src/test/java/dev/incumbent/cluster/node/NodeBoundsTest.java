@@ -62,7 +62,7 @@ class NodeBoundsTest {
   private final SystemSources sources = SystemSources.ofMachine();
   private final PeerLinks peers =
       new PeerLinks(new LeaderLink.LinkParts(loop, channels, sources.random()));
-  private final NodeServices parts =
+  private final NodeServices services =
       NodeServices.begin(
           new NodeStatus.Self(
               () -> new NodeIdentity(self.node(), Optional.of(group)), false, gauges -> {}),
@@ -145,7 +145,7 @@ class NodeBoundsTest {
   void letsTheLogGetNoFurtherAheadOfTheLoopThanItsBound() throws Exception {
     ReplicatedCoordinator replica =
         new ReplicatedCoordinator(
-            EMPTY, Optional.empty(), StateConfig.defaults(), loop, parts.host());
+            EMPTY, Optional.empty(), StateConfig.defaults(), loop, services.host());
     AtomicInteger applied = new AtomicInteger();
     Thread applier =
         new Thread(

@@ -28,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(120)
 class NodeRefusalsTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static void assertStarts(TestCluster cluster) throws InterruptedException {
     cluster.start(0, true);
@@ -37,7 +37,7 @@ class NodeRefusalsTest {
 
   @Test
   void refusesAnEmptyFolderWithoutBootstrapAndMakesNothing() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertThatThrownBy(() -> cluster.start(0, false))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("is empty")
@@ -50,7 +50,7 @@ class NodeRefusalsTest {
   /** Formation was cut short: the folder has an id and no group, and counts as empty. */
   @Test
   void refusesAFolderThatWasNeverInAClusterWithoutBootstrap() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       DataFolder.open(cluster.folder(0), () -> 7).close();
       assertThatThrownBy(() -> cluster.start(0, false))
           .isInstanceOf(RejectedException.class)
@@ -62,7 +62,7 @@ class NodeRefusalsTest {
 
   @Test
   void refusesAFrontPortInUse() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       int port = cluster.config(0).build().listen().port();
       try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         assertThat(other.isBound()).isTrue();
@@ -77,7 +77,7 @@ class NodeRefusalsTest {
 
   @Test
   void refusesARaftPortInUseBeforeItsClusterIsFormed() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       int port = cluster.config(0).build().raft().port();
       try (ServerSocket other = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         assertThat(other.isBound()).isTrue();
@@ -99,7 +99,7 @@ class NodeRefusalsTest {
 
   @Test
   void refusesAFolderInUse() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertStarts(cluster);
       NodeConfig second =
           NodeConfig.of("127.0.0.1:" + Ports.free(1).get(0), cluster.folder(0))
@@ -113,7 +113,7 @@ class NodeRefusalsTest {
 
   @Test
   void refusesAnUnknownFolderFormatByName() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertStarts(cluster);
       cluster.stop(0);
       Path file = cluster.folder(0).resolve("node");
@@ -127,7 +127,7 @@ class NodeRefusalsTest {
 
   @Test
   void stopsByNameAtALogEntryOfAnUnknownFormat() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       assertStarts(cluster);
       cluster.stop(0);
       append(cluster, new byte[] {9, 1, 2, 3});

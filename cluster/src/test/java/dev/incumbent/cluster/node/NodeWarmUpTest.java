@@ -14,40 +14,40 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(60)
 final class NodeWarmUpTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void leavesNothingBehindWhenItIsStopped() throws Exception {
-    NodeWarmUp rehearsal = new NodeWarmUp(folder, () -> true);
-    Thread running = new Thread(rehearsal::run);
+    NodeWarmUp warmUp = new NodeWarmUp(directory, () -> true);
+    Thread running = new Thread(warmUp::run);
     running.start();
-    while (!Files.exists(folder.resolve("rehearsal"))) {
+    while (!Files.exists(directory.resolve("rehearsal"))) {
       Thread.sleep(1);
     }
 
-    rehearsal.stop().get(30, TimeUnit.SECONDS);
+    warmUp.stop().get(30, TimeUnit.SECONDS);
 
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
     running.join();
   }
 
   @Test
   void doesNothingOnABusyMachineAndStopsAtOnce() throws Exception {
     CountDownLatch looked = new CountDownLatch(1);
-    NodeWarmUp rehearsal =
+    NodeWarmUp warmUp =
         new NodeWarmUp(
-            folder,
+            directory,
             () -> {
               looked.countDown();
               return false;
             });
-    Thread running = new Thread(rehearsal::run);
+    Thread running = new Thread(warmUp::run);
     running.start();
     looked.await();
 
-    rehearsal.stop().get(30, TimeUnit.SECONDS);
+    warmUp.stop().get(30, TimeUnit.SECONDS);
 
-    assertThat(folder).isEmptyDirectory();
+    assertThat(directory).isEmptyDirectory();
     running.join();
   }
 }

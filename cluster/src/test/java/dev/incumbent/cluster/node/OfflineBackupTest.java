@@ -31,12 +31,12 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(240)
 class OfflineBackupTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s1_aClusterIsRestoredFromItsOnlySurvivorAndCanBeBackedUpAgain() throws Exception {
-    Path file = folder.resolve("backup");
-    try (TestCluster old = TestCluster.steady(folder.resolve("old"), 3)) {
+    Path file = directory.resolve("backup");
+    try (TestCluster old = TestCluster.steady(directory.resolve("old"), 3)) {
       old.startAll(true);
       int survivor;
       try (TestSession session = new TestSession(1, old.addresses()).open()) {
@@ -47,7 +47,7 @@ class OfflineBackupTest {
       List.of(1, 2, 0).forEach(offset -> old.stop((survivor + offset) % 3));
       Files.write(file, readOnceReleased(old.folder(survivor)).bytes().toArray());
     }
-    try (TestCluster restored = TestCluster.steady(folder.resolve("new"), 1)) {
+    try (TestCluster restored = TestCluster.steady(directory.resolve("new"), 1)) {
       assertThat(Restore.prepare(file, restored.folder(0)).lastToken()).isEqualTo(1);
       restored.startAll(true);
       try (Coordinator client = restored.node(0).connect(ClientConfig.of("reader"))) {
@@ -65,7 +65,7 @@ class OfflineBackupTest {
 
   @Test
   void readsTheSnapshotAndTheLogAfterItAndRepairsNothing() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       try (TestSession session = new TestSession(1, cluster.addresses()).open()) {
         SessionEvent.Granted grant = session.lead("orders", Revocation.AFTER_LEASE);
@@ -105,9 +105,9 @@ class OfflineBackupTest {
 
   @Test
   void rejectsADirectoryWithoutAClusterAndCreatesNothing() {
-    assertRejected(folder, "contains no cluster's data");
-    assertRejected(folder.resolve("missing"), "does not exist");
-    assertThat(folder).isEmptyDirectory();
+    assertRejected(directory, "contains no cluster's data");
+    assertRejected(directory.resolve("missing"), "does not exist");
+    assertThat(directory).isEmptyDirectory();
   }
 
   /** Closing a node is bounded, so it can hold its directory a little longer. */

@@ -36,7 +36,7 @@ class OneNodeTest {
   private static final ElectionName ELECTION = new ElectionName("nightly");
   private static final CandidateName ME = new CandidateName("me");
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static SessionEvent.Granted lead(RawClient client) throws InterruptedException {
     client.send(new ClientMessage.Attach(SESSION, 1, 0));
@@ -58,7 +58,7 @@ class OneNodeTest {
 
   @Test
   void servesASessionAnElectionAndAFencedKey() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       try (RawClient client = RawClient.greeted(cluster.address(0))) {
         SessionEvent.Granted grant = lead(client);
@@ -75,7 +75,7 @@ class OneNodeTest {
 
   @Test
   void refusesAMessageOfAnUnknownFormatByName() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll(true);
       try (RawClient client = RawClient.greeted(cluster.address(0))) {
         byte[] message = WireFormat.encode(new ClientMessage.Read(1, new Query.NodeStatus(), true));
@@ -91,7 +91,7 @@ class OneNodeTest {
 
   @Test
   void saysWhatItIs() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll(true);
       try (RawClient client = RawClient.greeted(cluster.address(0))) {
         client.send(new ClientMessage.Read(1, new Query.NodeStatus(), true));
@@ -111,7 +111,7 @@ class OneNodeTest {
   @Test
   void stopsWithinFiveSecondsAndTellsItsClientsToMove() throws Exception {
     Set<Thread> before = Thread.getAllStackTraces().keySet();
-    try (TestCluster cluster = new TestCluster(folder, 1)) {
+    try (TestCluster cluster = new TestCluster(directory, 1)) {
       cluster.startAll(true);
       Node node = cluster.node(0);
       try (RawClient client = RawClient.greeted(cluster.address(0))) {

@@ -46,7 +46,7 @@ class RestoreTest {
       new ClientConfig(
           LeaseTimings.ofTtl(Duration.ofSeconds(4)), "test", Optional.of(Duration.ofSeconds(30)));
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private Path backup = Path.of("");
   private String cluster = "";
@@ -55,8 +55,8 @@ class RestoreTest {
   /** A cluster whose backup was taken while somebody led, and in which more was granted later. */
   @BeforeEach
   void losesACluster() throws Exception {
-    backup = folder.resolve("backup");
-    try (TestCluster old = new TestCluster(folder.resolve("old"), 1)) {
+    backup = directory.resolve("backup");
+    try (TestCluster old = new TestCluster(directory.resolve("old"), 1)) {
       Node node = start(old, 0);
       assertThat(node.awaitReady(TestCluster.BOUND)).isTrue();
       cluster = node.cluster().orElseThrow();
@@ -74,7 +74,7 @@ class RestoreTest {
 
   @Test
   void s1_goesOnUnderTheSameIdAboveEveryTokenOnceTheHoldOffHasPassed() throws Exception {
-    try (TestCluster restored = new TestCluster(folder.resolve("new"), 3)) {
+    try (TestCluster restored = new TestCluster(directory.resolve("new"), 3)) {
       for (int number = 0; number < 3; number++) {
         Restore.Summary summary = Restore.prepare(backup, restored.folder(number));
         assertThat(summary.cluster()).isEqualTo(cluster);
@@ -116,7 +116,7 @@ class RestoreTest {
 
   @Test
   void overwritesNoClusterAndTakesOneBackupOnly() throws Exception {
-    try (TestCluster running = new TestCluster(folder.resolve("new"), 1)) {
+    try (TestCluster running = new TestCluster(directory.resolve("new"), 1)) {
       Restore.prepare(backup, running.folder(0));
       assertThatThrownBy(() -> Restore.prepare(backup, running.folder(0)))
           .isInstanceOf(RejectedException.class)
@@ -132,20 +132,20 @@ class RestoreTest {
 
   @Test
   void refusesWhatIsNoBackup() throws Exception {
-    Path noBackup = folder.resolve("no-backup");
+    Path noBackup = directory.resolve("no-backup");
     byte[] bytes = Files.readAllBytes(backup);
     bytes[bytes.length / 2] ^= 1;
     Files.write(noBackup, bytes);
 
-    assertThatThrownBy(() -> Restore.prepare(noBackup, folder.resolve("new")))
+    assertThatThrownBy(() -> Restore.prepare(noBackup, directory.resolve("new")))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("not a complete, unmodified backup");
-    assertThat(folder.resolve("new")).doesNotExist();
+    assertThat(directory.resolve("new")).doesNotExist();
   }
 
   @Test
   void refusesAMaximumTtlThatTheOldLeasesOutlast() throws Exception {
-    try (TestCluster restored = new TestCluster(folder.resolve("new"), 1)) {
+    try (TestCluster restored = new TestCluster(directory.resolve("new"), 1)) {
       Restore.prepare(backup, restored.folder(0));
       NodeConfig config = restored.config(0).bootstrap(true).maxTtl(Duration.ofMillis(500)).build();
 
@@ -159,7 +159,7 @@ class RestoreTest {
 
   @Test
   void refusesAFolderThatHasLostTheBackup() throws Exception {
-    try (TestCluster restored = new TestCluster(folder.resolve("new"), 1)) {
+    try (TestCluster restored = new TestCluster(directory.resolve("new"), 1)) {
       Restore.prepare(backup, restored.folder(0));
       assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();
       restored.stop(0);
@@ -179,14 +179,14 @@ class RestoreTest {
    */
   @Test
   void s10_s11_aRestoredNodeIsNoMemberOfTheOldClusterThatStillRuns() throws Exception {
-    try (TestCluster old = new TestCluster(folder.resolve("three"), 3)) {
+    try (TestCluster old = new TestCluster(directory.resolve("three"), 3)) {
       old.startAll(true);
       try (Coordinator coordinator = old.node(0).connect(CLIENT)) {
         lead(coordinator, "anna", ORDERS);
         Files.write(backup, coordinator.elections().backup().get().toArray());
       }
       old.stop(2);
-      Path data = folder.resolve("restored");
+      Path data = directory.resolve("restored");
       Restore.prepare(backup, data);
       NodeConfig atTheLostOnesAddress =
           NodeConfig.of(old.address(2), data)

@@ -26,7 +26,7 @@ class SilenceTest {
   private static final int MANY = 60;
   private static final int ROUNDS = 8;
 
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static Future<?> renewManyTimes(ScheduledExecutorService clock, TestSession session)
       throws InterruptedException {
@@ -45,7 +45,7 @@ class SilenceTest {
   @Test
   void l1_endsWhatASilentSessionHoldsOnSuspicionAndNotTheSession() throws Exception {
     ScheduledExecutorService clock = Executors.newSingleThreadScheduledExecutor();
-    try (TestCluster cluster = TestCluster.steady(folder, 1)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 1)) {
       cluster.startAll(true);
       try (TestSession silent = new TestSession(1, cluster.addresses()).open();
           TestSession other = new TestSession(2, cluster.addresses()).open()) {

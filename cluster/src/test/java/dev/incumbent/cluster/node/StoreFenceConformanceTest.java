@@ -14,13 +14,13 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("ci")
 @Timeout(120)
 final class StoreFenceConformanceTest extends FenceKit {
-  @TempDir static Path folder;
+  @TempDir static Path directory;
 
   private static TestCluster cluster;
 
   @BeforeAll
   static void start() throws InterruptedException {
-    cluster = TestCluster.steady(folder, 1);
+    cluster = TestCluster.steady(directory, 1);
     cluster.startAll(true);
   }
 

@@ -27,11 +27,11 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 class StrangersTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   @Test
   void s10_aClusterLeavesTheNodeAloneThatWasRestoredAtItsLostMembersAddress() throws Exception {
-    try (TestCluster old = new TestCluster(folder, 3)) {
+    try (TestCluster old = new TestCluster(directory, 3)) {
       old.startAll(true);
       // So that the old leader's term is the higher one.
       old.restart();
@@ -86,7 +86,7 @@ class StrangersTest {
         Files.delete(path);
       }
     }
-    Path file = Files.write(folder.resolve("backup"), backup.toArray());
+    Path file = Files.write(directory.resolve("backup"), backup.toArray());
     var unused = Restore.prepare(file, data);
   }
 }

@@ -20,16 +20,16 @@ import java.util.function.UnaryOperator;
 final class TestCluster implements AutoCloseable {
   static final Duration BOUND = Duration.ofSeconds(60);
 
-  private final Path folder;
+  private final Path directory;
   private final List<Integer> ports;
   private final int size;
   private final UnaryOperator<NodeConfig.Builder> settings;
   private final Map<Integer, Node> running = new TreeMap<>();
 
   /** One that tolerates a pause of a second, and still elects a leader soon after each start. */
-  TestCluster(Path folder, int size) {
+  TestCluster(Path directory, int size) {
     this(
-        folder,
+        directory,
         size,
         node -> node.electionTimeout(Duration.ofSeconds(1), Duration.ofMillis(1_500)));
   }
@@ -38,13 +38,15 @@ final class TestCluster implements AutoCloseable {
    * One whose leader outlasts the pauses of a busy machine. A leader that steps down refuses calls,
    * forgets what a {@link TestSession} asked it once, and leaves its successor nobody to suspect.
    */
-  static TestCluster steady(Path folder, int size) {
+  static TestCluster steady(Path directory, int size) {
     return new TestCluster(
-        folder, size, node -> node.electionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3)));
+        directory,
+        size,
+        node -> node.electionTimeout(Duration.ofSeconds(2), Duration.ofSeconds(3)));
   }
 
-  private TestCluster(Path folder, int size, UnaryOperator<NodeConfig.Builder> settings) {
-    this.folder = folder;
+  private TestCluster(Path directory, int size, UnaryOperator<NodeConfig.Builder> settings) {
+    this.directory = directory;
     this.settings = settings;
     this.size = size;
     this.ports = Ports.free(2 * size);
@@ -55,7 +57,7 @@ final class TestCluster implements AutoCloseable {
   }
 
   Path folder(int number) {
-    return folder.resolve("node" + number);
+    return directory.resolve("node" + number);
   }
 
   List<String> addresses() {

@@ -27,7 +27,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("cluster")
 @Timeout(180)
 class ThreeNodesTest {
-  @TempDir Path folder;
+  @TempDir Path directory;
 
   private static void delete(Path path) throws IOException {
     try (Stream<Path> walk = Files.walk(path)) {
@@ -51,7 +51,7 @@ class ThreeNodesTest {
 
   @Test
   void keepsEverythingThroughARestartOfAll() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       Optional<String> formed = cluster.node(0).cluster();
       long token;
@@ -76,7 +76,7 @@ class ThreeNodesTest {
 
   @Test
   void goesOnWhenTheLeaderStopsAndItsMovingNoticeIsNoClosing() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       String first;
       SessionEvent.Granted grant;
@@ -100,7 +100,7 @@ class ThreeNodesTest {
   /** Each node tells the leader what it saw, so the 60 s of the lease need not pass. */
   @Test
   void endsAFencedLeadershipAtOnceWhenEveryNodeSawItsStreamsClose() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       TestSession session = new TestSession(1, cluster.addresses()).open();
       SessionEvent.Granted grant = session.lead("nightly", Revocation.ON_SUSPICION);
@@ -119,7 +119,7 @@ class ThreeNodesTest {
 
   @Test
   void refusesChangesAndMarksReadsAsStaleWithoutAQuorum() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       try (TestSession session = new TestSession(1, cluster.addresses()).open()) {
         SessionEvent.Granted grant = session.lead("nightly", Revocation.AFTER_LEASE);
@@ -140,7 +140,7 @@ class ThreeNodesTest {
 
   @Test
   void refusesANodeWhoseFolderWasEmptied() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       String known = cluster.node(2).id();
       cluster.stop(2);
@@ -164,8 +164,8 @@ class ThreeNodesTest {
 
   @Test
   void refusesAFolderThatWasPutBackFromACopyForEver() throws Exception {
-    Path copy = folder.resolve("copy");
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    Path copy = directory.resolve("copy");
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       cluster.stop(2);
       copy(cluster.folder(2), copy);
@@ -190,8 +190,8 @@ class ThreeNodesTest {
 
   @Test
   void refusesTheFolderOfAnotherNodeAndOfAnotherCluster() throws Exception {
-    try (TestCluster cluster = new TestCluster(folder.resolve("a"), 3);
-        TestCluster other = new TestCluster(folder.resolve("b"), 3)) {
+    try (TestCluster cluster = new TestCluster(directory.resolve("a"), 3);
+        TestCluster other = new TestCluster(directory.resolve("b"), 3)) {
       cluster.startAll(true);
       String id = cluster.node(1).id();
       cluster.stop(1);
@@ -217,7 +217,7 @@ class ThreeNodesTest {
 
   @Test
   void waitsForAMajorityBeforeItTakesPart() throws Exception {
-    try (TestCluster cluster = TestCluster.steady(folder, 3)) {
+    try (TestCluster cluster = TestCluster.steady(directory, 3)) {
       cluster.startAll(true);
       for (int number = 0; number < 3; number++) {
         cluster.stop(number);
