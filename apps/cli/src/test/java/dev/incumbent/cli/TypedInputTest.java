@@ -41,11 +41,11 @@ final class TypedInputTest {
   @CsvSource(
       delimiter = '|',
       value = {
-        "http://h:2379 | write etcd://h:2379",
-        "https://a:2379,https://b:2379 | write etcd://a:2379,b:2379?tls=true",
-        "http://h:8500/ | write consul://h:8500",
-        "a:2181,b:2181 | write zookeeper://a:2181,b:2181/incumbent",
-        "10.0.0.1:7480 | write incumbent://10.0.0.1:7480",
+        "http://h:2379 | use etcd://h:2379",
+        "https://a:2379,https://b:2379 | use etcd://a:2379,b:2379?tls=true",
+        "http://h:8500/ | use consul://h:8500",
+        "a:2181,b:2181 | use zookeeper://a:2181,b:2181/incumbent",
+        "10.0.0.1:7480 | use incumbent://10.0.0.1:7480",
         "“etcd://h” | quotation mark"
       })
   void namesTheUriToUse(String typed, String advice) {

@@ -32,7 +32,7 @@ final class MysqlSettingsTest {
     "read_only, NO_LOCK, need the primary",
     "innodb_read_only, ON, need the primary",
     "wsrep_on, ON, Galera",
-    "group_replication_single_primary_mode, OFF, several primaries",
+    "group_replication_single_primary_mode, OFF, multi-primary",
     "max_allowed_packet, 1048576, SET GLOBAL max_allowed_packet = 16777216",
   })
   void refusesAServerThatCannotHoldElections(String name, String value, String why) {
