@@ -138,7 +138,7 @@ public final class Node implements CoordinatorSource, AutoCloseable {
       if (e.getCause() instanceof IncumbentException refused) {
         throw refused;
       }
-      throw new IllegalStateException("the node has stopped", e.getCause());
+      throw new IllegalStateException("the node has stopped: " + e.getCause(), e.getCause());
     }
   }
 

@@ -43,7 +43,7 @@ class JobsCommandTest {
   @BeforeEach
   void startApplication() throws Exception {
     Files.writeString(directory.resolve("password"), PASSWORD + "\n");
-    DriverDataSource database = new DriverDataSource(url, "app", PASSWORD);
+    DriverDataSource database = new DriverDataSource(url + ";DB_CLOSE_DELAY=-1", "app", PASSWORD);
     incumbent = Incumbent.connect(database);
     jobs =
         Jobs.builder(incumbent, FencedDataSource.of(database))
