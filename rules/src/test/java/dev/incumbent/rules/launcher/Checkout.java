@@ -30,6 +30,8 @@ final class Checkout {
           "fences/jdbc",
           "recipes/incumbent",
           "recipes/jobs",
+          "recipes/shards",
+          "fences/files",
           "testing/history",
           "lab/simulation",
           "apps/hosts",

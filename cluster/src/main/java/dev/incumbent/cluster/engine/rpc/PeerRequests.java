@@ -44,7 +44,7 @@ final class PeerRequests {
     if (leaderCommit.filter(it -> it.term() > request.getLeaderTerm()).isEmpty()) {
       leaderCommit = Optional.of(LeaderCommit.of(request, System.nanoTime()));
     }
-    AppendEntriesRequestProto bounded = boundCommit(request);
+    AppendEntriesRequestProto bounded = voting.holdBack(boundCommit(request));
     CompletableFuture<AppendEntriesReplyProto> reply =
         bounded.getEntriesCount() == 0 ? server.appendEntriesAsync(bounded) : entries.take(bounded);
     voting.review();

@@ -48,6 +48,18 @@ final class TransitionVoting {
     this.group = group;
   }
 
+  /**
+   * Keeps a new node in its starting state until it is a voter. Ratis would start its election
+   * timer earlier, and close the node if that fired before {@link #review} paused it.
+   */
+  AppendEntriesRequestProto holdBack(AppendEntriesRequestProto request) throws IOException {
+    RaftServer.Division node = server.getDivision(group);
+    return node.getInfo().getLifeCycleState() == LifeCycle.State.STARTING
+            && !isVoter(node, node.getId())
+        ? request.toBuilder().setInitializing(true).build()
+        : request;
+  }
+
   /** Called after each request that may have changed the configuration or started the timer. */
   void review() throws IOException {
     RaftServer.Division node = server.getDivision(group);
