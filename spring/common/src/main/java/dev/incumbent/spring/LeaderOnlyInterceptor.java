@@ -108,8 +108,11 @@ final class LeaderOnlyInterceptor {
         candidate.skippedCalls().catchUp();
       }
     }
-    Class<?> returned = target.getReturnType();
-    // A proxy must not return null for a primitive.
+    return defaultValue(target.getReturnType());
+  }
+
+  /** A proxy must not return null for a primitive. */
+  private static @Nullable Object defaultValue(Class<?> returned) {
     return returned.isPrimitive() && returned != void.class
         ? Array.get(Array.newInstance(returned, 1), 0)
         : null;
