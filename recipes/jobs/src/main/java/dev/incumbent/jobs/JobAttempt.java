@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.fence.jdbc.LeaderConnections;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -11,11 +12,15 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Runs a job's code on its own thread, so that the leader can give up on code that hangs. A thread
- * that is left behind has a leadership that has ended, and the fence rejects its writes (J-2).
+ * that is left behind has a leadership that has ended, and the fence rejects its writes (J-2). Its
+ * connections are closed, so that it keeps no locks.
  */
 final class JobAttempt {
   /** How long a cancelled attempt has to return before it is left behind. */
   static final Duration CANCEL_GRACE = Duration.ofSeconds(5);
+
+  /** A database that does not answer must not delay the result. Closing continues afterwards. */
+  private static final Duration ABORT_WAIT = Duration.ofSeconds(1);
 
   enum Ending {
     RETURNED,
@@ -73,17 +78,37 @@ final class JobAttempt {
                     end(Ending.STOPPED);
                   }
                 });
+    LeaderConnections connections = LeaderConnections.track(run.leadership());
     thread.start();
     if (!ended.await(timeout.map(Duration::toNanos).orElse(Long.MAX_VALUE), TimeUnit.NANOSECONDS)) {
       end(Ending.TIMED_OUT);
     }
     Ending how = ending.join();
     if (how == Ending.TIMED_OUT || how == Ending.STOPPED) {
-      run.cancel();
-      thread.interrupt();
+      giveUp(connections);
+    } else {
+      thread.join(CANCEL_GRACE.toMillis());
     }
-    thread.join(CANCEL_GRACE.toMillis());
     return how;
+  }
+
+  /** An interrupt does not end a statement. The code can still clean up during the grace period. */
+  private void giveUp(LeaderConnections connections) throws InterruptedException {
+    run.cancel();
+    thread.interrupt();
+    Thread unused = inBackground(connections::cancelStatements);
+    try {
+      thread.join(CANCEL_GRACE.toMillis());
+    } finally {
+      inBackground(connections::abort).join(ABORT_WAIT.toMillis());
+    }
+  }
+
+  private Thread inBackground(Runnable work) {
+    Thread background = new Thread(work, "incumbent-job-cancel-" + run.job());
+    background.setDaemon(true);
+    background.start();
+    return background;
   }
 
   void stop() {

@@ -299,6 +299,37 @@ abstract class JobsContract {
   }
 
   @Test
+  void aHungAttemptLosesItsLocksAndConnectionsAndGetsNoOthers() throws Exception {
+    execute("INSERT INTO effect VALUES ('free')");
+    CountDownLatch locked = new CountDownLatch(1);
+    CountDownLatch resumes = new CountDownLatch(1);
+    CountDownLatch refused = new CountDownLatch(1);
+    HikariDataSource pool = pool(url);
+    FencedDataSource database = FencedDataSource.of(pool);
+    Jobs jobs = replica("a", database, it -> it.shutdownTimeout(Duration.ZERO));
+    jobs.scheduleTransactional(
+        DAILY,
+        (run, tx) -> {
+          tx.createStatement().execute("UPDATE effect SET what = 'job'");
+          locked.countDown();
+          awaitIgnoringInterrupts(resumes);
+          assertThatThrownBy(tx::commit).isInstanceOf(Exception.class);
+          assertThatThrownBy(database::getConnection).hasMessageContaining("given up");
+          refused.countDown();
+        });
+    setClock(day(1));
+    Await.until(locked);
+
+    jobs.close();
+
+    Await.until(() -> pool.getHikariPoolMXBean().getActiveConnections() == 0);
+    execute("UPDATE effect SET what = 'application' WHERE what = 'free'");
+    resumes.countDown();
+    Await.until(refused);
+    assertThat(effects()).containsExactly("application");
+  }
+
+  @Test
   void worksWithElectionsInTheSameDatabase() throws Exception {
     ClientConfig client = ClientConfig.of("a").withTtl(Duration.ofMinutes(1));
     Jobs jobs = replica("a", Incumbent.connect(pool(url), client), database(), it -> it);

@@ -244,6 +244,29 @@ class PostgresJobsTest extends JobsContract {
   }
 
   @Test
+  void aTimeoutCancelsTheStatementAndLetsTheJobCleanUp() throws Exception {
+    FencedDataSource database = database();
+    Jobs jobs = replica("a", database, it -> it);
+    jobs.scheduleTransactional(
+        DAILY.timeout(Duration.ofSeconds(3)).maxAttempts(1),
+        (run, tx) -> {
+          write(tx, "rolled back");
+          try (var statement = tx.createStatement()) {
+            statement.execute("SELECT pg_sleep(3600)");
+          } catch (SQLException e) {
+            boolean unused = Thread.interrupted();
+            write(database, e.getSQLState());
+          }
+        });
+
+    setClock(day(1));
+
+    assertThat(awaitRun(jobs, "daily", day(1), RunState.FAILED).detail()).contains("timeout");
+    execute("BEGIN; SET lock_timeout = '30s'; LOCK TABLE effect; COMMIT");
+    assertThat(effects()).as("the state of a cancelled query").containsExactly("57014");
+  }
+
+  @Test
   @Tag("long")
   void aReplicaWithThreeHungThreadsLeavesTheJobToOthers() throws Exception {
     AtomicInteger hung = new AtomicInteger();

@@ -248,6 +248,19 @@ class ClusterJobTest {
   }
 
   @Test
+  void aTimeoutEndsTheOuterAndTheInnerTransaction() {
+    try (Replica replica = start(List.of(Slow.class, Jdbc.class))) {
+      Jobs jobs = replica.bean(Jobs.class);
+
+      assertThatThrownBy(() -> JobTester.run(jobs, "slow", INSTANT))
+          .hasMessageContaining("timeout");
+
+      outside.execute("BEGIN; SET lock_timeout = '30s'; LOCK TABLE entry; COMMIT");
+      assertThat(entries()).isEmpty();
+    }
+  }
+
+  @Test
   void anUnfencedJobCanVacuum() {
     try (Replica replica = start(List.of(Maintenance.class))) {
       assertThat(JobTester.run(replica.bean(Jobs.class), "vacuum", INSTANT).state())
@@ -434,6 +447,25 @@ class ClusterJobTest {
     @Transactional
     void tick(JobRun run) {
       jdbc.update("INSERT INTO entry VALUES (?)", run.scheduledFor().toString());
+    }
+  }
+
+  static class Slow {
+    private final JdbcTemplate jdbc;
+    private final TransactionTemplate inner;
+
+    Slow(JdbcTemplate jdbc, PlatformTransactionManager transactions) {
+      this.jdbc = jdbc;
+      inner = new TransactionTemplate(transactions);
+      inner.setPropagationBehavior(Propagation.REQUIRES_NEW.value());
+    }
+
+    @ClusterJob(name = "slow", cron = "-", timeout = "3s")
+    @Transactional
+    void slow() {
+      jdbc.update("INSERT INTO entry VALUES ('outer')");
+      inner.executeWithoutResult(
+          status -> jdbc.execute("INSERT INTO entry VALUES ('inner'); SELECT pg_sleep(3600)"));
     }
   }
 

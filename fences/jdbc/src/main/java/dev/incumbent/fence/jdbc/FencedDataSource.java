@@ -162,12 +162,13 @@ public final class FencedDataSource implements DataSource {
 
   @Override
   public Connection getConnection() throws SQLException {
-    return FencedConnection.around(application.getConnection(), rows);
+    return FencedConnection.around(LeaderConnections.register(application.getConnection()), rows);
   }
 
   @Override
   public Connection getConnection(String username, String password) throws SQLException {
-    return FencedConnection.around(application.getConnection(username, password), rows);
+    return FencedConnection.around(
+        LeaderConnections.register(application.getConnection(username, password)), rows);
   }
 
   @Override

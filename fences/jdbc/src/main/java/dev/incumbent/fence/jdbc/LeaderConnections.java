@@ -1,0 +1,172 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.lang.reflect.InvocationHandler;
+import java.lang.reflect.Method;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.Collections;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.WeakHashMap;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The open connections that a leader's worker threads have taken from any {@link FencedDataSource}.
+ * A supervisor that gives up on a worker uses it to release the worker's locks and connections.
+ *
+ * <p>Not guaranteed: anything about a connection that was taken without the {@link
+ * CurrentLeadership}, or from {@link FencedDataSource#unfenced}.
+ *
+ * <p>Threads: thread-safe. {@link #cancelStatements} and {@link #abort} call the driver, and block
+ * for as long as it does.
+ */
+public final class LeaderConnections {
+  private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+
+  /** An entry lasts as long as a thread can still use its leadership. */
+  private static final Map<Leadership, LeaderConnections> TRACKED =
+      Collections.synchronizedMap(new WeakHashMap<>());
+
+  private final long supervisorId = Thread.currentThread().getId();
+  private final Set<TrackedConnection> open = new HashSet<>();
+  private volatile boolean aborted;
+
+  private LeaderConnections() {}
+
+  /**
+   * Tracks the connections that other threads take under {@code leadership} from now on. Those of
+   * the calling thread are not affected. A second call for a leadership replaces the first.
+   */
+  public static LeaderConnections track(Leadership leadership) {
+    LeaderConnections connections = new LeaderConnections();
+    TRACKED.put(leadership, connections);
+    return connections;
+  }
+
+  /** Returns the connection as it is, unless the calling thread's leadership is tracked. */
+  static Connection register(Connection connection) throws SQLException {
+    LeaderConnections tracker = CurrentLeadership.find().map(TRACKED::get).orElse(null);
+    return tracker == null || tracker.supervisorId == Thread.currentThread().getId()
+        ? connection
+        : tracker.add(connection);
+  }
+
+  private Connection add(Connection connection) throws SQLException {
+    synchronized (open) {
+      if (!aborted) {
+        TrackedConnection tracked = new TrackedConnection(connection);
+        open.add(tracked);
+        return DriverProxy.before(Connection.class, connection, tracked);
+      }
+    }
+    connection.close();
+    throw givenUp();
+  }
+
+  /** Cancels the statements that are running. Their connections stay usable. */
+  public void cancelStatements() {
+    snapshot().forEach(TrackedConnection::cancel);
+  }
+
+  /**
+   * Cancels the running statements and closes the connections, which rolls their transactions back.
+   * From now on, the workers of this leadership get no connection.
+   */
+  public void abort() {
+    aborted = true;
+    snapshot().forEach(TrackedConnection::abort);
+  }
+
+  private List<TrackedConnection> snapshot() {
+    synchronized (open) {
+      return List.copyOf(open);
+    }
+  }
+
+  private static SQLException givenUp() {
+    return new SQLException(
+        "This work was given up after a timeout, a shutdown or the end of its leadership, so its"
+            + " connections are closed.",
+        "08003");
+  }
+
+  /** Its monitor keeps the connection from returning to the pool during a cancellation. */
+  private final class TrackedConnection implements InvocationHandler {
+    private final Connection target;
+    private final Set<Statement> statements =
+        Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
+    private boolean released;
+
+    TrackedConnection(Connection target) {
+      this.target = target;
+    }
+
+    @Override
+    public @Nullable Object invoke(Object proxy, Method method, @Nullable Object @Nullable [] args)
+        throws Throwable {
+      String name = method.getName();
+      if (name.equals("close")) {
+        return release() ? DriverProxy.pass(target, method, args) : null;
+      }
+      if (aborted && method.getDeclaringClass() != Object.class) {
+        return switch (name) {
+          case "isClosed" -> true;
+          case "isValid" -> false;
+          case "abort" -> {
+            abort();
+            yield null;
+          }
+          default -> throw givenUp();
+        };
+      }
+      Object answer = DriverProxy.pass(target, method, args);
+      if (answer instanceof Statement statement) {
+        statements.add(statement);
+      }
+      return answer;
+    }
+
+    /** Returns true to the one caller that has to close the driver's connection. */
+    private synchronized boolean release() {
+      synchronized (open) {
+        open.remove(this);
+      }
+      boolean isFirst = !released;
+      released = true;
+      return isFirst;
+    }
+
+    /** Does not ask whether a statement is closed: in some drivers that waits for its execution. */
+    synchronized void cancel() {
+      if (released) {
+        return;
+      }
+      for (Statement statement : statements.toArray(new Statement[0])) {
+        try {
+          statement.cancel();
+        } catch (SQLException | RuntimeException e) {
+          LOG.log(Level.TRACE, "A statement is closed or cannot be cancelled", e);
+        }
+      }
+    }
+
+    /** A server does not notice a closed socket while it runs a statement, so that ends first. */
+    void abort() {
+      cancel();
+      if (release()) {
+        try (target) {
+          target.abort(Runnable::run);
+        } catch (SQLException | RuntimeException e) {
+          LOG.log(Level.DEBUG, "A connection of work that was given up did not close cleanly", e);
+        }
+      }
+    }
+  }
+}
