@@ -40,6 +40,7 @@ public class ClusterJobAutoConfiguration {
       ObjectProvider<Incumbent> incumbents,
       ApplicationDatabase database,
       ObjectProvider<DatabaseSetup.PoolSizes> sizes,
+      ObjectProvider<DatabaseSetup> setup,
       ClusterJobProperties properties) {
     Incumbent incumbent = incumbents.getIfUnique();
     FencedDataSource fenced = database.findFence().orElse(null);
@@ -51,7 +52,8 @@ public class ClusterJobAutoConfiguration {
             .getIfAvailable(() -> pool -> OptionalInt.empty())
             .of(fenced.unfenced())
             .orElse(Integer.MAX_VALUE);
-    int runs = Math.max(1, Math.min(MAX_DEFAULT_RUNS, poolSize - OTHER_CONNECTIONS));
+    int added = setup.stream().mapToInt(DatabaseSetup::addedConnections).sum();
+    int runs = Math.max(1, Math.min(MAX_DEFAULT_RUNS, poolSize - added - OTHER_CONNECTIONS));
     Jobs.Builder builder = Jobs.builder(incumbent, fenced);
     Optional.ofNullable(database.properties().candidate()).ifPresent(builder::candidate);
     try {

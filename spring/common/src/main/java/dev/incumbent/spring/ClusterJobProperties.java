@@ -9,7 +9,8 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * The properties under {@code incumbent.jobs}. {@link dev.incumbent.jobs.Jobs.Builder} describes
  * them.
  *
- * @param maxConcurrentRuns by default the pool's size minus 6, but at least 1 and at most 10
+ * @param maxConcurrentRuns by default the pool's original size minus 6, but at least 1 and at most
+ *     10
  */
 @ConfigurationProperties("incumbent.jobs")
 public record ClusterJobProperties(

@@ -32,6 +32,7 @@ final class DatabaseSetup implements LeadershipListener, DisposableBean {
 
   private final Optional<FencedDataSource> fenced;
   private final Optional<PoolBudget> budget;
+  private final int addedConnections;
   private final IncumbentProperties properties;
   private final AtomicBoolean prepared = new AtomicBoolean();
   private final CompletableFuture<ClaimReservation> reservation = new CompletableFuture<>();
@@ -39,15 +40,43 @@ final class DatabaseSetup implements LeadershipListener, DisposableBean {
   /**
    * @throws IllegalStateException if the pool is too small for the elections
    */
-  DatabaseSetup(ApplicationDatabase database, PoolSizes sizes, IncumbentProperties properties) {
+  DatabaseSetup(
+      ApplicationDatabase database,
+      PoolSizes sizes,
+      DefaultPool defaultPool,
+      IncumbentProperties properties) {
     this.properties = properties;
     fenced = database.findFence();
-    budget =
-        fenced.map(FencedDataSource::unfenced).or(database::find).flatMap(it -> budget(it, sizes));
+    Optional<DataSource> pool = fenced.map(FencedDataSource::unfenced).or(database::find);
+    Optional<PoolBudget> original = pool.flatMap(it -> budget(it, sizes));
+    addedConnections =
+        original
+            .filter(it -> enlarge(defaultPool, database.findName().orElseThrow(), pool.get(), it))
+            .map(PoolBudget::kept)
+            .orElse(0);
+    budget = addedConnections > 0 ? original.map(PoolBudget::enlarged) : original;
     budget.ifPresent(PoolBudget::requireRoom);
     if (properties.campaign()) {
       budget.flatMap(PoolBudget::findWarning).ifPresent(it -> LOG.log(Level.WARNING, it));
     }
+  }
+
+  private static boolean enlarge(
+      DefaultPool defaultPool, String bean, DataSource pool, PoolBudget budget) {
+    try {
+      if (budget.kept() > 0 && defaultPool.enlarge(bean, pool, budget.kept())) {
+        LOG.log(Level.INFO, budget.describeEnlargement());
+        return true;
+      }
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "The pool cannot be unwrapped, and keeps its size", e);
+    }
+    return false;
+  }
+
+  /** How many connections were added to a pool of the default size. */
+  int addedConnections() {
+    return addedConnections;
   }
 
   private Optional<PoolBudget> budget(DataSource pool, PoolSizes sizes) {

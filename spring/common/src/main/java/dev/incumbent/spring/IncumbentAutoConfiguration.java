@@ -26,6 +26,7 @@ import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitializat
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
+import org.springframework.core.env.Environment;
 
 /**
  * Connects the application to its coordinator, fences its data source, and campaigns in the
@@ -114,9 +115,14 @@ public class IncumbentAutoConfiguration {
   DatabaseSetup incumbentDatabaseSetup(
       ApplicationDatabase database,
       ObjectProvider<DatabaseSetup.PoolSizes> sizes,
+      ConfigurableListableBeanFactory beans,
+      Environment environment,
       IncumbentProperties properties) {
     return new DatabaseSetup(
-        database, sizes.getIfAvailable(() -> pool -> OptionalInt.empty()), properties);
+        database,
+        sizes.getIfAvailable(() -> pool -> OptionalInt.empty()),
+        new DefaultPool(beans, environment),
+        properties);
   }
 
   /** Created after migrations have run, and closed before the data source is. */

@@ -23,7 +23,10 @@ record PoolBudget(int size, int elections, int claims) {
   /** Claims reserve nothing that would leave the application fewer connections than this. */
   private static final int APPLICATION = 4;
 
-  private static final String PROPERTY = "spring.datasource.hikari.maximum-pool-size";
+  /** HikariCP's. */
+  static final int DEFAULT_SIZE = 10;
+
+  static final String PROPERTY = "spring.datasource.hikari.maximum-pool-size";
 
   /** The number of connections that elections in this database keep. */
   static int keptByElections(DataSource pool) throws SQLException {
@@ -62,13 +65,40 @@ record PoolBudget(int size, int elections, int claims) {
     }
   }
 
+  int kept() {
+    return elections + claims;
+  }
+
+  /** The budget after the kept connections were added to the pool. */
+  PoolBudget enlarged() {
+    return new PoolBudget(size + kept(), elections, claims);
+  }
+
+  String describeEnlargement() {
+    return "The connection pool grows from %d to %d connections, because %s. Set %s to choose the size yourself."
+        .formatted(size, size + kept(), describeKept(), PROPERTY);
+  }
+
+  private String describeKept() {
+    return "Incumbent keeps up to %d (%d for elections and %d for claims)"
+        .formatted(kept(), elections, claims);
+  }
+
   boolean hasRoomForClaims() {
     return claims > 0 && size >= recommended();
   }
 
   Optional<String> findWarning() {
-    if (size >= recommended() || elections + claims == 0) {
+    if (kept() == 0 || size - kept() >= DEFAULT_SIZE) {
       return Optional.empty();
+    }
+    if (size >= recommended()) {
+      int left = size - kept();
+      return Optional.of(
+          ("The connection pool leaves the application %d of %d connections, because %s. A job or"
+                  + " call that uses REQUIRES_NEW needs two, so %d of them at a time can deadlock."
+                  + " Set %s to %d or more.")
+              .formatted(left, size, describeKept(), left, PROPERTY, DEFAULT_SIZE + kept()));
     }
     List<String> effects = new ArrayList<>();
     if (elections > 0) {
@@ -83,7 +113,7 @@ record PoolBudget(int size, int elections, int claims) {
   }
 
   private int recommended() {
-    return elections + claims + APPLICATION;
+    return kept() + APPLICATION;
   }
 
   /** Loaded only with the driver. */
