@@ -1,12 +1,14 @@
 package dev.incumbent.election;
 
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A client's connection to the service that holds the elections. It has at most one session, which
- * is opened on first use and shared by all of the client's candidacies and changes.
+ * A client's connection to the service that holds the elections. Its session is opened on first
+ * use, and shared by all of the client's changes and candidacies, except those that ask for a
+ * longer lease.
  *
  * <p>Guarantees: S-1 to S-10 and C-1 to C-4, to the extent that the underlying coordinator declares
  * them.
@@ -22,6 +24,31 @@ public interface Coordinator extends AutoCloseable {
    *     election in this session
    */
   Candidacy campaign(CampaignConfig config, LeaderTask task);
+
+  /**
+   * Joins an election like {@link #campaign(CampaignConfig, LeaderTask)}, but with a longer lease.
+   * The leadership then survives a longer outage of the coordinator. In return, a crashed leader is
+   * replaced later, unless fast failover applies.
+   *
+   * <p>Candidacies that ask for the same TTL share an additional session, which is renewed as often
+   * as the ordinary one and is closed with this client. If the coordinator's maximum is lower, the
+   * TTL is shortened to fit. The ordinary session is used instead if the application chose its TTL,
+   * if that TTL is at least as long, or if the client does not support additional sessions.
+   *
+   * @param longerTtl the preferred time to live; at most 1 h
+   * @throws dev.incumbent.error.RejectedException also if this would be the fifth different TTL
+   */
+  default Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl) {
+    return campaign(config, task);
+  }
+
+  /**
+   * Returns the shortest interval at which periodic reads should be repeated. It is a fifth of the
+   * TTL if the store bills each request, and zero otherwise. Never blocks.
+   */
+  default Duration minPollInterval() {
+    return Duration.ZERO;
+  }
 
   /** Returns the interface for reading, observing and administering elections. */
   Elections elections();

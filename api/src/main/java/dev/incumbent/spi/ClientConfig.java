@@ -11,8 +11,11 @@ import java.util.Optional;
  * @param timings the timings of the session's lease
  * @param label a human-readable name of the client, shown with its session; at most 255 bytes
  * @param timeout how long a read or a change may take; empty for no limit
+ * @param ttlChosen whether the application chose the time to live. If so, it applies to every
+ *     election. Otherwise jobs use a longer lease
  */
-public record ClientConfig(LeaseTimings timings, String label, Optional<Duration> timeout) {
+public record ClientConfig(
+    LeaseTimings timings, String label, Optional<Duration> timeout, boolean ttlChosen) {
   private static final Duration MAX_TIMEOUT = Duration.ofDays(365);
 
   public ClientConfig {
@@ -31,9 +34,15 @@ public record ClientConfig(LeaseTimings timings, String label, Optional<Duration
         });
   }
 
+  /** Creates a configuration whose timings apply to every election. */
+  public ClientConfig(LeaseTimings timings, String label, Optional<Duration> timeout) {
+    this(timings, label, timeout, true);
+  }
+
   /** Returns a configuration with the given label, the default timings, and a timeout of 5 s. */
   public static ClientConfig of(String label) {
-    return new ClientConfig(LeaseTimings.defaults(), label, Optional.of(Duration.ofSeconds(5)));
+    return new ClientConfig(
+        LeaseTimings.defaults(), label, Optional.of(Duration.ofSeconds(5)), false);
   }
 
   /**
@@ -53,5 +62,13 @@ public record ClientConfig(LeaseTimings timings, String label, Optional<Duration
    */
   public ClientConfig withTtl(Duration ttl) {
     return new ClientConfig(LeaseTimings.ofTtl(ttl), label, timeout);
+  }
+
+  /**
+   * Returns a copy like {@link #withTtl}, for a time to live that the application did not choose,
+   * such as {@link Coordinators#defaultTtl}.
+   */
+  public ClientConfig withDefaultTtl(Duration ttl) {
+    return new ClientConfig(LeaseTimings.ofTtl(ttl), label, timeout, false);
   }
 }

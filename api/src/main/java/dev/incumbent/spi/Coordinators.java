@@ -45,7 +45,7 @@ public final class Coordinators {
 
   /**
    * Returns the default time to live for the coordinator at {@code uri}: 15 s on Kubernetes, 30 s
-   * on S3 and DynamoDB, and 5 s elsewhere. Pass it to {@link ClientConfig#withTtl}.
+   * on S3 and DynamoDB, and 5 s elsewhere. Pass it to {@link ClientConfig#withDefaultTtl}.
    *
    * @throws IllegalArgumentException if no provider supports the scheme
    */

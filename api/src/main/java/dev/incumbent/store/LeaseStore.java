@@ -53,6 +53,14 @@ public interface LeaseStore extends AutoCloseable {
   StoreCapabilities capabilities();
 
   /**
+   * Returns whether the backend charges for each request. If so, optional periodic reads are made
+   * less often. Like {@link #capabilities}, it is constant and makes no request.
+   */
+  default boolean billsRequests() {
+    return false;
+  }
+
+  /**
    * Returns the id that fences use to identify this store's tokens. It is the same for all clients
    * of the same records, and different for every other store. The first client generates it
    * randomly and writes it atomically, as durably as a record. It is stored next to the records, so

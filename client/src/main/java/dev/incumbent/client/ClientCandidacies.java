@@ -36,16 +36,16 @@ import java.util.function.Consumer;
 /**
  * The client's candidacies by number, and the leases that their leaderships depend on.
  *
- * <p>Threading: any thread may call {@link #add}, {@link #isEmpty}, {@link #holds} and {@link
- * #runsOwnThread}. Only the protocol thread calls the other methods.
+ * <p>Threading: any thread may call {@link #add}, {@link #isEmpty}, {@link #has}, {@link #holds}
+ * and {@link #runsOwnThread}. Only the protocol thread calls the other methods.
  */
 final class ClientCandidacies {
   private final ConcurrentSkipListMap<Long, ClientCandidacy> byId = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<Long, HeldLeadership> held = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListSet<String> places = new ConcurrentSkipListSet<>();
   private final TreeMap<Long, SharedLease> leases = new TreeMap<>();
-  private final AtomicLong lastId = new AtomicLong();
-  private final TaskExecutor executor = new TaskExecutor();
+  private final AtomicLong lastId;
+  private final TaskExecutor executor;
   private final ClientWarmUp warmUp;
   private final LeadObstacles obstacles;
   private final SlowCallbacks slow;
@@ -56,6 +56,16 @@ final class ClientCandidacies {
   private final CampaignRequests requests;
   private boolean inJeopardy;
 
+  /** What the sessions of one client have in common. Candidacy numbers are unique among them. */
+  record Common(
+      AtomicLong lastId, TaskExecutor executor, LeadObstacles obstacles, ClientWarmUp warmUp) {
+    static Common of(LeadObstacles obstacles, Clocks clocks) {
+      TaskExecutor executor = new TaskExecutor();
+      return new Common(
+          new AtomicLong(), executor, obstacles, new ClientWarmUp(executor, obstacles, clocks));
+    }
+  }
+
   /**
    * @param client a random number that no other client of this process has
    */
@@ -65,10 +75,12 @@ final class ClientCandidacies {
       PendingCalls calls,
       Clocks clocks,
       Consumer<ClientEvent> tell,
-      LeadObstacles obstacles) {
+      Common common) {
     requests = new CampaignRequests(client);
-    warmUp = new ClientWarmUp(executor, obstacles);
-    this.obstacles = obstacles;
+    lastId = common.lastId();
+    executor = common.executor();
+    warmUp = common.warmUp();
+    obstacles = common.obstacles();
     this.slow = slow;
     this.calls = calls;
     this.clocks = clocks;
@@ -116,6 +128,11 @@ final class ClientCandidacies {
   /** Whether none is left, waiting or working. */
   boolean isEmpty() {
     return byId.isEmpty();
+  }
+
+  /** Whether that candidate campaigns in that election through this session. */
+  boolean has(ElectionName election, CandidateName candidate) {
+    return places.contains(place(election, candidate));
   }
 
   /** Whether one of them holds that leadership, valid now. */

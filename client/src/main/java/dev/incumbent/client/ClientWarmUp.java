@@ -20,7 +20,10 @@ import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.time.RandomSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Iterator;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.SplittableRandom;
@@ -35,6 +38,9 @@ import java.util.function.Consumer;
  * simulates a leadership} in the process, and then warms up each fence. This also detects a fence
  * that cannot be claimed before it is needed.
  *
+ * <p>A fence is checked at most once per 5 s, however many candidates wait with it. The others get
+ * the cached result.
+ *
  * <p>Threading: any thread may call {@link #later}, which does not block.
  */
 final class ClientWarmUp {
@@ -43,7 +49,7 @@ final class ClientWarmUp {
   /** Who is granted the election at once claims for real, and is not to be disturbed. */
   private static final long DELAY_MILLIS = 500;
 
-  /** After a rehearsal that found a fence that cannot be claimed. */
+  /** How long the result of a check is reused, and the delay before a failed one is repeated. */
   private static final long AGAIN_MILLIS = 5_000;
 
   /** Code is loaded once a process, whatever clients it has. */
@@ -52,10 +58,18 @@ final class ClientWarmUp {
   private final ScheduledExecutorService timer =
       Daemon.timer(task -> Daemon.thread("incumbent-rehearsal-timer", task));
 
+  /** The result of checking a fence: why it cannot be claimed, or empty if it can. */
+  private record Check(long expiresNanos, Optional<String> failure) {}
+
+  /** Oldest first. Only {@link #executor} uses it, and each check removes the expired ones. */
+  private final Map<Fence, Check> checks = new LinkedHashMap<>();
+
+  private final Clocks clocks;
   private final SerialExecutor executor;
   private final LeadObstacles obstacles;
 
-  ClientWarmUp(TaskExecutor taskExecutor, LeadObstacles obstacles) {
+  ClientWarmUp(TaskExecutor taskExecutor, LeadObstacles obstacles, Clocks clocks) {
+    this.clocks = clocks;
     this.obstacles = obstacles;
     executor = new SerialExecutor(taskExecutor, "incumbent-rehearsal");
   }
@@ -80,8 +94,7 @@ final class ClientWarmUp {
       LeadRehearsal.run();
     }
     long id = candidacy.resources().id();
-    Optional<String> why =
-        config.fences().stream().flatMap(it -> rehearse(it).stream()).findFirst();
+    Optional<String> why = config.fences().stream().flatMap(it -> check(it).stream()).findFirst();
     if (why.isEmpty()) {
       obstacles.over(id);
     } else if (candidacy.hasOnlyWaited()) {
@@ -89,6 +102,22 @@ final class ClientWarmUp {
           ClientAction.CannotLead.of(id, config.election(), config.candidate(), why.get()));
       after(AGAIN_MILLIS, config, candidacy);
     }
+  }
+
+  /** Returns why the fence cannot be claimed, according to a recent check or a new one. */
+  Optional<String> check(Fence fence) {
+    Iterator<Check> oldest = checks.values().iterator();
+    while (oldest.hasNext() && oldest.next().expiresNanos() - clocks.nanos() <= 0) {
+      oldest.remove();
+    }
+    Check check = checks.get(fence);
+    if (check == null) {
+      Optional<String> failure = rehearse(fence);
+      // Counted from the end, so that a slow store is not checked more often.
+      check = new Check(clocks.nanos() + TimeUnit.MILLISECONDS.toNanos(AGAIN_MILLIS), failure);
+      checks.put(fence, check);
+    }
+    return check.failure();
   }
 
   /** Why it cannot be claimed; empty if it can. */

@@ -14,7 +14,9 @@ import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.LeaderTask;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
+import dev.incumbent.error.Failure;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
@@ -23,16 +25,20 @@ import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.stream.Stream;
 
 /**
  * One client and its session. The first campaign or change opens the session; reads and
- * observations do not need one.
+ * observations do not need one. Candidacies with a longer lease run in subordinate instances, one
+ * per TTL, which report obstacles to this client's health and are closed with it.
  *
  * <p>Guarantees: the client's part of S-4 to S-7, S-9, C-1 to C-4, and L-3 to L-5. Not guaranteed:
  * that an effect lands while the leadership is valid. Only a fence ensures that (S-3).
@@ -48,6 +54,10 @@ public final class SessionClient implements AutoCloseable {
   /** Apart, so that an application with its own words for outages can turn it off. */
   private static final Logger OUTAGES = System.getLogger("dev.incumbent.client.outage");
 
+  private static final int MAX_LONGER_SESSIONS = 4;
+
+  private final Map<Duration, SessionClient> longer = new ConcurrentSkipListMap<>();
+  private final Function<Duration, SessionClient> startLonger;
   private final SlowCallbacks slow = new SlowCallbacks();
   private final CountDownLatch closed = new CountDownLatch(1);
   private final Clocks clocks;
@@ -62,23 +72,42 @@ public final class SessionClient implements AutoCloseable {
   private volatile boolean closing;
 
   private SessionClient(
-      ClientSettings settings, Clocks clocks, RandomSource random, Transport.Factory transports) {
+      ClientSettings settings,
+      Clocks clocks,
+      RandomSource random,
+      Transport.Factory transports,
+      Optional<ClientCandidacies.Common> inherited) {
     this.clocks = clocks;
     loop = new SerialLoop<>(new ProtocolTurns(), clocks);
     calls = new PendingCalls(settings.label(), loop::tell);
     observers = new ClientObservers(loop::tell, slow);
     transport = transports.create(loop::tell);
     health = new HealthNotifier(clocks, slow, transport::trouble);
-    obstacles = new LeadObstacles(OBSTACLES_LAST, health::obstructed);
-    candidacies =
-        new ClientCandidacies(random.nextLong(), slow, calls, clocks, loop::tell, obstacles);
+    ClientCandidacies.Common common =
+        inherited.orElseGet(
+            () ->
+                ClientCandidacies.Common.of(
+                    new LeadObstacles(OBSTACLES_LAST, health::obstructed), clocks));
+    obstacles = common.obstacles();
+    candidacies = new ClientCandidacies(random.nextLong(), slow, calls, clocks, loop::tell, common);
     protocol = new ClientProtocol(settings, random, clocks.read());
+    startLonger =
+        ttl -> start(settings.withLongerTtl(ttl), clocks, random, transports, Optional.of(common));
   }
 
   /** Begins to connect, in the background. */
   public static SessionClient start(
       ClientSettings settings, Clocks clocks, RandomSource random, Transport.Factory transports) {
-    SessionClient client = new SessionClient(settings, clocks, random, transports);
+    return start(settings, clocks, random, transports, Optional.empty());
+  }
+
+  private static SessionClient start(
+      ClientSettings settings,
+      Clocks clocks,
+      RandomSource random,
+      Transport.Factory transports,
+      Optional<ClientCandidacies.Common> inherited) {
+    SessionClient client = new SessionClient(settings, clocks, random, transports, inherited);
     client.loop.start("incumbent-client-" + settings.label(), new ClientEvent.Started());
     return client;
   }
@@ -96,12 +125,44 @@ public final class SessionClient implements AutoCloseable {
   }
 
   /**
+   * Returns the client of the session with that longer TTL, and starts it on first use.
+   *
+   * @throws UnavailableException if the client is closed
+   */
+  synchronized SessionClient withLongerTtl(Duration ttl) {
+    if (closing) {
+      throw new UnavailableException(PendingCalls.closedFailure());
+    }
+    if (!longer.containsKey(ttl) && longer.size() >= MAX_LONGER_SESSIONS) {
+      throw Failure.rejected(
+              "ttl",
+              ttl.toMillis() + " ms",
+              "up to " + MAX_LONGER_SESSIONS + " different longer TTLs")
+          .toException();
+    }
+    return longer.computeIfAbsent(ttl, startLonger);
+  }
+
+  /** Returns the client in whose session that leadership's candidate campaigns. */
+  SessionClient sessionOf(Leadership leadership) {
+    return sessions()
+        .filter(it -> it.candidacies.has(leadership.election(), leadership.candidate()))
+        .findFirst()
+        .orElse(this);
+  }
+
+  private Stream<SessionClient> sessions() {
+    return Stream.concat(Stream.of(this), longer.values().stream());
+  }
+
+  /**
    * Whether the coordinator has granted this client that leadership, and it is valid now.
    *
    * @see dev.incumbent.election.Leadership#requireValid
    */
   public boolean holds(ElectionName election, FencingToken token, GrantId grant) {
-    return candidacies.holds(election, token, grant);
+    return candidacies.holds(election, token, grant)
+        || longer.values().stream().anyMatch(it -> it.holds(election, token, grant));
   }
 
   /** Asks for a change, in the client's session. */
@@ -164,11 +225,17 @@ public final class SessionClient implements AutoCloseable {
    */
   @Override
   public void close() {
-    closing = true;
-    loop.tell(new ClientEvent.Close());
-    if (!candidacies.runsOwnThread()) {
-      Uninterruptibles.quietly(closed);
-      Uninterruptibles.quietly(transport::awaitClosed);
+    synchronized (this) {
+      closing = true;
+    }
+    List<SessionClient> all = sessions().toList();
+    for (SessionClient session : all) {
+      session.closing = true;
+      session.loop.tell(new ClientEvent.Close());
+    }
+    if (all.stream().noneMatch(it -> it.candidacies.runsOwnThread())) {
+      all.forEach(it -> Uninterruptibles.quietly(it.closed));
+      all.forEach(it -> Uninterruptibles.quietly(it.transport::awaitClosed));
     }
   }
 

@@ -35,6 +35,8 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.NodeView;
+import dev.incumbent.spi.ClientConfig;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.Collection;
 import java.util.List;
@@ -59,10 +61,14 @@ import java.util.function.Supplier;
  * <p>Thread-safe.
  */
 public final class SessionCoordinator implements Coordinator {
+  private static final int BILLED_POLLS_PER_TTL = 5;
+
   private final CoordinatorCapabilities capabilities;
   private final Collection<String> addresses;
   private final SessionClient client;
   private final Supplier<BackendReport> inspection;
+  private final Optional<Duration> defaultTtl;
+  private final Duration minPollInterval;
 
   /**
    * A coordinator that is reached by that client.
@@ -84,6 +90,40 @@ public final class SessionCoordinator implements Coordinator {
       Collection<String> addresses,
       SessionClient client,
       Supplier<BackendReport> inspection) {
+    this(capabilities, addresses, client, inspection, Optional.empty(), Duration.ZERO);
+  }
+
+  /**
+   * A coordinator that can open sessions with a longer lease.
+   *
+   * @param config the configuration that {@code client} was started with
+   * @param billsRequests whether the backend charges for each request
+   */
+  public SessionCoordinator(
+      CoordinatorCapabilities capabilities,
+      Collection<String> addresses,
+      SessionClient client,
+      Supplier<BackendReport> inspection,
+      ClientConfig config,
+      boolean billsRequests) {
+    this(
+        capabilities,
+        addresses,
+        client,
+        inspection,
+        config.ttlChosen() ? Optional.empty() : Optional.of(config.timings().ttl()),
+        billsRequests ? config.timings().ttl().dividedBy(BILLED_POLLS_PER_TTL) : Duration.ZERO);
+  }
+
+  private SessionCoordinator(
+      CoordinatorCapabilities capabilities,
+      Collection<String> addresses,
+      SessionClient client,
+      Supplier<BackendReport> inspection,
+      Optional<Duration> defaultTtl,
+      Duration minPollInterval) {
+    this.defaultTtl = defaultTtl;
+    this.minPollInterval = minPollInterval;
     this.inspection = inspection;
     this.capabilities = capabilities;
     this.addresses = addresses;
@@ -99,6 +139,20 @@ public final class SessionCoordinator implements Coordinator {
   public Candidacy campaign(CampaignConfig config, LeaderTask task) {
     return client.campaign(
         Objects.requireNonNull(config, "config"), Objects.requireNonNull(task, "task"));
+  }
+
+  @Override
+  public Candidacy campaign(CampaignConfig config, LeaderTask task, Duration longerTtl) {
+    Objects.requireNonNull(config, "config");
+    Objects.requireNonNull(task, "task");
+    Objects.requireNonNull(longerTtl, "longerTtl");
+    boolean extend = defaultTtl.filter(it -> it.compareTo(longerTtl) < 0).isPresent();
+    return (extend ? client.withLongerTtl(longerTtl) : client).campaign(config, task);
+  }
+
+  @Override
+  public Duration minPollInterval() {
+    return minPollInterval;
   }
 
   @Override
@@ -258,6 +312,7 @@ public final class SessionCoordinator implements Coordinator {
       Objects.requireNonNull(leadership, "leadership");
       Objects.requireNonNull(began, "began");
       return client
+          .sessionOf(leadership)
           .change(
               new Operation.RecordRun(
                   leadership.election(), leadership.token(), began.toEpochMilli()))

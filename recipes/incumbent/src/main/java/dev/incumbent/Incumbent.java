@@ -74,7 +74,7 @@ public final class Incumbent implements AutoCloseable {
    *     not on the class path; the message names the artifact
    */
   public static Incumbent connect(String uri) {
-    return connect(uri, ClientConfig.ofThisProcess().withTtl(Coordinators.defaultTtl(uri)));
+    return connect(uri, ClientConfig.ofThisProcess().withDefaultTtl(Coordinators.defaultTtl(uri)));
   }
 
   /**

@@ -82,13 +82,16 @@ public final class StoreCoordinators {
     SecureRandom random = new SecureRandom();
     Clocks clocks = Clocks.ofSystem();
     StoreNode.Setup setup =
-        new StoreNode.Setup(store, label, clocks, random::nextLong, config.timings().ttl());
+        new StoreNode.Setup(
+            new SharedStore(store), label, clocks, random::nextLong, config.timings().ttl());
     return new SessionCoordinator(
         capabilities,
         addresses,
         SessionClient.start(
             settings, clocks, random::nextLong, tell -> StoreNode.start(setup, tell)),
-        store::inspect);
+        store::inspect,
+        config,
+        store.billsRequests());
   }
 
   private static CoordinatorCapabilities capabilities(StoreCapabilities store) {

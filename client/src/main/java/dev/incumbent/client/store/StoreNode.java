@@ -42,9 +42,13 @@ final class StoreNode implements Transport {
   /**
    * What a node is made of.
    *
-   * @param ttl of the client's session: calls are given up long before it is over
+   * @param ttl of the client's ordinary session: calls are given up long before it is over
    */
-  record Setup(LeaseStore store, String label, Clocks clocks, RandomSource random, Duration ttl) {}
+  record Setup(SharedStore shared, String label, Clocks clocks, RandomSource random, Duration ttl) {
+    LeaseStore store() {
+      return shared.store();
+    }
+  }
 
   private final Setup setup;
   private final Consumer<ClientEvent> client;
@@ -69,8 +73,7 @@ final class StoreNode implements Transport {
   static StoreNode start(Setup setup, Consumer<ClientEvent> client) {
     StoreNode node = new StoreNode(setup, client);
     node.loop.start("incumbent-store-" + setup.label(), new StoreEvent.Woken());
-    LivenessLockCalls.start(setup.store(), node.loop::tell);
-    setup.store().onChange(election -> node.loop.tell(new StoreEvent.Changed(election)));
+    setup.shared().join(node.loop);
     return node;
   }
 
@@ -161,7 +164,7 @@ final class StoreNode implements Transport {
     @Override
     public void ended() {
       calls.close();
-      setup.store().close();
+      setup.shared().leave(loop);
       try {
         calls.awaitEnd();
         letGo.countDown();

@@ -67,7 +67,7 @@ public final class ClusterProvider implements CoordinatorProvider {
     ClientSettings settings =
         new ClientSettings(config.timings(), config.label(), addresses, timeout, wallGain);
     SecureRandom random = new SecureRandom();
-    return ClusterClients.start(settings, Clocks.ofSystem(), random::nextLong, security);
+    return ClusterClients.start(config, settings, Clocks.ofSystem(), random::nextLong, security);
   }
 
   /** Creates clients of the built-in cluster. */
@@ -79,7 +79,11 @@ public final class ClusterProvider implements CoordinatorProvider {
 
     /** Returns a client that connects in the background. */
     static Coordinator start(
-        ClientSettings settings, Clocks clocks, RandomSource random, TransportSecurity security) {
+        ClientConfig config,
+        ClientSettings settings,
+        Clocks clocks,
+        RandomSource random,
+        TransportSecurity security) {
       ConcurrentSkipListSet<String> addresses = new ConcurrentSkipListSet<>(settings.addresses());
       return new SessionCoordinator(
           CAPABILITIES,
@@ -89,7 +93,9 @@ public final class ClusterProvider implements CoordinatorProvider {
               clocks,
               random,
               tell -> new ClientConnections(addresses, tell, security)),
-          () -> BackendReport.durable("a majority of the nodes syncs every write to disk"));
+          () -> BackendReport.durable("a majority of the nodes syncs every write to disk"),
+          config,
+          false);
     }
   }
 }

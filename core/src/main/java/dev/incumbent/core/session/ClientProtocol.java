@@ -294,18 +294,9 @@ public final class ClientProtocol {
         return;
       }
       requests.openRefused(failure);
-      if (isForGood(failure)) {
+      if (session.rejectsTtl(failure)) {
         candidacies.forEach(candidacy -> candidacy.refusedForGood(failure));
       }
-    }
-
-    /**
-     * Whether the rejected value is this client's TTL, which a retry would not change. Nodes of
-     * every version name it in milliseconds. A full coordinator names its number of sessions.
-     */
-    private boolean isForGood(Failure failure) {
-      String ttlMillis = Long.toString(step.settings().timings().ttl().toMillis());
-      return failure.code() == FailureCode.REJECTED && failure.value().equals(ttlMillis);
     }
 
     @Override

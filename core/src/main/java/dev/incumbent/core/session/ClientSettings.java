@@ -2,6 +2,7 @@ package dev.incumbent.core.session;
 
 import dev.incumbent.core.access.SessionOwner;
 import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
 import java.util.List;
 import java.util.OptionalLong;
 import java.util.function.Supplier;
@@ -18,6 +19,7 @@ import java.util.function.Supplier;
  * @param suspects whether the coordinator detects a silent client before its TTL. Only then does an
  *     {@code ON_SUSPICION} candidate renew more often
  * @param owner returns the name in the client's current credential, without blocking
+ * @param minTtl the shortest TTL to ask for if the coordinator rejects that of {@code timings}
  */
 public record ClientSettings(
     LeaseTimings timings,
@@ -26,7 +28,8 @@ public record ClientSettings(
     OptionalLong timeoutNanos,
     OptionalLong maxWallGainMillis,
     boolean suspects,
-    Supplier<SessionOwner> owner) {
+    Supplier<SessionOwner> owner,
+    Duration minTtl) {
   static final int MAX_ADDRESSES = 64;
 
   private static final long MIN_WALL_GAIN_MILLIS = 100;
@@ -54,7 +57,8 @@ public record ClientSettings(
         timeoutNanos,
         maxWallGainMillis,
         suspects,
-        () -> SessionOwner.UNAUTHENTICATED);
+        () -> SessionOwner.UNAUTHENTICATED,
+        timings.ttl());
   }
 
   /** For the built-in cluster. */
@@ -70,7 +74,18 @@ public record ClientSettings(
   /** Returns these settings for a client that has a credential. */
   public ClientSettings withOwner(Supplier<SessionOwner> value) {
     return new ClientSettings(
-        timings, label, addresses, timeoutNanos, maxWallGainMillis, suspects, value);
+        timings, label, addresses, timeoutNanos, maxWallGainMillis, suspects, value, minTtl);
+  }
+
+  /**
+   * Returns these settings with a longer TTL. The renewal interval and the margin stay the same, so
+   * the session can fall back to any TTL down to the original one.
+   */
+  public ClientSettings withLongerTtl(Duration ttl) {
+    LeaseTimings longer =
+        new LeaseTimings(ttl, timings.renewal(), timings.margin(), timings.clockRateBound());
+    return new ClientSettings(
+        longer, label, addresses, timeoutNanos, maxWallGainMillis, suspects, owner, minTtl);
   }
 
   /** What the wall clock may gain by default: the margin, at least 100 ms. */

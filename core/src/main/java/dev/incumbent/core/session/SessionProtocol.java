@@ -4,6 +4,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.session.SessionId;
 
 /**
@@ -19,6 +20,7 @@ import dev.incumbent.session.SessionId;
  * OPENING  a node leads                       OPENING   attach there, the same Open again
  * OPENING  Opened                             OPEN      counts from the first send of the Open
  * OPENING  OpenRefused                        OPENING   waiting changes learn it; again after a back-off
+ * OPENING  OpenRefused, TTL above minimum     OPENING   Open again, with a shorter TTL
  * OPENING  OpenRefused, permission denied     DENIED    waiting changes fail
  * DENIED   another campaign or change         OPENING   the same id; Open at the main node
  * OPEN     a stream is up under another name  OPENING   as SessionGone
@@ -49,6 +51,7 @@ final class SessionProtocol {
   private static final ClientTimers.Key RENEW = new ClientTimers.Key(ClientTimers.Kind.RENEW, 0);
   private static final long REOPEN_BASE_NANOS = 50_000_000;
   private static final long REOPEN_CAP_NANOS = 1_000_000_000;
+  private static final long MIN_TTL_STEP_MILLIS = 1_000;
   private static final long MIN_OPEN_PATIENCE_NANOS = 250_000_000;
 
   private final ClientStep step;
@@ -62,6 +65,7 @@ final class SessionProtocol {
   private long attachment;
   private long processedChange;
   private long openNumber;
+  private long ttlMillis;
   private boolean resyncing;
 
   SessionProtocol(ClientStep step, NodeLinks links, ClientLease lease, Listener listener) {
@@ -151,6 +155,10 @@ final class SessionProtocol {
     if (state != State.OPENING || !message.session().equals(id)) {
       return false;
     }
+    if (shortenTtl(message.failure())) {
+      atMain();
+      return true;
+    }
     long cap = Math.min(REOPEN_CAP_NANOS, step.settings().ttlNanos() / 4);
     step.after(RENEW, reopening.nextNanos(cap), this::atMain);
     if (message.failure().isPermissionDenied()) {
@@ -158,6 +166,25 @@ final class SessionProtocol {
       openNumber = 0;
     }
     listener.openRefused(message.failure());
+    return true;
+  }
+
+  /**
+   * Whether the rejected value is the TTL that was asked for, which a retry would not change. Nodes
+   * of every version name it in milliseconds. A full coordinator names its number of sessions.
+   */
+  boolean rejectsTtl(Failure failure) {
+    return failure.code() == FailureCode.REJECTED
+        && failure.value().equals(Long.toString(ttlMillis));
+  }
+
+  /** A rejection does not state the cluster's maximum in a form for programs, so this searches. */
+  private boolean shortenTtl(Failure failure) {
+    long minMillis = step.settings().minTtl().toMillis();
+    if (!rejectsTtl(failure) || ttlMillis <= minMillis) {
+      return false;
+    }
+    ttlMillis = Math.max(minMillis, ttlMillis - Math.max(MIN_TTL_STEP_MILLIS, ttlMillis / 16));
     return true;
   }
 
@@ -266,6 +293,7 @@ final class SessionProtocol {
     attachment = 0;
     processedChange = 0;
     openNumber = 0;
+    ttlMillis = step.settings().timings().ttl().toMillis();
     resyncing = false;
     step.timers().cancel(RENEW);
     lease.sessionGone();
@@ -295,7 +323,6 @@ final class SessionProtocol {
     if (openNumber == 0) {
       openNumber = lease.next();
     }
-    long ttlMillis = step.settings().timings().ttl().toMillis();
     step.send(link, new ClientMessage.Open(id, openNumber, ttlMillis, step.settings().label()));
     step.after(RENEW, openPatienceNanos(), this::openAgain);
   }

@@ -17,6 +17,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.session.SessionId;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -102,6 +103,45 @@ class SessionRulesTest {
     rig.open(A);
 
     assertThat(renewalsWithin(rig, 5_000)).isEqualTo(5);
+  }
+
+  @Test
+  void s7_aLongerLeaseShrinksToTheCoordinatorsMaximum() {
+    ClientRig rig = askingForLongerLease(8_500);
+    rig.open(A);
+
+    assertThat(rig.last(ClientMessage.Open.class).ttlMillis()).isEqualTo(8_000);
+    assertThat(rig.acted(ClientAction.Finished.class)).isEmpty();
+    assertThat(rig.acted(ClientAction.CannotLead.class)).isEmpty();
+    assertThat(rig.lease().remainingNanos(rig.now())).isBetween(7_000 * MILLI, 7_420 * MILLI);
+    assertThat(renewalsWithin(rig, 5_000)).isEqualTo(5);
+  }
+
+  @Test
+  void aLongerLeaseShrinksNoFurtherThanTheOrdinaryTtl() {
+    ClientRig rig = askingForLongerLease(2_000);
+
+    assertThat(rig.last(ClientMessage.Open.class).ttlMillis()).isEqualTo(5_000);
+    assertThat(rig.acted(ClientAction.Finished.class)).hasSize(1);
+  }
+
+  /** Asks for 15 s instead of 5 s, and has had each TTL above the maximum rejected. */
+  private static ClientRig askingForLongerLease(long maxTtlMillis) {
+    OptionalLong none = OptionalLong.empty();
+    ClientSettings settings =
+        new ClientSettings(LeaseTimings.defaults(), "rig", List.of(A), none, none);
+    ClientRig rig = new ClientRig(settings.withLongerTtl(Duration.ofSeconds(15)), 7);
+    rig.welcome(A);
+    rig.leads(A, 1);
+    rig.campaign(1, Revocation.AFTER_LEASE);
+    for (int i = 0; i < rig.sent(ClientMessage.Open.class).size(); i++) {
+      long ttlMillis = rig.sent(ClientMessage.Open.class).get(i).ttlMillis();
+      if (ttlMillis > maxTtlMillis) {
+        Failure tooLong = Failure.rejected("ttl in ms", Long.toString(ttlMillis), "less");
+        rig.receive(A, new ServerMessage.OpenRefused(rig.session(), tooLong));
+      }
+    }
+    return rig;
   }
 
   private static int renewalsWithin(ClientRig rig, long millis) {

@@ -79,6 +79,11 @@ final class DynamoLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean billsRequests() {
+    return true;
+  }
+
+  @Override
   public StoreCapabilities capabilities() {
     return capabilities;
   }

@@ -67,6 +67,11 @@ final class S3LeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean billsRequests() {
+    return true;
+  }
+
+  @Override
   public StoreCapabilities capabilities() {
     return new StoreCapabilities(false, pollEvery, SMALLEST_LEASE);
   }

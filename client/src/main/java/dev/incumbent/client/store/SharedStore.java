@@ -1,0 +1,66 @@
+package dev.incumbent.client.store;
+
+import dev.incumbent.client.SerialLoop;
+import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.store.LeaseStore;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CopyOnWriteArrayList;
+
+/**
+ * A client's store, shared by the private nodes of its sessions. Every node receives the store's
+ * notifications and the state of the liveness lock. The last node to leave closes the store.
+ *
+ * <p>Thread-safe. The first node must have joined before another does.
+ */
+final class SharedStore {
+  private final LeaseStore store;
+  private final List<SerialLoop<StoreEvent>> nodes = new CopyOnWriteArrayList<>();
+
+  /** Orders the lock's events, so that a node that joins never gets an outdated one last. */
+  private final Object lockEvents = new Object();
+
+  private Optional<StoreEvent> lastLockEvent = Optional.empty();
+
+  SharedStore(LeaseStore store) {
+    this.store = store;
+  }
+
+  LeaseStore store() {
+    return store;
+  }
+
+  void join(SerialLoop<StoreEvent> node) {
+    boolean first;
+    synchronized (lockEvents) {
+      first = nodes.isEmpty();
+      nodes.add(node);
+      lastLockEvent.ifPresent(node::tell);
+    }
+    if (first) {
+      LivenessLockCalls.start(store, this::lockChanged);
+      store.onChange(election -> tellAll(new StoreEvent.Changed(election)));
+    }
+  }
+
+  void leave(SerialLoop<StoreEvent> node) {
+    boolean last;
+    synchronized (nodes) {
+      last = nodes.remove(node) && nodes.isEmpty();
+    }
+    if (last) {
+      store.close();
+    }
+  }
+
+  private void lockChanged(StoreEvent event) {
+    synchronized (lockEvents) {
+      lastLockEvent = Optional.of(event);
+      tellAll(event);
+    }
+  }
+
+  private void tellAll(StoreEvent event) {
+    nodes.forEach(node -> node.tell(event));
+  }
+}
