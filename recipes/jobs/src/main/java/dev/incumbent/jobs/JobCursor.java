@@ -24,7 +24,7 @@ record JobCursor(long position, List<ClosedRange> closed) {
   static final int MAX_RANGES = 8;
 
   /** If the clock goes back by less, the job simply waits. */
-  private static final long TOLERANCE_SECONDS = 60;
+  static final long TOLERANCE_SECONDS = 60;
 
   /** Epoch seconds, both inclusive. */
   record ClosedRange(long from, long to) {
@@ -49,24 +49,24 @@ record JobCursor(long position, List<ClosedRange> closed) {
         .map(it -> Instant.ofEpochSecond(it.to()));
   }
 
-  /** The first instant of the schedule after {@code after} that is not closed. */
-  Optional<Instant> next(CronSchedule schedule, Instant after) {
-    Optional<Instant> next = schedule.next(after);
+  /** The first instant of the timeline after {@code after} that is not closed. */
+  Optional<Instant> next(JobTimeline timeline, Instant after) {
+    Optional<Instant> next = timeline.next(after);
     for (ClosedRange range : closed) {
       if (next.isPresent() && range.contains(next.get().getEpochSecond())) {
-        next = schedule.next(Instant.ofEpochSecond(range.to()));
+        next = timeline.next(Instant.ofEpochSecond(range.to()));
       }
     }
     return next;
   }
 
   /** The last instant after {@code after} and up to {@code upTo} that is not closed. */
-  Optional<Instant> latest(CronSchedule schedule, Instant after, Instant upTo) {
-    Optional<Instant> latest = schedule.latest(after, upTo);
+  Optional<Instant> latest(JobTimeline timeline, Instant after, Instant upTo) {
+    Optional<Instant> latest = timeline.latest(after, upTo);
     for (int i = closed.size() - 1; i >= 0; i--) {
       ClosedRange range = closed.get(i);
       if (latest.isPresent() && range.contains(latest.get().getEpochSecond())) {
-        latest = schedule.latest(after, Instant.ofEpochSecond(range.from() - 1));
+        latest = timeline.latest(after, Instant.ofEpochSecond(range.from() - 1));
       }
     }
     return latest;

@@ -98,7 +98,7 @@ public final class JobDefinition {
 
   /**
    * Sets the delay after the first failure. It doubles after each further one, up to an hour or its
-   * first value, whichever is longer. Default: 10 s.
+   * first value, whichever is longer. Up to a quarter is added as jitter. Default: 10 s.
    *
    * @param first 1 ms to 365 days
    */

@@ -7,6 +7,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 
 /**
@@ -39,6 +40,7 @@ record JobPlan(JobDefinition job) {
         0,
         JobRow.text(job.schedule()),
         JobCursor.startingAt(now),
+        ScheduleChanges.NONE,
         false,
         Optional.empty(),
         lastRun,
@@ -48,25 +50,51 @@ record JobPlan(JobDefinition job) {
   }
 
   /**
-   * The row after a deployment of this definition; empty if it stays as it is. A new schedule owes
-   * nothing from before now, unless the old one is behind as well.
+   * The row after a deployment of this definition; empty if it stays as it is. The new schedule
+   * owes nothing from before now, and the old one still owes what is due.
    */
-  Optional<JobRow> deployed(JobRow row, Instant now) {
+  Optional<JobRow> deployed(JobRow stored, Instant now) {
     String schedule = JobRow.text(job.schedule());
-    if (schedule.equals(row.schedule())) {
+    if (schedule.equals(stored.schedule())) {
       return Optional.empty();
     }
-    boolean isBehind =
-        firstOpen(row.parseSchedule(), row, now).filter(it -> isDue(it, now)).isPresent();
+    JobRow row = rewound(stored, now).orElse(stored);
+    JobTimeline old = row.changes().timeline(row.parseSchedule(), now);
+    boolean isBehind = firstOpen(old, row, now).filter(it -> isDue(it, now)).isPresent();
+    // Earlier versions read only the cursor.
+    boolean advances = !isBehind && row.cursor().position() < now.getEpochSecond();
     return Optional.of(
-        row.withSchedule(schedule, isBehind ? row.cursor() : row.cursor().close(now, now)));
+        row.withSchedule(
+            schedule,
+            advances ? row.cursor().close(now, now) : row.cursor(),
+            row.changes().deployed(isBehind ? row.schedule() : "", now)));
   }
 
-  /** The row of a job that was first deployed while the clock was ahead; otherwise empty. */
+  /**
+   * The row after the clock went back to before a deployment, or returned from there; otherwise
+   * empty. The job must run in the meantime, because the clock may have been ahead back then.
+   */
   static Optional<JobRow> rewound(JobRow row, Instant now) {
-    return row.cursor().positionAt(now).isPresent()
+    JobCursor cursor = row.cursor();
+    ScheduleChanges changes = row.changes().settled(now);
+    if (cursor.positionAt(now).isEmpty()) {
+      changes = changes.rewound(cursor.position(), now);
+      cursor = cursor.close(now, now);
+    }
+    return Optional.of(row.withSchedule(row.schedule(), cursor, changes))
+        .filter(it -> !it.equals(row));
+  }
+
+  /**
+   * The row with a request to run now; empty if an earlier one is waiting. Only a request that
+   * finds a retry waiting stands for that retry, so a later failure cannot consume it.
+   */
+  static Optional<JobRow> requested(JobRow row, Optional<Instant> scheduledFor, Instant now) {
+    boolean awaitsRetry = row.openRun().isPresent() && !row.isRunning();
+    Optional<Instant> instant = awaitsRetry ? scheduledFor : Optional.of(scheduledFor.orElse(now));
+    return row.request().isPresent()
         ? Optional.empty()
-        : Optional.of(row.withSchedule(row.schedule(), row.cursor().close(now, now)));
+        : Optional.of(row.withRequest(Optional.of(new Request(now, instant))));
   }
 
   /** From when on the job needs a leader, or a standby for its running attempt. */
@@ -81,7 +109,7 @@ record JobPlan(JobDefinition job) {
     if (requestsRetry(row)) {
       return row.request().map(it -> earlier(it.at(), now));
     }
-    if (row.paused() && !run.isManual() && row.request().isEmpty()) {
+    if (row.paused() && !run.isManual()) {
       return Optional.empty();
     }
     // A retry that was planned while the clock was ahead must not wait for that time.
@@ -90,7 +118,15 @@ record JobPlan(JobDefinition job) {
 
   /** The oldest scheduled instant that has not started; empty while the job is paused. */
   Optional<Instant> nextInstant(JobRow row, Instant now) {
-    return row.paused() ? Optional.empty() : firstOpen(job.schedule(), row, now);
+    return row.paused()
+        ? Optional.empty()
+        : firstOpen(timeline(job.schedule(), row, now), row, now);
+  }
+
+  /** A replica that has schedules turned off also leaves the earlier ones to the others. */
+  private static JobTimeline timeline(Optional<CronSchedule> own, JobRow row, Instant now) {
+    boolean isOff = own.isEmpty() && !row.schedule().isEmpty();
+    return (isOff ? ScheduleChanges.NONE : row.changes()).timeline(own, now);
   }
 
   /** While a run waits for its next attempt, "run now" means that attempt. */
@@ -126,18 +162,19 @@ record JobPlan(JobDefinition job) {
   }
 
   private Step scheduled(JobRow row, Instant now, Leader leader) {
-    CronSchedule schedule = job.schedule().orElseThrow();
+    JobTimeline timeline = timeline(job.schedule(), row, now);
     JobCursor cursor = row.cursor();
     Instant position = cursor.positionAt(now).orElseThrow();
-    Instant first = cursor.next(schedule, position).orElseThrow();
-    Optional<Instant> chosen = choose(schedule, cursor, position, now);
+    Instant first = cursor.next(timeline, position).orElseThrow();
+    Optional<Instant> chosen = choose(timeline, cursor, position, now);
     List<RunRecord> runs = new ArrayList<>();
     if (chosen.equals(Optional.of(first))) {
-      cursor = cursor.close(position, first);
+      // The time before a change stays open: the clock may be ahead, and return there.
+      cursor = cursor.close(timeline.startOfPeriod(first, position), first);
     } else {
       Instant last =
           cursor
-              .latest(schedule, position, chosen.map(it -> it.minusSeconds(1)).orElse(now))
+              .latest(timeline, position, chosen.map(it -> it.minusSeconds(1)).orElse(now))
               .orElseThrow();
       String which =
           first.equals(last)
@@ -153,24 +190,27 @@ record JobPlan(JobDefinition job) {
           unstarted(row.lastRun() + runs.size() + 1, chosen.get(), Optional.empty(), now, leader)
               .restarted(now, leader.name(), leader.token()));
     }
-    return append(row.withSchedule(JobRow.text(job.schedule()), cursor), runs);
+    boolean isCurrent = timeline.isCurrent(Instant.ofEpochSecond(cursor.position()));
+    String schedule = isCurrent ? JobRow.text(job.schedule()) : row.schedule();
+    return append(
+        row.withSchedule(schedule, cursor, row.changes().passed(cursor.position(), now)), runs);
   }
 
   /** The oldest due instant that the policy for missed instants still runs. */
   private Optional<Instant> choose(
-      CronSchedule schedule, JobCursor cursor, Instant position, Instant now) {
+      JobTimeline timeline, JobCursor cursor, Instant position, Instant now) {
     Instant after = job.skipAfter().map(now::minus).filter(position::isBefore).orElse(position);
-    Optional<Instant> oldest = cursor.next(schedule, after).filter(it -> isDue(it, now));
+    Optional<Instant> oldest = cursor.next(timeline, after).filter(it -> isDue(it, now));
     Optional<Instant> beyondLimit = oldest;
     for (int i = 0; i < job.catchUp() && beyondLimit.isPresent(); i++) {
-      beyondLimit = cursor.next(schedule, beyondLimit.get()).filter(it -> isDue(it, now));
+      beyondLimit = cursor.next(timeline, beyondLimit.get()).filter(it -> isDue(it, now));
     }
     if (beyondLimit.isEmpty()) {
       return oldest;
     }
     Instant chosen = now.plusSeconds(1);
     for (int i = 0; i < job.catchUp(); i++) {
-      chosen = cursor.latest(schedule, after, chosen.minusSeconds(1)).orElseThrow();
+      chosen = cursor.latest(timeline, after, chosen.minusSeconds(1)).orElseThrow();
     }
     return Optional.of(chosen);
   }
@@ -197,13 +237,21 @@ record JobPlan(JobDefinition job) {
     return new Step(row.withLatest(runs.get(runs.size() - 1)), List.copyOf(runs));
   }
 
+  /** The run after an attempt that exceeded its timeout, and may still have its effect. */
+  RunRecord timedOut(RunRecord run, Instant now) {
+    String why = "The attempt exceeded its timeout of " + job.timeout().orElseThrow() + ".";
+    return job.onUnknownOutcome() == UnknownOutcome.SKIP
+        ? interrupted(run, now, why)
+        : failed(run, now, why);
+  }
+
   /** The run after an attempt that failed. A requested run is not retried. */
   RunRecord failed(RunRecord run, Instant now, String why) {
     int failures = run.failures() + 1;
     return run.isManual() || failures >= job.maxAttempts()
         ? run.ended(RunState.FAILED, failures, now, Optional.empty(), why)
         : run.ended(
-            RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(failures))), why);
+            RunState.RETRYING, failures, now, Optional.of(now.plus(backoff(run, failures))), why);
   }
 
   /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */
@@ -219,20 +267,25 @@ record JobPlan(JobDefinition job) {
     Duration delay =
         interruptions <= IMMEDIATE_TAKEOVERS
             ? Duration.ZERO
-            : backoff(interruptions - IMMEDIATE_TAKEOVERS);
+            : backoff(run, interruptions - IMMEDIATE_TAKEOVERS);
     return run.ended(RunState.RETRYING, run.failures(), now, Optional.of(now.plus(delay)), why);
   }
 
-  private Duration backoff(int failures) {
+  /** Adds up to a quarter, so that jobs that failed on each other do not meet again. */
+  private Duration backoff(RunRecord run, int failures) {
     Duration first = job.backoff();
     Duration limit = first.compareTo(MAX_BACKOFF) > 0 ? first : MAX_BACKOFF;
     Duration doubled = first.multipliedBy(1L << Math.min(failures - 1, 30));
-    return doubled.compareTo(limit) > 0 ? limit : doubled;
+    Duration delay = doubled.compareTo(limit) > 0 ? limit : doubled;
+    SplittableRandom random =
+        new SplittableRandom(((long) run.job().hashCode() << 32) + run.token());
+    return delay.plusMillis(random.nextLong(delay.toMillis() / 4 + 1));
   }
 
   static JobInfo info(Optional<CronSchedule> schedule, JobRow row, Instant now) {
-    Optional<CronSchedule> active = schedule.filter(it -> !row.paused());
-    Optional<Instant> firstOpen = firstOpen(active, row, now);
+    Optional<JobTimeline> active =
+        row.paused() ? Optional.empty() : Optional.of(timeline(schedule, row, now));
+    Optional<Instant> firstOpen = active.flatMap(it -> firstOpen(it, row, now));
     Optional<Instant> unfinished =
         row.openRun()
             .filter(it -> !row.paused() || row.isRunning() || it.isManual())
@@ -254,10 +307,8 @@ record JobPlan(JobDefinition job) {
         row.latest());
   }
 
-  private static Optional<Instant> firstOpen(
-      Optional<CronSchedule> schedule, JobRow row, Instant now) {
-    return schedule.flatMap(
-        cron -> row.cursor().positionAt(now).flatMap(after -> row.cursor().next(cron, after)));
+  private static Optional<Instant> firstOpen(JobTimeline timeline, JobRow row, Instant now) {
+    return row.cursor().positionAt(now).flatMap(after -> row.cursor().next(timeline, after));
   }
 
   private static boolean isDue(Instant instant, Instant now) {

@@ -19,6 +19,7 @@ record JobRow(
     long revision,
     String schedule,
     JobCursor cursor,
+    ScheduleChanges changes,
     boolean paused,
     Optional<Request> request,
     long lastRun,
@@ -26,7 +27,11 @@ record JobRow(
     boolean earlierFailure,
     Optional<RunRecord> latest) {
 
-  /** A request to run now, optionally with the instant that the job is to see. */
+  /**
+   * A request to run now.
+   *
+   * @param scheduledFor the instant that the job is to see; empty to start the waiting retry
+   */
   record Request(Instant at, Optional<Instant> scheduledFor) {}
 
   static String text(Optional<CronSchedule> schedule) {
@@ -35,6 +40,10 @@ record JobRow(
 
   /** Empty also if this version or JDK cannot read it. */
   Optional<CronSchedule> parseSchedule() {
+    return parse(schedule);
+  }
+
+  static Optional<CronSchedule> parse(String schedule) {
     int space = schedule.lastIndexOf(' ');
     if (space < 0) {
       return Optional.empty();
@@ -73,12 +82,13 @@ record JobRow(
     return latest.filter(it -> it.state() == RunState.RUNNING).isPresent();
   }
 
-  JobRow withSchedule(String newSchedule, JobCursor newCursor) {
+  JobRow withSchedule(String newSchedule, JobCursor newCursor, ScheduleChanges newChanges) {
     return new JobRow(
         job,
         revision,
         newSchedule,
         newCursor,
+        newChanges,
         paused,
         request,
         lastRun,
@@ -93,6 +103,7 @@ record JobRow(
         revision,
         schedule,
         cursor,
+        changes,
         paused,
         newRequest,
         lastRun,
@@ -107,6 +118,7 @@ record JobRow(
         revision,
         schedule,
         cursor,
+        changes,
         paused,
         request,
         run.number(),

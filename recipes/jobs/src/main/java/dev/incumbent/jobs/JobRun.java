@@ -106,7 +106,7 @@ public final class JobRun {
                   () ->
                       store
                           .table(connection)
-                          .updateRun(connection, record, record.succeeded(now()))));
+                          .complete(connection, record, record.succeeded(now()))));
     } catch (SQLException | RuntimeException e) {
       throw e;
     } catch (Exception e) {

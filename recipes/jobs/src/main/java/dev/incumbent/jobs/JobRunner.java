@@ -139,21 +139,8 @@ final class JobRunner {
     if (step.isEmpty()) {
       return Optional.empty();
     }
-    if (!table.updateJob(connection, step.get().row())) {
-      return Optional.of(List.of());
-    }
-    for (RunRecord run : step.get().runs()) {
-      if (run.number() > row.lastRun()) {
-        table.insertRun(connection, run);
-      } else if (!table.updateRun(connection, row.latest().orElseThrow(), run)) {
-        throw new SQLException("Run " + run.number() + " was changed without the fence.");
-      }
-    }
-    long pruned = step.get().row().lastRun() - settings.historySize();
-    if (pruned > 0) {
-      table.prune(connection, name(), pruned);
-    }
-    return Optional.of(step.get().runs());
+    boolean written = table.write(connection, row, step.get(), settings.historySize());
+    return Optional.of(written ? step.get().runs() : List.of());
   }
 
   private void attempt(JobRun run) throws SQLException, InterruptedException {
@@ -194,13 +181,7 @@ final class JobRunner {
               ? plan.failed(started, now, "The job returned, but its transaction did not commit.")
               : started.succeeded(now);
       case THREW -> plan.failed(started, now, describe(error));
-      case TIMED_OUT -> {
-        String why =
-            "The attempt exceeded its timeout of " + plan.job().timeout().orElseThrow() + ".";
-        yield plan.job().onUnknownOutcome() == UnknownOutcome.SKIP
-            ? plan.interrupted(started, now, why)
-            : plan.failed(started, now, why);
-      }
+      case TIMED_OUT -> plan.timedOut(started, now);
       case STOPPED -> {
         String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
         yield plan.interrupted(
@@ -221,13 +202,7 @@ final class JobRunner {
       try {
         Optional<RunRecord> stored = settings.store().autoCommit(read);
         if (stored.filter(it -> it.state() == RunState.RUNNING).isPresent()) {
-          boolean written =
-              settings
-                  .store()
-                  .transaction(
-                      settings.database(),
-                      (table, connection) -> table.updateRun(connection, run.record(), result));
-          stored = written ? Optional.of(result) : settings.store().autoCommit(read);
+          stored = write(run, result) ? Optional.of(result) : settings.store().autoCommit(read);
         }
         return stored
             .filter(it -> it.token() == result.token())
@@ -243,6 +218,26 @@ final class JobRunner {
         }
       }
     }
+  }
+
+  /** An error whose text the database's encoding cannot hold is stored in ASCII. */
+  private boolean write(JobRun run, RunRecord result) throws SQLException {
+    try {
+      return update(run, result);
+    } catch (SQLException e) {
+      if (!JobTable.isRejectedText(e)) {
+        throw e;
+      }
+      return update(run, result.withDetail(JobTable.toAscii(result.detail())));
+    }
+  }
+
+  private boolean update(JobRun run, RunRecord result) throws SQLException {
+    return settings
+        .store()
+        .transaction(
+            settings.database(),
+            (table, connection) -> table.updateRun(connection, run.record(), result));
   }
 
   private void report(RunRecord run, @Nullable Throwable error) {

@@ -115,7 +115,8 @@ public final class JobStore {
   /**
    * Requests one extra run, also of a paused job, and returns without waiting for it. It starts
    * after the current run, sees the time of the request as its instant, and is not retried if it
-   * fails. If a run is waiting for a retry, that retry starts immediately instead.
+   * fails. If a run is waiting for a retry at the time of the call, that retry starts immediately
+   * instead.
    *
    * @return false if an earlier request is still waiting, which then stands for both
    */
@@ -126,7 +127,8 @@ public final class JobStore {
   /**
    * Requests one extra run that sees {@code scheduledFor} as its instant, for example to make up
    * for a failed run. It runs even if that instant has succeeded before, and has its own
-   * idempotency key.
+   * idempotency key. It starts after the current run. If that waits for a retry while the job is
+   * paused, both wait for {@link #resume}.
    *
    * @return false if an earlier request is still waiting; this one is then dropped
    */
@@ -270,6 +272,7 @@ public final class JobStore {
   /** Runs bookkeeping in a transaction that is fenced by the calling thread's leadership. */
   <T> T transaction(FencedDataSource fenced, TableWork<T> work) throws SQLException {
     try (JobConnection borrowed = JobConnection.open(fenced, false, NETWORK_TIMEOUT_MILLIS)) {
+      table(borrowed.get()).lowerIsolation(borrowed.get());
       T result = work.run(table(borrowed.get()), borrowed.get());
       borrowed.commit();
       return result;

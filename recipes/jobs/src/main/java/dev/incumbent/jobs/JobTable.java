@@ -1,14 +1,18 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobRow.Request;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
+import java.sql.Statement;
 import java.sql.Types;
 import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -21,7 +25,10 @@ import org.jspecify.annotations.Nullable;
  * its runs. Times are epoch milliseconds.
  *
  * <p>A job's own transaction writes only its run's row. So it shares no row lock with an operator's
- * write to row 0.
+ * write to row 0. In that row, {@code detail} holds the {@link ScheduleChanges}, which earlier
+ * versions neither read nor write.
+ *
+ * <p>No statement here makes a serializable transaction of one job conflict with another job's.
  */
 final class JobTable {
   static final String NAME = "incumbent_job";
@@ -29,6 +36,11 @@ final class JobTable {
 
   /** Bounds the work of one run after the history size was lowered. */
   private static final int PRUNED_PER_RUN = 100;
+
+  private static final int MAX_CONFLICTS = 100;
+
+  /** MySQL reports it without a specific SQL state. */
+  private static final int INCORRECT_STRING_VALUE = 1366;
 
   private static final String DDL =
       """
@@ -66,10 +78,16 @@ final class JobTable {
       "SELECT "
           + RUN_COLUMNS
           + ", c.db_now, j.job, j.revision, j.schedule, j.closed, j.paused, j.requested_at,"
-          + " j.scheduled_for, j.last_run, j.succeeded_at, j.failures"
+          + " j.scheduled_for, j.last_run, j.succeeded_at, j.failures, j.detail"
           + " FROM (SELECT {now} AS db_now) c"
           + " LEFT JOIN {table} j ON j.run = 0 %s"
           + " LEFT JOIN {table} r ON r.run = j.last_run AND r.job = j.job AND r.run > 0";
+
+  private static final String SET_RUN =
+      "SET state = ?, attempts = ?, failures = ?, started_at = ?, finished_at = ?, retry_at = ?,"
+          + " runner = ?, token = ?, detail = ?"
+          + " WHERE %1$srun = ? AND %1$sjob = ? AND %1$sstate = ? AND %1$stoken = ?"
+          + " AND %1$sattempts = ?";
 
   private static final String READ_ALL = READ.formatted("");
   private static final String READ_ONE = READ.formatted("AND j.job = ?");
@@ -79,6 +97,10 @@ final class JobTable {
 
   private interface RowReader<T> {
     T read(ResultSet row) throws SQLException;
+  }
+
+  private interface ResultReader<T> {
+    T read(Statement executed) throws SQLException;
   }
 
   private final SqlDialect dialect;
@@ -157,6 +179,7 @@ final class JobTable {
         row.getLong(16),
         text(row, 17),
         JobCursor.parse(row.getString(18)),
+        ScheduleChanges.parse(text(row, 25)),
         row.getInt(19) != 0,
         instant(row, 20).map(at -> new Request(at, requestedFor)),
         row.getLong(22),
@@ -230,11 +253,12 @@ final class JobTable {
   boolean updateJob(Connection connection, JobRow row) throws SQLException {
     return update(
         connection,
-        "UPDATE {table} SET revision = revision + 1, schedule = ?, closed = ?, last_run = ?,"
-            + " succeeded_at = ?, failures = ?, requested_at = ?, scheduled_for = ?"
+        "UPDATE {table} SET revision = revision + 1, schedule = ?, closed = ?, detail = ?,"
+            + " last_run = ?, succeeded_at = ?, failures = ?, requested_at = ?, scheduled_for = ?"
             + " WHERE run = 0 AND job = ? AND revision = ?",
         row.schedule(),
         row.cursor().format(),
+        row.changes().format(),
         row.lastRun(),
         millis(row.earlierSuccess()),
         row.earlierFailure() ? 1 : 0,
@@ -254,21 +278,45 @@ final class JobTable {
         paused ? 1 : 0);
   }
 
+  /** Returns false if an earlier request is waiting, or the job does not exist. */
   boolean request(Connection connection, String job, Optional<Instant> scheduledFor)
       throws SQLException {
-    return update(
-        connection,
-        "UPDATE {table} SET revision = revision + 1, requested_at = {now}, scheduled_for = ?"
-            + " WHERE run = 0 AND job = ? AND requested_at IS NULL",
-        millis(scheduledFor),
-        job);
+    for (int tries = 0; tries < MAX_CONFLICTS; tries++) {
+      Reading reading = read(connection, job);
+      Optional<JobRow> requested =
+          Optional.ofNullable(reading.rows().get(job))
+              .flatMap(it -> JobPlan.requested(it, scheduledFor, reading.now()));
+      if (requested.isEmpty() || updateJob(connection, requested.get())) {
+        return requested.isPresent();
+      }
+    }
+    throw new SQLException("The job's row keeps changing.");
+  }
+
+  /** Returns false, and changes nothing, if {@code row} was written since it was read. */
+  boolean write(Connection connection, JobRow row, Step step, int historySize) throws SQLException {
+    if (!updateJob(connection, step.row())) {
+      return false;
+    }
+    for (RunRecord run : step.runs()) {
+      if (run.number() > row.lastRun()) {
+        insertRun(connection, run);
+      } else if (!updateRun(connection, row.latest().orElseThrow(), run)) {
+        throw new SQLException("Run " + run.number() + " was changed without the fence.");
+      }
+    }
+    long pruned = step.row().lastRun() - historySize;
+    if (pruned > 0) {
+      prune(connection, row.job(), pruned);
+    }
+    return true;
   }
 
   boolean remove(Connection connection, String job) throws SQLException {
     return update(connection, "DELETE FROM {table} WHERE job = ?", job);
   }
 
-  void insertRun(Connection connection, RunRecord run) throws SQLException {
+  private void insertRun(Connection connection, RunRecord run) throws SQLException {
     boolean isCronRun = !run.isManual() && run.state() != RunState.MISSED;
     update(
         connection,
@@ -292,36 +340,107 @@ final class JobTable {
 
   /**
    * Replaces a run that still has the state, token and attempt of {@code before}; otherwise returns
-   * false. The completion is this statement, so it succeeds at most once (J-1).
+   * false.
    */
   boolean updateRun(Connection connection, RunRecord before, RunRecord after) throws SQLException {
-    return update(
-        connection,
-        "UPDATE {table} SET state = ?, attempts = ?, failures = ?, started_at = ?, finished_at = ?,"
-            + " retry_at = ?, runner = ?, token = ?, detail = ?"
-            + " WHERE run = ? AND job = ? AND state = ? AND token = ? AND attempts = ?",
-        after.state().label(),
-        after.attempts(),
-        after.failures(),
-        after.startedAt().toEpochMilli(),
-        millis(after.finishedAt()),
-        millis(after.retryAt()),
-        after.runner(),
-        after.token(),
-        shorten(after.detail()),
-        before.number(),
-        before.job(),
-        before.state().label(),
-        before.token(),
-        before.attempts());
+    return update(connection, "UPDATE {table} " + SET_RUN.formatted(""), runValues(before, after));
+  }
+
+  /**
+   * {@link #updateRun} in the job's own transaction, so it succeeds at most once (J-1).
+   *
+   * <p>Under {@code SERIALIZABLE}, PostgreSQL's {@code UPDATE} takes a predicate lock on the table
+   * or on an index page, which other jobs write. {@code ON CONFLICT} finds the row without one.
+   */
+  boolean complete(Connection connection, RunRecord before, RunRecord after) throws SQLException {
+    if (dialect != SqlDialect.POSTGRESQL) {
+      return updateRun(connection, before, after);
+    }
+    List<@Nullable Object> values = new ArrayList<>(List.of(before.number(), before.job()));
+    values.addAll(Arrays.asList(runValues(before, after)));
+    String upsert =
+        "INSERT INTO {table} AS r (run, job) VALUES (?, ?) ON CONFLICT (run, job) DO UPDATE "
+            + SET_RUN.formatted("r.")
+            + " RETURNING state IS NOT NULL";
+    List<Boolean> existed = query(connection, upsert, row -> row.getBoolean(1), values.toArray());
+    if (existed.contains(false)) {
+      // The job was removed during the attempt.
+      deleteRun(connection, before.job(), before.number());
+    }
+    return existed.contains(true);
+  }
+
+  private static @Nullable Object[] runValues(RunRecord before, RunRecord after) {
+    return new @Nullable Object[] {
+      after.state().label(),
+      after.attempts(),
+      after.failures(),
+      after.startedAt().toEpochMilli(),
+      millis(after.finishedAt()),
+      millis(after.retryAt()),
+      after.runner(),
+      after.token(),
+      shorten(after.detail()),
+      before.number(),
+      before.job(),
+      before.state().label(),
+      before.token(),
+      before.attempts()
+    };
   }
 
   /** Deletes by key: on MySQL a range would lock the rows of other jobs. */
-  void prune(Connection connection, String job, long upToRun) throws SQLException {
+  private void prune(Connection connection, String job, long upToRun) throws SQLException {
     String query = "SELECT run FROM {table} WHERE job = ? AND run > 0 AND run <= ? LIMIT ?";
     for (long run : query(connection, query, row -> row.getLong(1), job, upToRun, PRUNED_PER_RUN)) {
-      update(connection, "DELETE FROM {table} WHERE run = ? AND job = ?", run, job);
+      deleteRun(connection, job, run);
     }
+  }
+
+  private void deleteRun(Connection connection, String job, long run) throws SQLException {
+    update(connection, "DELETE FROM {table} WHERE run = ? AND job = ?", run, job);
+  }
+
+  /**
+   * Keeps the bookkeeping transaction that is about to start from locking what it reads, whatever
+   * the pool's isolation level. The fence and the row's revision make it safe. The session's level
+   * stays as it is, because a pooler may share the session.
+   */
+  void lowerIsolation(Connection connection) throws SQLException {
+    if (dialect == SqlDialect.POSTGRESQL) {
+      executeUnfenced(connection, "SET TRANSACTION ISOLATION LEVEL READ COMMITTED");
+    } else if (isMysql()
+        && connection.getTransactionIsolation() == Connection.TRANSACTION_SERIALIZABLE) {
+      executeUnfenced(connection, "SET TRANSACTION ISOLATION LEVEL REPEATABLE READ");
+    }
+  }
+
+  private static void executeUnfenced(Connection connection, String sql) throws SQLException {
+    try {
+      boolean unused =
+          FencedDataSource.withoutFence(
+              () -> {
+                try (Statement statement = connection.createStatement()) {
+                  return statement.execute(sql);
+                }
+              });
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
+    }
+  }
+
+  /** Whether a text is too long for its column, or is not in the database's encoding. */
+  static boolean isRejectedText(SQLException e) {
+    return String.valueOf(e.getSQLState()).startsWith("22")
+        || e.getErrorCode() == INCORRECT_STRING_VALUE;
+  }
+
+  /** A form that every encoding can hold, also if the column's length counts bytes. */
+  static String toAscii(String detail) {
+    String text = detail.replaceAll("\\P{ASCII}", "?");
+    return text.length() <= MAX_DETAIL ? text : text.substring(0, MAX_DETAIL - 3) + "...";
   }
 
   /** PostgreSQL rejects NUL, and H2 counts UTF-16 units. */
@@ -339,25 +458,54 @@ final class JobTable {
   }
 
   private <T> List<T> query(
-      Connection connection, String template, RowReader<T> reader, Object... values)
+      Connection connection, String template, RowReader<T> reader, @Nullable Object... values)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql(template))) {
-      bind(statement, values);
-      try (ResultSet rows = statement.executeQuery()) {
-        List<T> results = new ArrayList<>();
-        while (rows.next()) {
-          results.add(reader.read(rows));
-        }
-        return results;
-      }
-    }
+    return execute(
+        connection,
+        template,
+        values,
+        statement -> {
+          try (ResultSet rows = statement.getResultSet()) {
+            List<T> results = new ArrayList<>();
+            while (rows.next()) {
+              results.add(reader.read(rows));
+            }
+            return results;
+          }
+        });
   }
 
   private boolean update(Connection connection, String template, @Nullable Object... values)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(sql(template))) {
+    return execute(connection, template, values, statement -> statement.getUpdateCount() > 0);
+  }
+
+  /**
+   * On PostgreSQL, a statement in autocommit mode names its isolation level in the same round trip.
+   * A serializable poll would otherwise conflict with every completion.
+   */
+  private <T> T execute(
+      Connection connection, String template, @Nullable Object[] values, ResultReader<T> reader)
+      throws SQLException {
+    boolean wraps = dialect == SqlDialect.POSTGRESQL && connection.getAutoCommit();
+    String text =
+        wraps ? "BEGIN ISOLATION LEVEL READ COMMITTED; " + template + "; COMMIT" : template;
+    try (PreparedStatement statement = connection.prepareStatement(sql(text))) {
       bind(statement, values);
-      return statement.executeUpdate() > 0;
+      statement.execute();
+      if (wraps) {
+        statement.getMoreResults();
+      }
+      return reader.read(statement);
+    } catch (SQLException e) {
+      if (wraps) {
+        try (Statement statement = connection.createStatement()) {
+          statement.execute("ROLLBACK");
+        } catch (SQLException suppressed) {
+          e.addSuppressed(suppressed);
+        }
+      }
+      throw e;
     }
   }
 

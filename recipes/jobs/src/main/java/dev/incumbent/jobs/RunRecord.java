@@ -78,6 +78,11 @@ public record RunRecord(
         newDetail);
   }
 
+  /** For a run whose attempt has ended. */
+  RunRecord withDetail(String newDetail) {
+    return ended(state, failures, finishedAt.orElseThrow(), retryAt, newDetail);
+  }
+
   RunRecord succeeded(Instant now) {
     return ended(RunState.SUCCEEDED, failures, now, Optional.empty(), detail);
   }

@@ -2,7 +2,6 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.jobs.JobRow.Request;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -45,7 +44,11 @@ class JobPlanTest {
         step.isPresent();
         step = plan.step(row, now, leader)) {
       row = step.get().row();
-      row = row.withSchedule(row.schedule(), JobCursor.parse(row.cursor().format()));
+      row =
+          row.withSchedule(
+              row.schedule(),
+              JobCursor.parse(row.cursor().format()),
+              ScheduleChanges.parse(row.changes().format()));
       step.get().runs().stream().filter(it -> it.state() == RunState.MISSED).forEach(missed::add);
       if (row.isRunning()) {
         return row.latest();
@@ -79,6 +82,7 @@ class JobPlanTest {
             row.revision(),
             row.schedule(),
             row.cursor(),
+            row.changes(),
             paused,
             row.request(),
             row.lastRun(),
@@ -88,7 +92,7 @@ class JobPlanTest {
   }
 
   private void request() {
-    row = row.withRequest(Optional.of(new Request(now, Optional.empty())));
+    row = JobPlan.requested(row, Optional.empty(), now).orElseThrow();
   }
 
   private JobInfo infoAt(Instant time) {
@@ -230,8 +234,9 @@ class JobPlanTest {
   void retriesWithDoublingBackoffAndThenContinuesWithTheNextInstant() {
     Instant at = hour(1);
     for (int seconds : List.of(10, 20, 40, 80)) {
-      assertThat(failAt(at).retryAt()).contains(at.plusSeconds(seconds));
-      at = at.plusSeconds(seconds);
+      Instant retry = failAt(at).retryAt().orElseThrow();
+      assertThat(retry).isBetween(at.plusSeconds(seconds), at.plusMillis(seconds * 1_250L));
+      at = retry;
       assertThat(runAt(at.minusMillis(1))).isEmpty();
     }
     RunRecord last = failAt(at);
@@ -249,7 +254,21 @@ class JobPlanTest {
       run = failAt(run.retryAt().orElseThrow());
     }
 
-    assertThat(run.retryAt()).contains(now.plusSeconds(3_600));
+    assertThat(run.retryAt().orElseThrow())
+        .isBetween(now.plusSeconds(3_600), now.plusSeconds(4_500));
+  }
+
+  @Test
+  void jobsThatFailTogetherRetryAtDifferentTimes() {
+    List<Optional<Instant>> retries = new ArrayList<>();
+    for (String name : List.of("a", "b", "c")) {
+      plan = new JobPlan(JobDefinition.of(name, "@hourly", ZoneOffset.UTC));
+      row = plan.created(0, START);
+      token = 0;
+      retries.add(failAt(hour(1)).retryAt());
+    }
+
+    assertThat(retries).doesNotHaveDuplicates();
   }
 
   @Test
@@ -302,6 +321,122 @@ class JobPlanTest {
     deploy(cron("0 */30 * * * *"));
 
     assertThat(runAt(now)).containsExactly(hour(1));
+  }
+
+  @Test
+  void aJobThatIsBehindRunsItsOldInstantAndNoEarlierOneOfTheNewSchedule() {
+    runAt(hour(1));
+    now = hour(2).plusMillis(500);
+    deploy(cron("0 50 * * * *").catchUp(9));
+
+    assertThat(infoAt(now).overdue()).isEqualTo(Duration.ofMillis(500));
+    assertThat(runAt(hour(3))).containsExactly(hour(2), hour(3).minusSeconds(600));
+    assertThat(missed).isEmpty();
+  }
+
+  @Test
+  void catchUpCountsTheInstantsOfAllSchedulesTogether() {
+    now = hour(2).plusSeconds(60);
+    deploy(cron("0 10 * * * *"));
+    now = hour(3);
+    deploy(cron("0 20 * * * *").catchUp(2));
+
+    assertThat(runAt(hour(4))).containsExactly(hour(2).plusSeconds(600), hour(3).plusSeconds(1200));
+    assertThat(missed)
+        .extracting(RunRecord::detail)
+        .containsExactly("Missed every instant from " + hour(1) + " to " + hour(2) + ".");
+  }
+
+  @Test
+  void aJobWhoseScheduleIsRemovedStillRunsWhatWasDue() {
+    now = hour(1).plusSeconds(60);
+    deploy(JobDefinition.onRequest("job"));
+
+    assertThat(runAt(hour(9))).containsExactly(hour(1));
+  }
+
+  @Test
+  void aReplicaWithoutCronLeavesTheOldScheduleToTheOthers() {
+    now = hour(1).plusSeconds(60);
+    deploy(cron("@daily"));
+
+    assertThat(new JobPlan(HOURLY.withoutSchedule()).dueAt(row, now)).isEmpty();
+  }
+
+  @Test
+  void moreChangesThanTheColumnHoldsAreStillRecordedAsMissed() {
+    for (int i = 1; i <= 100; i++) {
+      now = hour(i).plusSeconds(1_800);
+      deploy(cron(i % 2 == 0 ? "0 0 * * * *" : "0 1 * * * *"));
+      assertThat(row.changes().format()).hasSizeLessThanOrEqualTo(JobTable.MAX_DETAIL);
+    }
+
+    assertThat(runAt(hour(101))).containsExactly(hour(101));
+    assertThat(missed)
+        .extracting(RunRecord::detail)
+        .containsExactly(
+            "Missed every instant from " + hour(1) + " to " + hour(100).plusSeconds(60) + ".");
+    assertThat(row.changes().changes()).hasSize(1);
+  }
+
+  @Test
+  void aClockThatGoesBackAndReturnsRunsNothingFromBeforeTheFirstDeployment() {
+    deploy(HOURLY.catchUp(9));
+
+    for (int hoursBack : List.of(240, 100, 500)) {
+      assertThat(runAt(START.minus(Duration.ofHours(hoursBack)))).isEmpty();
+      assertThat(runAt(START.plusSeconds(5))).isEmpty();
+    }
+    assertThat(runAt(hour(1))).containsExactly(hour(1));
+    assertThat(missed).isEmpty();
+  }
+
+  @Test
+  void aClockThatGoesBackAndReturnsRunsNothingOfANewScheduleFromBeforeItsDeployment() {
+    deploy(cron("0 0 2 * * *"));
+    runAt(hour(2));
+    now = hour(12);
+    deploy(cron("0 0 3,9 * * *"));
+
+    assertThat(runAt(hour(8))).isEmpty();
+    assertThat(runAt(hour(13))).isEmpty();
+  }
+
+  @Test
+  void aScheduleThatWasDeployedDuringAJumpAppliesWhenTheClockReturns() {
+    now = START.plus(YEAR);
+    deploy(cron("0 10 * * * *"));
+
+    assertThat(runAt(START)).isEmpty();
+    assertThat(runAt(hour(1).plusSeconds(600))).containsExactly(now);
+    assertThat(runAt(hour(1).plus(YEAR))).as("the old schedule is gone").isEmpty();
+    assertThat(runAt(now.plusSeconds(600))).containsExactly(now);
+    assertThat(runAt(hour(2))).isEmpty();
+    assertThat(runAt(hour(2).plusSeconds(600))).as("after a second jump").containsExactly(now);
+  }
+
+  @Test
+  void aRequestForAnInstantDoesNotStartTheRetryOfAPausedJob() {
+    failAt(hour(1));
+    setPaused(true);
+    row = JobPlan.requested(row, Optional.of(hour(-5)), now).orElseThrow();
+
+    assertThat(runAt(hour(1).plusSeconds(60))).isEmpty();
+    assertThat(infoAt(now).overdue()).as("the request is reported").isPositive();
+    setPaused(false);
+    assertThat(runAt(now)).containsExactly(hour(1), hour(-5));
+  }
+
+  @Test
+  void aRetryDoesNotConsumeARequestThatWasMadeDuringTheAttempt() {
+    now = hour(1);
+    RunRecord run = start().orElseThrow();
+    now = now.plusSeconds(1);
+    request();
+    row = row.withLatest(plan.failed(run, now, "boom"));
+
+    assertThat(runAt(now)).as("the backoff applies").isEmpty();
+    assertThat(runAt(now.plusSeconds(60))).containsExactly(hour(1), hour(1).plusSeconds(1));
   }
 
   @Test

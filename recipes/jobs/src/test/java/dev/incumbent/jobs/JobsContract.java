@@ -330,6 +330,39 @@ abstract class JobsContract {
   }
 
   @Test
+  void aJobThatIsBehindRunsItsOldInstantAfterItsScheduleHasChanged() throws Exception {
+    Jobs jobs = replica("a");
+    jobs.schedule(DAILY, run -> {});
+    jobs.close();
+    setClock(day(1));
+
+    jobs.scheduleTransactional(
+        JobDefinition.of("daily", "0 0 12 * * *", ZoneOffset.UTC).catchUp(9),
+        (run, tx) -> write(tx, run.scheduledFor()));
+    awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
+
+    assertThat(effects()).containsExactly(day(1).toString());
+  }
+
+  @Test
+  void jobsRunSideBySideOnASerializablePool() throws Exception {
+    HikariDataSource pool = pool(url);
+    pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+    Jobs jobs = replica("a", FencedDataSource.of(pool), it -> it.historySize(2));
+    List<String> names = List.of("one", "two", "three");
+    for (String name : names) {
+      jobs.scheduleTransactional(
+          JobDefinition.of(name, "@daily", ZoneOffset.UTC).catchUp(4).backoff(Duration.ofMillis(1)),
+          (run, tx) -> write(tx, run.idempotencyKey()));
+    }
+
+    setClock(day(4));
+    names.forEach(it -> awaitRun(jobs, it, day(4), RunState.SUCCEEDED));
+
+    assertThat(effects()).hasSize(12).doesNotHaveDuplicates();
+  }
+
+  @Test
   void worksWithElectionsInTheSameDatabase() throws Exception {
     ClientConfig client = ClientConfig.of("a").withTtl(Duration.ofMinutes(1));
     Jobs jobs = replica("a", Incumbent.connect(pool(url), client), database(), it -> it);

@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
@@ -11,6 +12,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import io.micrometer.core.instrument.simple.SimpleMeterRegistry;
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.ZoneOffset;
@@ -184,6 +186,90 @@ class PostgresJobsTest extends JobsContract {
 
     assertThat(awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED).attempts()).isOne();
     Await.until(() -> effects().size() == 2);
+  }
+
+  @ParameterizedTest
+  @ValueSource(booleans = {true, false})
+  void serializableJobsDoNotConflictOnTheJobTable(boolean isPoolDefault) throws Exception {
+    HikariDataSource pool = pool(url);
+    if (isPoolDefault) {
+      pool.setTransactionIsolation("TRANSACTION_SERIALIZABLE");
+    }
+    Jobs jobs = replica("a", FencedDataSource.of(pool), it -> it);
+    TransactionalJobTask slow = hangingOnce(true);
+    jobs.scheduleTransactional(
+        DAILY.maxAttempts(1),
+        (run, tx) -> {
+          tx.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+          slow.run(run, tx);
+        });
+    jobs.scheduleTransactional(
+        JobDefinition.onRequest("short"),
+        (run, tx) -> {
+          tx.setTransactionIsolation(Connection.TRANSACTION_SERIALIZABLE);
+          write(tx, "short");
+        });
+    JobTester.run(jobs, "short", day(0));
+    execute("ANALYZE");
+    startFirstRun();
+
+    for (int i = 0; i < 3; i++) {
+      JobTester.run(jobs, "short", day(i));
+    }
+    // They would last as long as the open transaction. The fence has some.
+    String predicateLocks =
+        "SELECT relname FROM pg_locks JOIN pg_class c ON c.oid = relation"
+            + " WHERE mode = 'SIReadLock' AND relnamespace = current_schema()::regnamespace";
+    assertThat(column(predicateLocks)).isNotEmpty().noneMatch(it -> it.startsWith(JobTable.NAME));
+    resumes.countDown();
+
+    Await.until(() -> !jobs.history("daily", 1).get(0).isOpen());
+    assertThat(jobs.history("daily", 1).get(0).detail()).isEmpty();
+    assertThat(effects()).containsOnlyOnce("1");
+  }
+
+  @Test
+  void aJobThatIsRemovedDuringItsAttemptCannotCompleteAndLeavesNoRow() throws Exception {
+    Jobs jobs = replica("a");
+    CompletableFuture<Throwable> completion = new CompletableFuture<>();
+    jobs.scheduleWithOwnTransaction(
+        DAILY,
+        run -> {
+          jobs.store().remove("daily");
+          try (JobConnection tx = JobConnection.open(jobs.dataSource(), false, 0)) {
+            Throwable error = catchThrowable(() -> run.complete(tx.get()));
+            tx.commit();
+            completion.complete(error);
+          }
+        });
+
+    jobs.runNow("daily");
+
+    assertThat(Await.answer(completion)).hasMessageContaining("has ended");
+    assertThat(column("SELECT run FROM incumbent_job WHERE run > 0")).isEmpty();
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"SQL_ASCII", "LATIN1"})
+  void aFailureIsRecordedInAnyEncoding(String encoding) throws Exception {
+    execute(
+        "CREATE DATABASE %s ENCODING '%s' LOCALE 'C' TEMPLATE template0"
+            .formatted(schema, encoding));
+    url = server.url().replace("/postgres?", "/" + schema + "?");
+    execute("CREATE TABLE test_clock AS SELECT 0 AS shift");
+    assertThat(column("SHOW server_encoding")).containsExactly(encoding);
+    Jobs jobs = replica("a");
+    jobs.scheduleTransactional(
+        JobDefinition.onRequest("payout"),
+        (run, tx) -> {
+          throw new IllegalStateException("5 € " + "x".repeat(3_000));
+        });
+
+    jobs.runNow("payout", day(1));
+
+    RunRecord run = awaitRun(jobs, "payout", day(1), RunState.FAILED);
+    assertThat(run.attempts()).isOne();
+    assertThat(run.detail()).contains("5 ? xxx").endsWith("x...");
   }
 
   @Test

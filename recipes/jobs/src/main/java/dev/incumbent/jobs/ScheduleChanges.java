@@ -1,0 +1,128 @@
+package dev.incumbent.jobs;
+
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Collectors;
+
+/**
+ * When a job's schedule changed, and which schedule applied before. So a job that is behind still
+ * owes the instants of its old schedule, and a new schedule owes nothing from before its
+ * deployment.
+ *
+ * <p>If the clock is before a change, either it is wrong now or it was wrong then. The change then
+ * counts from when that was noticed, so that the job runs. Its own time applies again once the
+ * clock has reached it.
+ *
+ * @param changes oldest first
+ */
+record ScheduleChanges(List<Change> changes) {
+  static final ScheduleChanges NONE = new ScheduleChanges(List.of());
+
+  /**
+   * Times are epoch seconds.
+   *
+   * @param provisional stands for {@code at} while the clock is before that
+   * @param before as {@link JobRow#text} gives it; empty if nothing is owed up to this change
+   */
+  record Change(long at, long provisional, String before) {
+    long effectiveAt(Instant now) {
+      return now.getEpochSecond() >= at ? at : provisional;
+    }
+
+    Change settled(Instant now) {
+      long second = now.getEpochSecond();
+      if (second >= at) {
+        return new Change(at, at, before);
+      }
+      return provisional > second + JobCursor.TOLERANCE_SECONDS
+          ? new Change(at, second, before)
+          : this;
+    }
+
+    Change merge(Change later) {
+      return new Change(
+          Math.max(at, later.at),
+          Math.max(provisional, later.provisional),
+          before.isEmpty() ? later.before : before);
+    }
+  }
+
+  /** Adds a deployment that replaces the schedule {@code before}. */
+  ScheduleChanges deployed(String before, Instant now) {
+    List<Change> all = new ArrayList<>(changes);
+    all.add(new Change(now.getEpochSecond(), now.getEpochSecond(), before));
+    return compact(all);
+  }
+
+  /** Notes that nothing is owed up to {@code position} once the clock has returned there. */
+  ScheduleChanges rewound(long position, Instant now) {
+    List<Change> all = new ArrayList<>(changes);
+    all.add(0, new Change(position, now.getEpochSecond(), ""));
+    return compact(all);
+  }
+
+  /** Notes that the clock is before a change, or has returned. */
+  ScheduleChanges settled(Instant now) {
+    return new ScheduleChanges(changes.stream().map(it -> it.settled(now)).toList());
+  }
+
+  /** Forgets the schedules that the job has left behind. */
+  ScheduleChanges passed(long position, Instant now) {
+    return compact(
+        changes.stream()
+            .map(it -> position > it.effectiveAt(now) ? new Change(it.at, it.provisional, "") : it)
+            .toList());
+  }
+
+  /** If the column is full, the oldest schedule stands for the one that followed it. */
+  private static ScheduleChanges compact(List<Change> changes) {
+    List<Change> kept = new ArrayList<>();
+    for (Change change : changes) {
+      int last = kept.size() - 1;
+      if (last >= 0 && kept.get(last).before.equals(change.before)) {
+        kept.set(last, kept.get(last).merge(change));
+      } else {
+        kept.add(change);
+      }
+    }
+    while (new ScheduleChanges(kept).format().length() > JobTable.MAX_DETAIL) {
+      Change oldest = kept.remove(0);
+      kept.set(0, oldest.merge(kept.get(0)));
+    }
+    return new ScheduleChanges(List.copyOf(kept));
+  }
+
+  /** The instants of the earlier schedules, followed by those of {@code current}. */
+  JobTimeline timeline(Optional<CronSchedule> current, Instant now) {
+    List<JobTimeline.Period> periods = new ArrayList<>();
+    Instant start = Instant.MIN;
+    for (Change change : changes) {
+      Instant end = Instant.ofEpochSecond(change.effectiveAt(now));
+      if (end.isAfter(start)) {
+        periods.add(new JobTimeline.Period(start, end, JobRow.parse(change.before)));
+        start = end;
+      }
+    }
+    periods.add(new JobTimeline.Period(start, Instant.MAX, current));
+    return new JobTimeline(List.copyOf(periods));
+  }
+
+  /** The stored form: {@code AT:PROVISIONAL:SCHEDULE;…}. */
+  String format() {
+    return changes.stream()
+        .map(it -> it.at + ":" + it.provisional + ":" + it.before)
+        .collect(Collectors.joining(";"));
+  }
+
+  static ScheduleChanges parse(String text) {
+    return new ScheduleChanges(
+        Arrays.stream(text.split(";", -1))
+            .map(it -> it.split(":", 3))
+            .filter(it -> it.length == 3)
+            .map(it -> new Change(Long.parseLong(it[0]), Long.parseLong(it[1]), it[2]))
+            .toList());
+  }
+}
