@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.client.Daemon;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -7,6 +8,8 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
@@ -18,7 +21,9 @@ import java.util.function.LongSupplier;
  *
  * <p>Connections from the application's pool are kept as well, so a renewal waits for that pool
  * only if all of them were lost. For the same reason, a connection is reused after a rejected
- * statement, and one that arrives too late for its caller serves the next.
+ * statement, and one that arrives too late for its caller serves the next. They are borrowed on a
+ * separate thread, because an exhausted pool can block for long, and the caller takes whichever
+ * connection is available first.
  *
  * <p>Threads: thread-safe.
  */
@@ -42,6 +47,9 @@ final class ConnectionPool {
   private final LongSupplier nanos;
   private final ArrayDeque<Idle> idle = new ArrayDeque<>();
   private final List<PooledConnection> taken = new ArrayList<>();
+  private final ArrayDeque<Thread> waiters = new ArrayDeque<>();
+  private final List<Thread> borrowers = new ArrayList<>();
+  private final int most;
   private boolean closed;
 
   /**
@@ -52,6 +60,7 @@ final class ConnectionPool {
    */
   ConnectionPool(
       Opening opening, int most, boolean borrowed, StoreTimeouts timeouts, LongSupplier nanos) {
+    this.most = most;
     this.nanos = nanos;
     this.opening = opening;
     this.borrowed = borrowed;
@@ -62,14 +71,99 @@ final class ConnectionPool {
   /** One that waited, or a new one; the taker gives it back or throws it away. */
   PooledConnection take() throws SQLException {
     if (!awaitFree()) {
-      throw new SQLException("all of the coordinator's connections are in use", "08001");
+      throw exhausted();
     }
     try {
-      return takeFree();
+      return borrowed ? takeBorrowed() : takeFree();
     } catch (SQLException | RuntimeException | Error e) {
       free.release();
       throw e;
     }
+  }
+
+  static SQLException exhausted() {
+    return new SQLException("all of the coordinator's connections are in use", "08001");
+  }
+
+  /** Serves callers in order of arrival, so that a stream of reads cannot starve a write. */
+  private synchronized PooledConnection takeBorrowed() throws SQLException {
+    long begunNanos = System.nanoTime();
+    Optional<CompletableFuture<Void>> attempt = Optional.empty();
+    waiters.add(Thread.currentThread());
+    try {
+      while (!closed) {
+        if (!idle.isEmpty() && Thread.currentThread().equals(waiters.getFirst())) {
+          return takeIdle().orElseThrow();
+        }
+        if (attempt.isPresent() && attempt.get().isDone()) {
+          rethrowFailure(attempt.get());
+          attempt = Optional.empty();
+        }
+        if (attempt.isEmpty() && taken.size() + idle.size() + borrowers.size() < most) {
+          attempt = Optional.of(startBorrowing());
+        }
+        Duration took = Duration.ofNanos(System.nanoTime() - begunNanos);
+        if (took.compareTo(timeouts.call()) > 0) {
+          throw tooSlow(took);
+        }
+        TimeUnit.NANOSECONDS.timedWait(this, timeouts.call().minus(took).toNanos());
+      }
+      throw new SQLException("the store is closed", "08003");
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw new SQLException("the wait for a connection was interrupted", "08001", e);
+    } finally {
+      waiters.remove(Thread.currentThread());
+      notifyAll();
+    }
+  }
+
+  private static void rethrowFailure(CompletableFuture<Void> attempt) throws SQLException {
+    try {
+      attempt.join();
+    } catch (CompletionException e) {
+      if (e.getCause() instanceof SQLException failure) {
+        throw failure;
+      }
+      throw e.getCause() instanceof RuntimeException failure ? failure : e;
+    }
+  }
+
+  private synchronized CompletableFuture<Void> startBorrowing() {
+    CompletableFuture<Void> attempt = new CompletableFuture<>();
+    Thread borrower = Daemon.thread("incumbent-jdbc-borrow", () -> borrow(attempt));
+    borrower.start();
+    borrowers.add(borrower);
+    return attempt;
+  }
+
+  private void borrow(CompletableFuture<Void> attempt) {
+    Optional<PooledConnection> made = Optional.empty();
+    try {
+      made = Optional.of(opening.open());
+      attempt.complete(null);
+    } catch (SQLException | RuntimeException | Error e) {
+      attempt.completeExceptionally(e);
+    }
+    if (!finishBorrowing(made)) {
+      made.ifPresent(ConnectionPool::end);
+    }
+  }
+
+  /** Returns whether the pool is still open. */
+  private synchronized boolean finishBorrowing(Optional<PooledConnection> made) {
+    borrowers.remove(Thread.currentThread());
+    if (!closed) {
+      made.ifPresent(it -> idle.add(new Idle(it, nanos.getAsLong())));
+    }
+    notifyAll();
+    return !closed;
+  }
+
+  private static SQLException tooSlow(Duration took) {
+    return new SQLException(
+        "obtaining a connection took " + took.toMillis() + " ms, which exceeds the timeout",
+        "08001");
   }
 
   private boolean awaitFree() {
@@ -95,9 +189,7 @@ final class ConnectionPool {
     Duration took = Duration.ofNanos(nanos.getAsLong() - begun);
     if (took.compareTo(timeouts.call()) > 0) {
       makeIdle(made);
-      throw new SQLException(
-          "obtaining a connection took " + took.toMillis() + " ms, which exceeds the timeout",
-          "08001");
+      throw tooSlow(took);
     }
     return made;
   }
@@ -145,6 +237,7 @@ final class ConnectionPool {
       return false;
     }
     idle.add(new Idle(session, nanos.getAsLong()));
+    notifyAll();
     return true;
   }
 
@@ -155,6 +248,7 @@ final class ConnectionPool {
       taken.remove(session);
       idle.forEach(it -> old.add(it.session()));
       idle.clear();
+      notifyAll();
     }
     end(session);
     old.forEach(ConnectionPool::end);
@@ -171,6 +265,8 @@ final class ConnectionPool {
       used.addAll(taken);
       idle.clear();
       taken.clear();
+      borrowers.forEach(Thread::interrupt);
+      notifyAll();
     }
     unused.forEach(this::retire);
     used.forEach(session -> endUsed(session.connection(), borrowed));

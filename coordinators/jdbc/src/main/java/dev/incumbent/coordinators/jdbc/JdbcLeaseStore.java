@@ -1,6 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
@@ -23,8 +24,12 @@ import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * Stores elections in a table, one row each. A write is one autocommit statement whose {@code
@@ -48,6 +53,8 @@ import java.util.function.Consumer;
  * there was no connection. Anything else, in particular a connection lost after sending, is
  * unknown, and the protocol then looks for the write's mark in the record.
  *
+ * <p>Where the dialect has batches, the asynchronous calls go through {@link GroupCommit}.
+ *
  * <p>For pauses, restarts and restores of each database, see {@code docs/coordinators/jdbc.md}. No
  * clock of the database or of another process is read.
  *
@@ -57,6 +64,9 @@ final class JdbcLeaseStore implements LeaseStore {
   /** One that hangs must not keep the next renewal waiting. */
   private static final int MOST_OF_POOL = 2;
 
+  /** The most connections that a store with batches opens itself. */
+  private static final int MAX_OWN = 8;
+
   /** How long one that refused a statement may take to show that it works. */
   private static final int PROOF_SECONDS = 1;
 
@@ -65,6 +75,11 @@ final class JdbcLeaseStore implements LeaseStore {
   private final StoreDialect dialect;
   private final StoreTimeouts timeouts;
   private final ConnectionPool sessions;
+  private final Optional<GroupCommit> batches;
+
+  /** Permits for all connections but the one that is reserved for batches of updates. */
+  private final Semaphore shared;
+
   private final LockoutNotice lockedOut;
   private final Runnable leave;
   private final AdvisoryLocks locks =
@@ -98,9 +113,15 @@ final class JdbcLeaseStore implements LeaseStore {
     this.lockedOut =
         new LockoutNotice(address.label(), () -> dialect.explainLockout(address.url()));
     this.leave = dialect.enter(address);
+    int unreserved = (borrowed ? MOST_OF_POOL : MAX_OWN) - 1;
+    this.batches =
+        dialect
+            .batches()
+            .map(it -> new GroupCommit(this, it, timeouts, Math.max(1, unreserved / 2)));
+    this.shared = new Semaphore(batches.isPresent() ? unreserved : Integer.MAX_VALUE, true);
   }
 
-  private interface Work<T> {
+  interface Work<T> {
     T with(PooledConnection session) throws SQLException;
   }
 
@@ -147,17 +168,27 @@ final class JdbcLeaseStore implements LeaseStore {
               session.connection().prepareStatement(dialect.read())) {
             statement.setString(1, election.value());
             try (ResultSet rows = statement.executeQuery()) {
-              return sighting(rows, session.place().server());
+              Optional<String> server = firstRow(rows, session.place().server());
+              return new Sighting(stored(rows), server);
             }
           }
         },
         "election '" + election + "'");
   }
 
+  @Override
+  public CompletionStage<Sighting> sightLater(ElectionName election) {
+    return batches.isPresent()
+        ? batches.get().read(election)
+        : LeaseStore.super.sightLater(election);
+  }
+
   /**
+   * Moves to a read's first row, checks its server and cluster id, and returns the server.
+   *
    * @param file what the system tells of the database, if that is anything
    */
-  private Sighting sighting(ResultSet rows, String file) throws SQLException {
+  Optional<String> firstRow(ResultSet rows, String file) throws SQLException {
     if (!rows.next()) {
       throw otherCluster(Optional.empty());
     }
@@ -167,14 +198,16 @@ final class JdbcLeaseStore implements LeaseStore {
           "the server has become read-only, or a proxy has switched to another server", "08000");
     }
     requireSame(Optional.of(rows.getString(6)));
+    return server.isEmpty() ? Optional.empty() : Optional.of(server);
+  }
+
+  static Optional<StoredRecord> stored(ResultSet rows) throws SQLException {
     long version = rows.getLong(2);
-    Optional<StoredRecord> stored =
-        rows.wasNull()
-            ? Optional.empty()
-            : Optional.of(
-                new StoredRecord(
-                    version, rows.getLong(3), rows.getString(4), Bytes.copyOf(rows.getBytes(5))));
-    return new Sighting(stored, server.isEmpty() ? Optional.empty() : Optional.of(server));
+    return rows.wasNull()
+        ? Optional.empty()
+        : Optional.of(
+            new StoredRecord(
+                version, rows.getLong(3), rows.getString(4), Bytes.copyOf(rows.getBytes(5))));
   }
 
   @Override
@@ -185,22 +218,39 @@ final class JdbcLeaseStore implements LeaseStore {
   @Override
   public boolean compareAndSet(
       ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
-    PooledConnection session = take("election '" + election + "'");
-    String there = session.place().server();
-    if (!there.isEmpty() && server.filter(it -> !it.equals(there)).isPresent()) {
-      sessions.giveBack(session);
-      return false;
-    }
+    RowWrite write = new RowWrite(election, ifVersion, next, server.orElse(""));
+    return writing(session -> change(session, write), "election '" + election + "'", false);
+  }
+
+  @Override
+  public CompletionStage<Boolean> compareAndSetLater(
+      ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
+    return batches.isPresent()
+        ? batches.get().write(new RowWrite(election, ifVersion, next, server.orElse("")))
+        : LeaseStore.super.compareAndSetLater(election, ifVersion, next, server);
+  }
+
+  /**
+   * Runs a write, and classifies its failure.
+   *
+   * @param reserved whether it may use the connection that is reserved for batches of updates
+   */
+  <T> T writing(Work<T> work, String what, boolean reserved) {
+    return reserved ? write(work, what) : sharing(() -> write(work, what), what);
+  }
+
+  private <T> T write(Work<T> work, String what) {
+    PooledConnection session = take(what);
     long begunNanos = System.nanoTime();
-    boolean changed;
+    T result;
     try {
-      changed = change(session.connection(), election, ifVersion, next, server.orElse(""));
+      result = work.with(session);
     } catch (SQLException e) {
       failed(session, e);
       if (dialect.isLockedOut(e)) {
         lockedOut.refused(begunNanos, System.nanoTime());
       }
-      throw failure("election '" + election + "'", e);
+      throw failure(what, e);
     } catch (RuntimeException | Error e) {
       sessions.discard(session);
       throw e;
@@ -208,7 +258,7 @@ final class JdbcLeaseStore implements LeaseStore {
     lockedOut.over();
     requireInPlace(session);
     sessions.giveBack(session);
-    return changed;
+    return result;
   }
 
   private IncumbentException failure(String what, SQLException e) {
@@ -224,14 +274,16 @@ final class JdbcLeaseStore implements LeaseStore {
     return new OutcomeUnknownException(Failure.of(FailureCode.OUTCOME_UNKNOWN, message), e);
   }
 
-  private boolean change(
-      Connection connection,
-      ElectionName election,
-      long ifVersion,
-      StoredRecord next,
-      String server)
-      throws SQLException {
-    boolean isNew = ifVersion == 0;
+  /** Writes one row, and waits if it is locked. */
+  boolean change(PooledConnection session, RowWrite write) throws SQLException {
+    String there = session.place().server();
+    if (!there.isEmpty() && !write.server().isEmpty() && !write.server().equals(there)) {
+      return false;
+    }
+    Connection connection = session.connection();
+    ElectionName election = write.election();
+    StoredRecord next = write.next();
+    boolean isNew = write.ifVersion() == 0;
     if (isNew) {
       requireSame(StoreSchema.existingCluster(connection, dialect));
     }
@@ -247,11 +299,11 @@ final class JdbcLeaseStore implements LeaseStore {
       statement.setBytes(at++, next.body().toArray());
       if (!isNew) {
         statement.setString(at++, election.value());
-        statement.setLong(at++, ifVersion);
+        statement.setLong(at++, write.ifVersion());
         statement.setString(at++, cluster.orElseThrow());
       }
       if (dialect.namesServer()) {
-        statement.setString(at, server);
+        statement.setString(at, write.server());
       }
       if (dialect.change(statement)) {
         return true;
@@ -304,11 +356,34 @@ final class JdbcLeaseStore implements LeaseStore {
   @Override
   public void close() {
     listener.getAndSet(Optional.empty()).ifPresent(PostgresListener::close);
+    batches.ifPresent(GroupCommit::close);
     sessions.close();
+    batches.ifPresent(GroupCommit::awaitEnd);
     leave.run();
   }
 
-  private <T> T reading(Work<T> work, String what) {
+  /** Waits longer than a single write can wait for a locked row. */
+  private <T> T sharing(Supplier<T> call, String what) {
+    try {
+      if (!shared.tryAcquire(timeouts.call().toNanos(), TimeUnit.NANOSECONDS)) {
+        throw unreadable(what, ConnectionPool.exhausted());
+      }
+    } catch (InterruptedException e) {
+      Thread.currentThread().interrupt();
+      throw unreadable(what, ConnectionPool.exhausted());
+    }
+    try {
+      return call.get();
+    } finally {
+      shared.release();
+    }
+  }
+
+  <T> T reading(Work<T> work, String what) {
+    return sharing(() -> query(work, what), what);
+  }
+
+  private <T> T query(Work<T> work, String what) {
     PooledConnection session = take(what);
     T result;
     try {
@@ -441,7 +516,7 @@ final class JdbcLeaseStore implements LeaseStore {
     }
   }
 
-  private void requireSame(Optional<String> found) {
+  void requireSame(Optional<String> found) {
     if (!found.equals(cluster)) {
       throw otherCluster(found);
     }

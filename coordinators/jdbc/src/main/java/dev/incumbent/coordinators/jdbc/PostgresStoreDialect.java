@@ -59,8 +59,7 @@ final class PostgresStoreDialect implements StoreDialect {
           + " current_setting('synchronous_commit') WHEN 'remote_apply' THEN 'remote_apply' ELSE"
           + " 'on' END, true)";
 
-  private static final String DURABLY_AND_TOLD =
-      DURABLY + ", pg_notify('" + CHANNEL + "', election)";
+  static final String DURABLY_AND_TOLD = DURABLY + ", pg_notify('" + CHANNEL + "', election)";
 
   /**
    * Which server answers: one that was started later, or promoted, may lack what another had
@@ -85,6 +84,7 @@ final class PostgresStoreDialect implements StoreDialect {
   private static final Set<String> DUPLICATE = Set.of("23505", "42P06", "42P07", "42710");
   private static final String NO_TABLE = "42P01";
   private static final String CANCELED = "57014";
+  private static final String RAISED_BY_TRIGGER = "P0001";
   private static final String CHANGED_MEANWHILE = "40001";
   private static final String READ_ONLY = "25006";
 
@@ -237,6 +237,11 @@ final class PostgresStoreDialect implements StoreDialect {
   }
 
   @Override
+  public Optional<BatchStatements> batches() {
+    return Optional.of(new PostgresBatches(schema));
+  }
+
+  @Override
   public String list() {
     return schema.qualify(StoreStatements.LIST);
   }
@@ -300,7 +305,7 @@ final class PostgresStoreDialect implements StoreDialect {
    * Who is cancelled while it waits for the standby is told by a warning that it has committed here
    * only.
    */
-  private static void requireReplicated(@Nullable SQLWarning first) throws SQLException {
+  static void requireReplicated(@Nullable SQLWarning first) throws SQLException {
     for (SQLWarning one = first; one != null; one = one.getNextWarning()) {
       if (SqlCodes.state(one).startsWith("01")) {
         throw new SQLException("the commit returned a warning: " + one.getMessage(), "40003", one);
@@ -311,7 +316,9 @@ final class PostgresStoreDialect implements StoreDialect {
   /** A statement is not cancelled any more once it has begun to commit. */
   @Override
   public boolean isSurelyNotDone(SQLException failure) {
-    return SqlCodes.isRefused(failure) || SqlCodes.state(failure).equals(CANCELED);
+    return SqlCodes.isRefused(failure)
+        || SqlCodes.state(failure).equals(CANCELED)
+        || SqlCodes.state(failure).equals(RAISED_BY_TRIGGER);
   }
 
   @Override

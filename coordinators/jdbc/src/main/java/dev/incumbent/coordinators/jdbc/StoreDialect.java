@@ -89,6 +89,11 @@ interface StoreDialect {
     return StoreStatements.READ;
   }
 
+  /** The statements for several elections at a time; empty if each call is sent on its own. */
+  default Optional<BatchStatements> batches() {
+    return Optional.empty();
+  }
+
   /** Takes after, prefix, prefix, prefix and limit; tells the names of a page, in order. */
   default String list() {
     return StoreStatements.LIST;

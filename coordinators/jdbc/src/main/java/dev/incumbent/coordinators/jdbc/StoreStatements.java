@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
+import java.util.Collections;
+
 /** The statements that are the same in all databases. */
 final class StoreStatements {
   static final String COORDINATOR =
@@ -45,5 +47,20 @@ final class StoreStatements {
         + server
         + ", version, token, holder, body, cluster_id FROM incumbent_coordinator"
         + " LEFT JOIN incumbent_election ON election = ? WHERE one = 1";
+  }
+
+  /**
+   * Like {@link #read} for several elections, with the name as a seventh column. There is a row for
+   * each election that has a record, or else one without a name. A larger body is NULL.
+   */
+  static String readAll(String server, int elections, int maxBodyBytes) {
+    return ("SELECT " + server + ", version, token, holder,")
+        + (" CASE WHEN OCTET_LENGTH(body) <= " + maxBodyBytes + " THEN body END,")
+        + " cluster_id, election FROM incumbent_coordinator LEFT JOIN incumbent_election"
+        + (" ON election IN (" + repeat("?", ", ", elections) + ") WHERE one = 1");
+  }
+
+  static String repeat(String sql, String separator, int times) {
+    return String.join(separator, Collections.nCopies(times, sql));
   }
 }

@@ -3,12 +3,16 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.coordinators.jdbc.ConnectionPool.PooledConnection;
+import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.FutureTask;
+import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -54,6 +58,33 @@ final class ConnectionPoolTest {
 
     callAtOnce(10);
     assertThat(opened).filteredOn(ConnectionPoolTest::isOpen).hasSize(8);
+  }
+
+  @Test
+  void takesAReturnedConnectionWhileTheApplicationsPoolIsExhausted() throws Exception {
+    Semaphore available = new Semaphore(1);
+    ConnectionPool.Opening borrowing =
+        () -> {
+          try {
+            available.acquire();
+          } catch (InterruptedException e) {
+            throw new SQLException(e);
+          }
+          return open();
+        };
+    ConnectionPool kept =
+        new ConnectionPool(
+            borrowing, 2, true, new StoreTimeouts(Duration.ofMinutes(5)), nanos::get);
+    PooledConnection only = kept.take();
+    FutureTask<PooledConnection> second = new FutureTask<>(kept::take);
+    new Thread(second).start();
+    Await.until(available::hasQueuedThreads);
+
+    kept.giveBack(only);
+
+    assertThat(second.get(2, TimeUnit.MINUTES)).isSameAs(only);
+    kept.close();
+    Await.until("closing ends the wait for the pool", () -> !available.hasQueuedThreads());
   }
 
   @Test

@@ -42,20 +42,24 @@ abstract class StoreContract extends LeaseStoreKit {
   /** The URL of a database that has no tables of ours yet. */
   abstract String emptyDatabase() throws Exception;
 
+  /** Opens the store that the kit checks. */
+  JdbcLeaseStore open(String url, StoreTimeouts timeouts) {
+    return Stores.open(url, timeouts);
+  }
+
   @Override
   protected final StoreUnderTest store() throws Exception {
     String url = emptyDatabase();
     StoreUnderFaults.Deletion deletion = election -> Stores.delete(url, election);
     Matcher server = SERVER.matcher(url);
     if (!server.find()) {
-      return StoreUnderTest.local((port, call) -> Stores.open(url, new StoreTimeouts(call)))
+      return StoreUnderTest.local((port, call) -> open(url, new StoreTimeouts(call)))
           .deletedBy(deletion);
     }
     String own = server.group();
     return StoreUnderTest.at(
             Integer.parseInt(server.group(1)),
-            (port, call) ->
-                Stores.open(url.replace(own, "//127.0.0.1:" + port), new StoreTimeouts(call)))
+            (port, call) -> open(url.replace(own, "//127.0.0.1:" + port), new StoreTimeouts(call)))
         .deletedBy(deletion);
   }
 

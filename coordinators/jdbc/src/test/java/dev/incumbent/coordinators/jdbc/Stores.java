@@ -34,6 +34,14 @@ final class Stores {
     return new JdbcLeaseStore(address, timeouts, address.dialect().capabilities());
   }
 
+  /** One that promises no notifications, as befits a store behind a pooler. */
+  static JdbcLeaseStore polled(String url, StoreTimeouts timeouts) {
+    return new JdbcLeaseStore(
+        JdbcAddress.of(URI.create(url), Optional.empty()),
+        timeouts,
+        new StoreCapabilities(false, Duration.ofSeconds(1), Duration.ofSeconds(1)));
+  }
+
   /** One that looks only once an hour, unless it is told. */
   static JdbcLeaseStore polledHourly(String url) {
     JdbcAddress address = JdbcAddress.of(URI.create(url), Optional.empty());

@@ -1,0 +1,82 @@
+package dev.incumbent.coordinators.jdbc;
+
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.store.StoredRecord;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * A database's statements for several elections at a time. A batch changes its rows in one
+ * autocommit statement, and each row keeps the conditions of a single write: its version, its
+ * server and the cluster id. A batch therefore equals some sequence of single writes.
+ */
+interface BatchStatements {
+  /**
+   * One compare-and-set.
+   *
+   * @param server the server that must answer, or empty for any
+   */
+  record RowWrite(ElectionName election, long ifVersion, StoredRecord next, String server)
+      implements CallQueue.Request {
+    /** Covers the numbers, the holder, the SQL, and the name as often as any statement has it. */
+    static final int OVERHEAD_BYTES = 2_048;
+
+    @Override
+    public Object key() {
+      return election;
+    }
+
+    @Override
+    public int bytes() {
+      return next.body().length() + OVERHEAD_BYTES;
+    }
+  }
+
+  /** What a batch did with one row. */
+  enum RowOutcome {
+    CHANGED,
+    /** Not changed, because a condition does not hold. */
+    CONFLICT,
+    /** Not changed, and still to be written; typically because it was locked. */
+    SKIPPED,
+    UNKNOWN
+  }
+
+  /**
+   * What the statements of one batch share.
+   *
+   * @param cluster the id that the tables must have
+   * @param requireCluster takes the id that a statement found, and throws if it is another
+   */
+  record BatchContext(
+      Connection connection,
+      StoreTimeouts timeouts,
+      String cluster,
+      Consumer<Optional<String>> requireCluster) {}
+
+  /** See {@link StoreStatements#readAll}. */
+  String read(int elections, int maxBodyBytes);
+
+  /**
+   * Finds the updates to leave out of a batch, where the update itself cannot skip locked rows.
+   * Changes nothing.
+   *
+   * @return for each write, its outcome, or {@code UNKNOWN} if it belongs in the batch
+   */
+  default List<RowOutcome> screen(BatchContext context, List<RowWrite> writes) throws SQLException {
+    return Collections.nCopies(writes.size(), RowOutcome.UNKNOWN);
+  }
+
+  /**
+   * Replaces the rows of distinct elections, and returns their outcomes in order once they are
+   * durable. An error applies to all rows, and is classified like that of a single write.
+   */
+  List<RowOutcome> update(BatchContext context, List<RowWrite> writes) throws SQLException;
+
+  /** The same for new rows. They are inserted in the given order. */
+  List<RowOutcome> insert(BatchContext context, List<RowWrite> writes) throws SQLException;
+}

@@ -1,0 +1,172 @@
+package dev.incumbent.coordinators.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.error.OutcomeUnknownException;
+import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.store.StoredRecord;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PgBouncer;
+import dev.incumbent.testing.PostgresServer;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+@Tag("postgresql")
+final class PostgresBatchTest extends BatchContract {
+  private static PostgresServer server;
+
+  @BeforeAll
+  static void begin() throws Exception {
+    server = PostgresServer.begin();
+  }
+
+  @AfterAll
+  static void end() throws Exception {
+    if (server != null) {
+      server.stop();
+    }
+  }
+
+  @Override
+  StoreServer server() {
+    return server;
+  }
+
+  private void trigger(String when, String body) throws SQLException {
+    Stores.execute(
+        url,
+        "CREATE FUNCTION f() RETURNS trigger LANGUAGE plpgsql AS $$BEGIN "
+            + body
+            + " RETURN NEW; END$$",
+        "CREATE CONSTRAINT TRIGGER t AFTER INSERT OR UPDATE ON incumbent_election "
+            + when
+            + " FOR EACH ROW EXECUTE FUNCTION f()");
+  }
+
+  private void renewInOneTransaction(String table) throws Exception {
+    create(20);
+    assertThat(answers(asOneBatch(() -> each(20, row -> write(row, 1, 2))))).containsOnly(true);
+    assertThat(Stores.query(url, "SELECT xmin::text FROM " + table + " WHERE version = 2"))
+        .hasSize(20)
+        .containsOnly(
+            Stores.query(url, "SELECT xmin::text FROM " + table + " WHERE election = 'e0'").get(0));
+  }
+
+  @Test
+  void commitsOnceBehindAPoolerAndLeavesNoSetting() throws Exception {
+    try (PgBouncer pooler = PgBouncer.before(server.port())) {
+      String pooled = through(pooler.port()) + "&prepareThreshold=0";
+      connect(pooled, PATIENT);
+      renewInOneTransaction("incumbent_election");
+      assertThat(Stores.query(pooled, "SHOW lock_timeout")).containsExactly("0");
+    }
+  }
+
+  @Test
+  void commitsOnceInANamedSchemaAndInSimpleQueryMode() throws Exception {
+    store.close();
+    Stores.execute(url, "DROP TABLE incumbent_election, incumbent_coordinator");
+    connect(url + "&incumbentSchema=own&preferQueryMode=simple", PATIENT);
+    renewInOneTransaction("own.incumbent_election");
+  }
+
+  @Test
+  void notifiesOfEachChangedRow() throws Exception {
+    create(5);
+    try (Connection listener = DriverManager.getConnection(url);
+        Statement statement = listener.createStatement()) {
+      statement.execute("LISTEN " + PostgresStoreDialect.CHANNEL);
+      answers(asOneBatch(() -> each(5, row -> write(row, row == 0 ? 7 : 1, 2))));
+      List<String> names = new ArrayList<>();
+      Await.until(
+          () -> {
+            for (var one : listener.unwrap(PGConnection.class).getNotifications(10)) {
+              names.add(one.getParameter());
+            }
+            return names.size() >= 2 + 4;
+          });
+      assertThat(names.subList(2, names.size())).containsExactlyInAnyOrder("e1", "e2", "e3", "e4");
+    }
+  }
+
+  @Test
+  void commitsDurablyWhateverTheSessionsDefault() throws Exception {
+    Stores.execute(url, "CREATE TABLE seen (setting text)");
+    trigger(
+        "INITIALLY DEFERRED",
+        "INSERT INTO seen VALUES"
+            + " (current_setting('synchronous_commit') || ' ' || current_setting('lock_timeout'));");
+    connect(url + "&options=-c%20synchronous_commit=off", PATIENT);
+    renewInOneTransaction("incumbent_election");
+    assertThat(Stores.query(url, "SELECT DISTINCT setting FROM seen")).containsExactly("on 1min");
+  }
+
+  @Test
+  void warningMakesEveryRowUnknown() throws Exception {
+    create(3);
+    trigger("INITIALLY DEFERRED", "IF NEW.version = 2 THEN RAISE WARNING 'only local'; END IF;");
+    for (CompletableFuture<Boolean> write : asOneBatch(() -> each(3, row -> write(row, 1, 2)))) {
+      assertThatThrownBy(write::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+    }
+    assertThat(database.count(UPDATES)).isEqualTo(2);
+  }
+
+  @Test
+  void serializationFailureIsAConflictOnlyForItsOwnRow() throws Exception {
+    create(3);
+    trigger(
+        "", "IF NEW.election = 'e1' AND NEW.version = 2 THEN RAISE serialization_failure; END IF;");
+    assertThat(answers(asOneBatch(() -> each(3, row -> write(row, 1, 2)))))
+        .containsExactly(true, false, true);
+  }
+
+  @Test
+  void abortsABatchThatOutlastsEveryDriverTimeout() throws Exception {
+    create(1);
+    // Each notice restarts the driver's read timeout.
+    trigger("", "LOOP RAISE NOTICE 'busy'; PERFORM pg_sleep(0.05); END LOOP;");
+    connect(url, Duration.ofSeconds(2));
+    assertThatThrownBy(write(0, 1, 2)::join).hasCauseInstanceOf(OutcomeUnknownException.class);
+  }
+
+  @Test
+  void s1_changesNoRowForTheOldPrimaryAfterAFailover() throws Exception {
+    try (TcpProxy proxy = new TcpProxy(server.port())) {
+      connect(through(proxy.port()), PATIENT);
+      create(5);
+      Optional<String> before = store.sightLater(name(0)).toCompletableFuture().join().server();
+      PostgresServer replica = server.lagging();
+      try {
+        proxy.leadTo(replica.port());
+        proxy.reset();
+        ElectionName any = name(0);
+        Await.until(
+            () -> store.sightLater(any).handle((a, e) -> e == null).toCompletableFuture().join());
+        Optional<String> after = store.sightLater(any).toCompletableFuture().join().server();
+        StoredRecord next = Stores.record(2, "next");
+        assertThat(
+                answers(
+                    asOneBatch(
+                        () -> each(5, at -> write(name(at), 1, next, at < 3 ? before : after)))))
+            .containsExactly(false, false, false, true, true);
+      } finally {
+        replica.stop();
+      }
+    }
+  }
+}
