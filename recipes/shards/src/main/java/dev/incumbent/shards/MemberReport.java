@@ -1,6 +1,7 @@
 package dev.incumbent.shards;
 
 import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.ElectionView;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Locale;
@@ -11,7 +12,7 @@ import java.util.stream.Stream;
 
 /**
  * What a member publishes as the metadata of its slot: {@code shards=64 state=active owns=/x8
- * address=http://a:8080}. Later versions may add fields before the address.
+ * token=7 address=http://a:8080}. Later versions may add fields before the address.
  *
  * @param member its candidate name, which the slot carries beside the metadata
  * @param shards those that it serves now; never modified
@@ -19,6 +20,7 @@ import java.util.stream.Stream;
 record MemberReport(String member, int count, State state, BitSet shards, String address) {
   private static final Pattern FORMAT =
       Pattern.compile("shards=([0-9]{1,9}) state=(\\S+) owns=(\\S*) .*?address=(.*)");
+  private static final Pattern TOKEN = Pattern.compile("\\S+ \\S+ \\S+ token=([0-9]+) ");
 
   enum State {
     /** It is counted in the assignment, but does not campaign yet. */
@@ -31,6 +33,22 @@ record MemberReport(String member, int count, State state, BitSet shards, String
     String word() {
       return name().toLowerCase(Locale.ROOT);
     }
+  }
+
+  /**
+   * The holder's report. A candidacy keeps its metadata when it is elected again, so a report that
+   * was published under another token describes a member that has yet to be admitted.
+   */
+  static Optional<MemberReport> of(ElectionView.Holder holder) {
+    Matcher token = TOKEN.matcher(holder.metadata().toUtf8());
+    boolean isStale =
+        token.lookingAt() && !token.group(1).equals(Long.toString(holder.token().value()));
+    return parse(holder.candidate().value(), holder.metadata())
+        .map(
+            it ->
+                isStale
+                    ? new MemberReport(it.member, it.count, State.JOINING, new BitSet(), it.address)
+                    : it);
   }
 
   /** Empty if the metadata is not a member's. A state of a later version receives no shards. */
@@ -54,10 +72,13 @@ record MemberReport(String member, int count, State state, BitSet shards, String
     }
   }
 
-  Bytes metadata() {
+  /**
+   * @param token of the slot; 0 before it is granted
+   */
+  Bytes metadata(long token) {
     String owns = Base64.getEncoder().withoutPadding().encodeToString(shards.toByteArray());
-    return Bytes.utf8(
-        "shards=" + count + " state=" + state.word() + " owns=" + owns + " address=" + address);
+    String fields = "shards=" + count + " state=" + state.word() + " owns=" + owns;
+    return Bytes.utf8(fields + " token=" + token + " address=" + address);
   }
 
   MemberReport without(BitSet others) {

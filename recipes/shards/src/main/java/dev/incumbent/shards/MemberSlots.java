@@ -1,21 +1,9 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.LeadOptions;
 import dev.incumbent.codec.Bytes;
-import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
-import dev.incumbent.election.ElectionEvent;
-import dev.incumbent.election.ElectionName;
-import dev.incumbent.election.ElectionObserver;
-import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.election.Observation;
-import dev.incumbent.fencing.Claim;
-import dev.incumbent.fencing.Fence;
-import java.time.Duration;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
@@ -31,42 +19,32 @@ final class MemberSlots {
   /** A slot that this member was granted at {@code sinceNanos}. */
   record Held(int number, Leadership leadership, long sinceNanos) {}
 
+  /** Each member waits in every other's slot, which is quadratic, up to this size of the group. */
+  private static final int MAX_STANDBY_MEMBERS = 8;
+
   private final ShardConfig config;
-  private final ShardLoop loop;
+  private final ShardHost host;
   private final Runnable changed;
-  private final LeadOptions options;
-  private final Map<Integer, Candidacy> reapers = new HashMap<>();
+  private final CleanupCandidacies cleanups;
+  private final ObservedElections observed;
   private volatile Optional<Held> held = Optional.empty();
   private @Nullable Candidacy candidacy;
-  private @Nullable Observation observation;
-  private int observed;
   private Bytes published = Bytes.EMPTY;
   private boolean publishing;
   private volatile boolean leaving;
   private boolean left;
-  private long finishedNanos = System.nanoTime();
+  private long finishedNanos;
 
   /**
    * @param changed called on any thread when the slots are worth reading again
    */
-  MemberSlots(ShardConfig config, ShardLoop loop, Runnable changed) {
+  MemberSlots(ShardConfig config, ShardHost host, Runnable changed) {
     this.config = config;
-    this.loop = loop;
+    this.host = host;
     this.changed = changed;
-    this.options = config.options().campaign(this::forSlot);
-  }
-
-  /** A slot has the revocation of the shards, so that a crash ends it together with them. */
-  private CampaignConfig.Builder forSlot(CampaignConfig.Builder shard) {
-    return shard
-        .revocation(shard.build().revocation())
-        .fencedBy(new NoEffects())
-        .fencePredecessors()
-        .lockDelay(Duration.ZERO)
-        .drainBound(config.drainTimeout())
-        .metadata(Bytes.EMPTY)
-        .onlyIfVacant()
-        .finishAfterLoss();
+    cleanups = new CleanupCandidacies(host, ShardHost.Role.SLOT_CLEANUP);
+    observed = new ObservedElections(host, changed);
+    finishedNanos = host.nanos() - 1;
   }
 
   /** The slot, while its lease is valid. */
@@ -85,27 +63,26 @@ final class MemberSlots {
 
   /** Tries a slot. If another member is faster, this one is outside again soon. */
   void take(int number, MemberReport report) {
-    Bytes metadata = report.metadata();
+    Bytes metadata = report.metadata(0);
     leaving = false;
     Candidacy begun =
-        config
-            .incumbent()
-            .leadAsync(
-                config.slotPrefix() + number,
-                options.campaign(it -> it.metadata(metadata)),
-                leadership -> {
-                  held = Optional.of(new Held(number, leadership, System.nanoTime()));
-                  changed.run();
-                  return leadership.stopSignal().asStage();
-                });
+        host.campaign(
+            ShardHost.Role.SLOT,
+            config.slotPrefix() + number,
+            metadata,
+            leadership -> {
+              held = Optional.of(new Held(number, leadership, host.nanos()));
+              changed.run();
+              return leadership.stopSignal().asStage();
+            });
     candidacy = begun;
     published = metadata;
     left = false;
-    loop.after(
+    host.after(
         begun.finished(),
         () -> {
           candidacy = null;
-          finishedNanos = System.nanoTime() + ShardLoop.denialPauseNanos(begun);
+          finishedNanos = host.nanos() + ShardPace.denialPauseNanos(begun);
           held = Optional.empty();
           changed.run();
         });
@@ -114,26 +91,26 @@ final class MemberSlots {
   void leave() {
     if (candidacy != null && !leaving) {
       leaving = true;
-      loop.after(loop.close(candidacy), () -> left = leaving);
+      host.after(host.close(candidacy), () -> left = leaving);
     }
   }
 
   /** One update at a time, with a pause after it, because each makes every member read. */
-  void publish(MemberReport report) {
+  void publish(MemberReport report, Held slot) {
     if (publishing || leaving || candidacy == null) {
       return;
     }
-    Bytes metadata = report.metadata();
+    Bytes metadata = report.metadata(slot.leadership().token().value());
     if (!metadata.equals(published)) {
       publishing = true;
       Candidacy updated = candidacy;
       CompletableFuture<Void> stored = updated.updateMetadata(metadata).toCompletableFuture();
-      loop.after(
+      host.after(
           stored,
           () -> {
             boolean isKnown = !stored.isCompletedExceptionally() && updated.equals(candidacy);
             published = isKnown ? metadata : Bytes.EMPTY;
-            loop.later(ShardLoop.PAUSE_NANOS, () -> publishing = false);
+            host.later(ShardPace.PAUSE_NANOS, () -> publishing = false);
           });
     }
   }
@@ -145,68 +122,33 @@ final class MemberSlots {
   void observe(ShardRoster roster) {
     int highest = roster.slots().stream().mapToInt(ShardRoster.Slot::number).max().orElse(-1);
     int wanted = Math.min(highest + 2, ShardRoster.MAX_SLOTS);
-    if (wanted > observed) {
-      List<ElectionName> names =
-          IntStream.range(0, wanted)
-              .mapToObj(it -> new ElectionName(config.slotPrefix() + it))
-              .toList();
-      Observation earlier = observation;
-      observation = config.incumbent().coordinator().elections().observe(names, new Changes());
-      observed = wanted;
-      if (earlier != null) {
-        earlier.close();
-      }
-    }
+    observed.follow(IntStream.range(0, wanted).mapToObj(it -> config.slotPrefix() + it));
   }
 
-  /** On a store only a candidate ends a dead holder's lease. This one releases immediately. */
-  void reap(ShardRoster roster) {
-    for (ShardRoster.Slot slot : roster.slots()) {
-      boolean isOwn = slot.report().filter(it -> it.member().equals(config.member())).isPresent();
-      if (slot.isOverdue() && !isOwn && !reapers.containsKey(slot.number())) {
-        Candidacy reaper =
-            config
-                .incumbent()
-                .lead(
-                    config.slotPrefix() + slot.number(),
-                    options.candidate(config.member() + " cleanup"),
-                    leadership -> {});
-        reapers.put(slot.number(), reaper);
-        loop.after(
-            reaper.finished(),
-            () -> loop.later(ShardLoop.POLL_NANOS, () -> reapers.remove(slot.number())));
-      }
-    }
+  /**
+   * Frees the slots of dead members. With fast failover it also waits in those of live ones: only a
+   * client that has seen a process hold its liveness lock can detect its crash (L-1).
+   */
+  void reap(ShardRoster roster, boolean isAdmitted) {
+    List<Integer> peers = roster.peers(config).map(ShardRoster.Slot::number).toList();
+    boolean standsBy = isAdmitted && host.hasFastFailover() && peers.size() < MAX_STANDBY_MEMBERS;
+    List<String> elections =
+        roster.slots().stream()
+            .filter(it -> it.isOverdue() || (standsBy && peers.contains(it.number())))
+            .filter(
+                slot -> slot.report().stream().noneMatch(it -> it.member().equals(config.member())))
+            .map(it -> config.slotPrefix() + it.number())
+            .toList();
+    cleanups.follow(elections, roster.askedNanos());
+  }
+
+  void stopReaping() {
+    cleanups.closeAll();
   }
 
   void close() {
     leave();
-    reapers.values().forEach(loop::close);
-    if (observation != null) {
-      observation.close();
-    }
-  }
-
-  private final class Changes implements ElectionObserver {
-    @Override
-    public void resync(ElectionEvent.Position at, List<ElectionView> views) {
-      changed.run();
-    }
-
-    @Override
-    public void event(ElectionEvent event) {
-      changed.run();
-    }
-  }
-
-  /** Nothing is written under a slot, so two holders of one do no harm. */
-  private record NoEffects() implements Fence {
-    @Override
-    public String name() {
-      return "member";
-    }
-
-    @Override
-    public void claim(Claim claim) {}
+    cleanups.closeAll();
+    observed.close();
   }
 }

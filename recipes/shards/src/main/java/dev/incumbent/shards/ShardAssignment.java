@@ -60,6 +60,20 @@ final class ShardAssignment {
     return owners;
   }
 
+  /** The shards of other members that {@code heir} would get if any one of them were gone. */
+  static BitSet inheritable(int count, List<MemberReport> members, MemberReport heir) {
+    BitSet shards = new BitSet();
+    for (MemberReport gone : members) {
+      List<MemberReport> rest = members.stream().filter(it -> !it.equals(gone)).toList();
+      int index = rest.indexOf(heir);
+      if (index >= 0) {
+        int[] owners = assign(count, rest);
+        gone.shards().stream().filter(it -> it < count && owners[it] == index).forEach(shards::set);
+      }
+    }
+    return shards;
+  }
+
   /** A failing member keeps what works and receives nothing, unless all members are failing. */
   private static int[] quotas(int count, List<MemberReport> members, int[] held) {
     int[] staying =

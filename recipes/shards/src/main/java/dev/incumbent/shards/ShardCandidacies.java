@@ -1,11 +1,10 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.LeadOptions;
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.fencing.Fence;
 import dev.incumbent.shards.MemberReport.State;
 import java.util.BitSet;
 import java.util.List;
@@ -25,8 +24,8 @@ import java.util.function.IntConsumer;
  * A member's part in the shard elections: it campaigns for what is assigned to it, and hands over
  * what is not. The elections alone decide who owns a shard (H-1).
  *
- * <p>Threads: {@link #find}, {@link #serving}, the failure count and {@link #isInTransaction} by
- * any thread, the rest on the member's loop.
+ * <p>Threads: {@link #find}, {@link #serving} and the failure count by any thread, the rest on the
+ * member's loop.
  */
 final class ShardCandidacies {
   private static final int MAX_FAILURES = 3;
@@ -34,15 +33,13 @@ final class ShardCandidacies {
   private static final long MAX_RETRY_NANOS = TimeUnit.SECONDS.toNanos(5);
 
   private final ShardConfig config;
-  private final ShardLoop loop;
+  private final ShardHost host;
   private final AsyncShardWork work;
   private final BooleanSupplier isAdmitted;
   private final IntConsumer keepsFailing;
-  private final LeadOptions options;
   private final TreeMap<Integer, Entry> entries = new TreeMap<>();
   private final Map<Integer, Shard> started = new ConcurrentHashMap<>();
   private final AtomicLong failures = new AtomicLong();
-  private volatile List<Fence> fences = List.of();
 
   /**
    * @param isAdmitted whether work may start now; asked on any thread
@@ -50,23 +47,15 @@ final class ShardCandidacies {
    */
   ShardCandidacies(
       ShardConfig config,
-      ShardLoop loop,
+      ShardHost host,
       AsyncShardWork work,
       BooleanSupplier isAdmitted,
       IntConsumer keepsFailing) {
     this.config = config;
-    this.loop = loop;
+    this.host = host;
     this.work = work;
     this.isAdmitted = isAdmitted;
     this.keepsFailing = keepsFailing;
-    this.options =
-        config
-            .options()
-            .campaign(
-                campaign -> {
-                  fences = campaign.build().fences();
-                  return campaign.drainBound(config.drainTimeout()).finishAfterLoss();
-                });
   }
 
   Optional<Shard> find(int shard) {
@@ -87,10 +76,6 @@ final class ShardCandidacies {
     failures.incrementAndGet();
   }
 
-  boolean isInTransaction() {
-    return fences.stream().anyMatch(Fence::isInTransaction);
-  }
-
   /** Whether all have finished, or were abandoned because their work did not return. */
   boolean areClosed() {
     return entries.values().stream().allMatch(it -> it.closed);
@@ -102,29 +87,55 @@ final class ShardCandidacies {
     return entry == null ? 0 : nowNanos - entry.sinceNanos;
   }
 
-  /** Takes the next steps towards the assignment among {@code members}. */
-  void follow(List<MemberReport> members, MemberReport own) {
+  /**
+   * Takes the next steps towards the assignment among {@code members}.
+   *
+   * @param mayCampaign whether it takes on further shards
+   * @return whether a shard that is assigned to this member still lacks a campaign
+   */
+  boolean follow(List<MemberReport> members, MemberReport own, boolean mayCampaign) {
     int[] owners = ShardAssignment.assign(config.count(), members);
     int self = members.indexOf(own);
-    long nowNanos = System.nanoTime();
+    long nowNanos = host.nanos();
+    release(owners, members, self, nowNanos);
+    long young = entries.values().stream().filter(it -> it.isYoung(nowNanos)).count();
+    for (int shard = 0; shard < owners.length; shard++) {
+      if (owners[shard] == self && !entries.containsKey(shard)) {
+        if (!mayCampaign || young++ >= maxYoung()) {
+          return true;
+        }
+        entries.put(shard, new Entry(shard));
+      }
+    }
+    return false;
+  }
+
+  private int maxYoung() {
+    return host.isStore() ? ShardPace.MAX_YOUNG : Shards.MAX_COUNT;
+  }
+
+  private void release(int[] owners, List<MemberReport> members, int self, long nowNanos) {
     long moves = entries.values().stream().filter(it -> it.isMoving(nowNanos)).count();
-    for (Entry entry : entries.values()) {
-      int owner = owners[entry.number];
-      if (owner == self || entry.closing) {
+    // For each member, how many lower shards it has yet to get: it campaigns for those first.
+    int[] awaited = new int[members.size()];
+    for (int shard = 0; shard < owners.length; shard++) {
+      int owner = owners[shard];
+      boolean isAwaited =
+          owner != ShardAssignment.NOBODY && !members.get(owner).shards().get(shard);
+      int position = isAwaited ? awaited[owner]++ : 0;
+      Entry entry = entries.get(shard);
+      if (entry == null || entry.closing) {
         continue;
       }
-      if (owner == ShardAssignment.NOBODY || !own.shards().get(entry.number)) {
+      if (owner == self) {
+        entry.keptNanos = nowNanos;
+      } else if (owner == ShardAssignment.NOBODY || !members.get(self).shards().get(shard)) {
         entry.close();
       } else if (moves < config.maxMoves()
-          && entry.mayHandOver()
+          && entry.mayHandOver(position, nowNanos)
           && members.get(owner).state() != State.JOINING) {
         entry.handOver(members.get(owner));
         moves++;
-      }
-    }
-    for (int shard = 0; shard < owners.length; shard++) {
-      if (owners[shard] == self && !entries.containsKey(shard)) {
-        entries.put(shard, new Entry(shard));
       }
     }
   }
@@ -142,30 +153,36 @@ final class ShardCandidacies {
    */
   private final class Entry implements AsyncLeaderTask {
     private final int number;
-    private final long sinceNanos = System.nanoTime();
+    private final long sinceNanos = host.nanos();
     private final Candidacy candidacy;
+    private volatile boolean elected;
+
+    /** When the shard was last assigned to this member. */
+    private long keptNanos = sinceNanos;
+
     private int failuresInARow;
     private boolean closing;
     private boolean closed;
     private boolean moving;
     private long movingSinceNanos;
     private boolean backsOff;
-    private long retryNanos = ShardLoop.PAUSE_NANOS;
+    private long retryNanos = ShardPace.PAUSE_NANOS;
 
     Entry(int number) {
       this.number = number;
-      candidacy = config.incumbent().leadAsync(config.shardElection(number), options, this);
-      loop.after(candidacy.finished(), this::finished);
+      candidacy =
+          host.campaign(ShardHost.Role.SHARD, config.shardElection(number), Bytes.EMPTY, this);
+      host.after(candidacy.finished(), this::finished);
     }
 
     /** A candidacy that ended by itself is not renewed at full speed. */
     private void finished() {
       moving = false;
-      long delayNanos = closing ? 0 : ShardLoop.PAUSE_NANOS + ShardLoop.denialPauseNanos(candidacy);
+      long delayNanos = closing ? 0 : ShardPace.PAUSE_NANOS + ShardPace.denialPauseNanos(candidacy);
       // One that ended by itself has nothing left to close.
       closed |= !closing;
       closing = true;
-      loop.later(delayNanos, () -> entries.remove(number, this));
+      host.later(delayNanos, () -> entries.remove(number, this));
     }
 
     @Override
@@ -175,11 +192,12 @@ final class ShardCandidacies {
         return CompletableFuture.completedStage(leadership);
       }
       Shard shard = new Shard(number, leadership);
-      long startNanos = System.nanoTime();
+      long startNanos = host.nanos();
       CompletionStage<?> stop = leadership.stopSignal().asStage();
       started.put(number, shard);
-      loop.wake();
-      loop.after(stop, () -> {});
+      elected = true;
+      host.run(() -> {});
+      host.after(stop, () -> {});
       return start(shard)
           .thenCompose(done -> stop)
           .whenComplete(
@@ -187,7 +205,7 @@ final class ShardCandidacies {
                 started.remove(number, shard);
                 if (failure != null && shard.isServing()) {
                   countFailure();
-                  loop.run(() -> failed(System.nanoTime() - startNanos));
+                  host.run(() -> failed(host.nanos() - startNanos));
                 }
               });
     }
@@ -207,8 +225,15 @@ final class ShardCandidacies {
       }
     }
 
-    boolean mayHandOver() {
-      return !moving && !backsOff;
+    boolean isYoung(long nowNanos) {
+      return !elected && nowNanos - sinceNanos < ShardPace.YOUNG_NANOS;
+    }
+
+    /** Not before the successor's pace lets it campaign: the attempt would fail and back off. */
+    boolean mayHandOver(int position, long nowNanos) {
+      return !moving
+          && !backsOff
+          && nowNanos - keptNanos >= position / maxYoung() * ShardPace.YOUNG_NANOS;
     }
 
     /** Work that was abandoned no longer holds up other moves. */
@@ -219,13 +244,13 @@ final class ShardCandidacies {
     /** Fails without stopping the work unless the successor is already waiting. */
     void handOver(MemberReport successor) {
       moving = true;
-      movingSinceNanos = System.nanoTime();
-      loop.after(
+      movingSinceNanos = host.nanos();
+      host.after(
           candidacy.handOver(new CandidateName(successor.member())),
           () -> {
             moving = false;
             backsOff = true;
-            loop.later(retryNanos, () -> backsOff = false);
+            host.later(retryNanos, () -> backsOff = false);
             retryNanos = Math.min(2 * retryNanos, MAX_RETRY_NANOS);
           });
     }
@@ -233,7 +258,7 @@ final class ShardCandidacies {
     void close() {
       if (!closing) {
         closing = true;
-        loop.after(loop.close(candidacy), () -> closed = true);
+        host.after(host.close(candidacy), () -> closed = true);
       }
     }
   }

@@ -1,32 +1,62 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.Incumbent;
-import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CandidateName;
 import java.time.Duration;
+import java.util.BitSet;
+import java.util.HexFormat;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
 
 /**
  * The validated settings of one member: see {@link Shards.Builder}.
  *
  * @param member unique, because a hand-over names its successor
- * @param options with the member as their candidate
  */
 record ShardConfig(
-    Incumbent incumbent,
     String group,
     int count,
     OptionalInt previousCount,
     String member,
     String address,
-    LeadOptions options,
     int maxMoves,
     Duration initialDelay,
     Duration drainTimeout,
     BooleanSupplier inTransaction) {
+  private static final String CLEANUP = " cleanup";
+  private static final Pattern COUNTED = Pattern.compile(".*#[0-9a-f]{8}-([0-9]{1,5})");
+
+  /** The name carries the count, because an election's history keeps nothing else of a holder. */
+  static String memberName(String name, int random, int count) {
+    return name + "#" + HexFormat.of().toHexDigits(random) + "-" + count;
+  }
+
+  /** The name of this member's candidates that end dead leases, and never work. */
+  String cleanupName() {
+    return member + CLEANUP;
+  }
+
+  static boolean isCleanup(CandidateName candidate) {
+    return candidate.value().endsWith(CLEANUP);
+  }
+
+  /** Also true for a member of an earlier version, whose name has no count. */
+  boolean mayHaveOtherCount(CandidateName candidate) {
+    Matcher name = COUNTED.matcher(candidate.value());
+    return name.matches() ? Integer.parseInt(name.group(1)) != count : !isCleanup(candidate);
+  }
+
+  MemberReport report(MemberReport.State state, BitSet shards) {
+    return new MemberReport(member, count, state, shards, address);
+  }
+
+  String shardPrefix() {
+    return group + "/shard/";
+  }
 
   String shardElection(int shard) {
-    return group + "/shard/" + shard;
+    return shardPrefix() + shard;
   }
 
   String slotPrefix() {

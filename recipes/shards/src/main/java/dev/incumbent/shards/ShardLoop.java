@@ -20,12 +20,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class ShardLoop {
   static final Logger LOG = System.getLogger(Shards.class.getName());
 
-  /** The least time between two reads of the slots, and between two reports. */
-  static final long PAUSE_NANOS = TimeUnit.MILLISECONDS.toNanos(100);
-
-  /** The longest time between two reads of the slots. */
-  static final long POLL_NANOS = TimeUnit.SECONDS.toNanos(1);
-
   /** Closing a candidacy blocks until its work has returned. */
   private static final int MAX_CLOSING = 128;
 
@@ -34,14 +28,13 @@ final class ShardLoop {
   private final ScheduledExecutorService timer;
   private final ThreadPoolExecutor closers;
   private final AtomicBoolean stepIsDue = new AtomicBoolean();
-  private final Runnable step;
+  private volatile Runnable step = () -> {};
   private long nextStepNanos = System.nanoTime();
 
   /** The fault that was logged last, which every step would meet again. */
   private String lastFault = "";
 
-  ShardLoop(String group, Runnable step) {
-    this.step = step;
+  ShardLoop(String group) {
     timer = Daemon.readyTimer(work -> Daemon.thread("incumbent-shards-" + group, work));
     closers =
         new ThreadPoolExecutor(
@@ -54,7 +47,11 @@ final class ShardLoop {
     closers.allowCoreThreadTimeOut(true);
   }
 
-  void wake() {
+  void onStep(Runnable value) {
+    step = value;
+  }
+
+  private void wake() {
     if (stepIsDue.compareAndSet(false, true)) {
       timer.execute(this::scheduleStep);
     }
@@ -71,11 +68,8 @@ final class ShardLoop {
     long startNanos = System.nanoTime();
     runLogged(step);
     long endNanos = System.nanoTime();
-    nextStepNanos = endNanos + Math.min(REST_FACTOR * (endNanos - startNanos), PAUSE_NANOS);
-  }
-
-  void run(Runnable task) {
-    later(0, task);
+    nextStepNanos =
+        endNanos + Math.min(REST_FACTOR * (endNanos - startNanos), ShardPace.PAUSE_NANOS);
   }
 
   void later(long nanos, Runnable task) {
@@ -85,18 +79,6 @@ final class ShardLoop {
           wake();
         };
     var unused = timer.schedule(thenStep, nanos, TimeUnit.NANOSECONDS);
-  }
-
-  /** Runs the task when the stage has completed, normally or not. */
-  void after(CompletionStage<?> stage, Runnable task) {
-    var unused = stage.whenComplete((result, failure) -> run(task));
-  }
-
-  /** A finished candidacy has failed only if it lacks a permission, which is worth a long pause. */
-  static long denialPauseNanos(Candidacy finished) {
-    return finished.finished().toCompletableFuture().isCompletedExceptionally()
-        ? TimeUnit.MINUTES.toNanos(1)
-        : 0;
   }
 
   CompletionStage<Void> close(Candidacy candidacy) {

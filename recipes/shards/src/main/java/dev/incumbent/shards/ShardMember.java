@@ -1,6 +1,5 @@
 package dev.incumbent.shards;
 
-import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.shards.MemberReport.State;
 import dev.incumbent.shards.ShardRoster.Slot;
@@ -15,56 +14,63 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * One member of a group: reads the slots, joins, follows the assignment, and drains. Every event
- * leads to the same {@link #step}, which compares what is with what should be.
+ * leads to the same {@link #step}, which compares what is with what should be. It has no thread or
+ * clock of its own: see {@link ShardHost}.
  *
  * <p>Threads: the methods that are not private by any thread, the rest on its loop.
  */
 final class ShardMember {
-  /** Members that keep arriving hold up the first assignment for at most this many delays. */
-  private static final int MAX_INITIAL_DELAYS = 5;
-
   private static final long MIN_FAILING_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final long MAX_FAILING_NANOS = TimeUnit.MINUTES.toNanos(16);
+
+  private static final long LATE_WARNING_NANOS = TimeUnit.MINUTES.toNanos(1);
 
   /** A crash on a store leaves shards unowned for up to two TTLs. */
   private static final int WARN_TTLS = 3;
 
   private final ShardConfig config;
-  private final ShardLoop loop;
+  private final ShardHost host;
   private final MemberSlots slots;
   private final ShardCandidacies candidacies;
+  private final ShardAdmission admission;
+  private final ObservedElections inheritable;
   private final UnownedShards unowned;
   private final CompletableFuture<Void> stopped = new CompletableFuture<>();
 
   private volatile List<MemberReport> peers = List.of();
   private volatile ShardStatus status;
 
-  /** The slot under which it has checked that all members have its count. */
-  private volatile Optional<MemberSlots.Held> admitted = Optional.empty();
-
   private @Nullable ShardRoster roster;
   private long ttlNanos = TimeUnit.SECONDS.toNanos(5);
   private long rosterNanos;
-  private long membershipNanos;
+  private long askedNanos;
   private boolean reading;
   private boolean readAgain;
   private boolean wanted;
   private CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
   private long drainNanos;
   private long failingNanos;
-  private long failingUntilNanos = System.nanoTime();
-  private int loggedCount;
+  private long failingUntilNanos;
+  private long nextLateWarningNanos;
+  private long nextInheritanceNanos;
 
-  ShardMember(ShardConfig config, AsyncShardWork work) {
+  ShardMember(ShardConfig config, ShardHost host, AsyncShardWork work) {
     this.config = config;
-    loop = new ShardLoop(config.group(), this::step);
-    slots = new MemberSlots(config, loop, () -> loop.run(this::read));
+    this.host = host;
+    slots = new MemberSlots(config, host, () -> host.run(this::read));
+    admission = new ShardAdmission(config, host, slots, this::read);
     candidacies =
         new ShardCandidacies(
-            config, loop, work, this::isAdmitted, it -> fail(it, "its work keeps failing"));
-    unowned = new UnownedShards(config.group(), config.count());
+            config, host, work, admission::isAdmitted, it -> fail(it, "its work keeps failing"));
+    inheritable = new ObservedElections(host, () -> {});
+    unowned = new UnownedShards(host, config.group(), config.count());
     status = new ShardStatus(0, 0, config.count(), Duration.ZERO, 0);
-    loop.run(this::poll);
+    failingUntilNanos = host.nanos();
+    nextLateWarningNanos = failingUntilNanos;
+    nextInheritanceNanos = failingUntilNanos;
+    askedNanos = failingUntilNanos - host.minPollNanos();
+    host.onStep(this::step);
+    host.run(this::poll);
   }
 
   ShardCandidacies candidacies() {
@@ -83,7 +89,7 @@ final class ShardMember {
   }
 
   void join() {
-    loop.run(
+    host.run(
         () -> {
           wanted = true;
           drained.complete(null);
@@ -91,7 +97,7 @@ final class ShardMember {
   }
 
   void giveUp(int shard) {
-    loop.run(
+    host.run(
         () -> {
           if (candidacies.find(shard).isPresent()) {
             fail(shard, "its work keeps failing");
@@ -104,12 +110,12 @@ final class ShardMember {
 
   CompletableFuture<Void> drain() {
     CompletableFuture<Void> done = new CompletableFuture<>();
-    loop.run(
+    host.run(
         () -> {
           if (wanted) {
             wanted = false;
             drained = new CompletableFuture<>();
-            drainNanos = System.nanoTime();
+            drainNanos = host.nanos();
           }
           var unused = drained.thenRun(() -> done.complete(null));
         });
@@ -117,7 +123,7 @@ final class ShardMember {
   }
 
   CompletableFuture<Void> close() {
-    var unused = drain().thenRun(() -> loop.run(this::stop));
+    var unused = drain().thenRun(() -> host.run(this::stop));
     return stopped;
   }
 
@@ -128,22 +134,22 @@ final class ShardMember {
   private void stop() {
     try {
       candidacies.closeAll();
+      admission.rest();
+      inheritable.close();
       slots.close();
     } finally {
       peers = List.of();
       status = new ShardStatus(0, 0, config.count(), Duration.ZERO, candidacies.failures());
-      loop.stop();
+      host.stop();
       stopped.complete(null);
     }
   }
 
-  private boolean isAdmitted() {
-    return admitted.isPresent() && admitted.equals(slots.held());
-  }
-
   private void poll() {
-    loop.later(Math.min(ShardLoop.POLL_NANOS, ttlNanos / 5), this::poll);
-    read();
+    host.later(Math.min(ShardPace.POLL_NANOS, ttlNanos / 5), this::poll);
+    if (host.nanos() - askedNanos >= host.minPollNanos()) {
+      read();
+    }
   }
 
   private void read() {
@@ -151,12 +157,13 @@ final class ShardMember {
     if (reading) {
       return;
     }
-    CompletableFuture<ShardRoster> answer = ShardRoster.read(config);
+    CompletableFuture<ShardRoster> answer = ShardRoster.read(config, host, admission.needsShards());
+    askedNanos = host.nanos();
     reading = true;
-    loop.after(
+    host.after(
         answer,
         () -> {
-          loop.later(ShardLoop.PAUSE_NANOS, this::readNext);
+          host.later(ShardPace.PAUSE_NANOS, this::readNext);
           // The client logs an outage itself.
           if (!answer.isCompletedExceptionally()) {
             accept(answer.join());
@@ -172,10 +179,8 @@ final class ShardMember {
   }
 
   private void accept(ShardRoster read) {
-    rosterNanos = System.nanoTime();
-    if (roster == null || roster.peers(config).count() != read.peers(config).count()) {
-      membershipNanos = rosterNanos;
-    }
+    rosterNanos = host.nanos();
+    admission.accept(read, rosterNanos);
     roster = read;
     read.slots().stream()
         .mapToLong(Slot::ttlMillis)
@@ -186,20 +191,26 @@ final class ShardMember {
   }
 
   private void step() {
-    if (config.incumbent().coordinator().health().state() == CoordinatorHealth.State.CLOSED) {
+    if (host.isClosed()) {
       stop();
       return;
     }
-    long nowNanos = System.nanoTime();
+    long nowNanos = host.nanos();
     Optional<ShardRoster> current =
         Optional.ofNullable(roster).filter(it -> nowNanos - rosterNanos < ttlNanos);
     BitSet serving = candidacies.serving();
     measure(current, serving, nowNanos);
     try {
       if (wanted) {
-        current.ifPresent(it -> enter(it, nowNanos));
+        current.ifPresent(it -> admission.enter(it, nowNanos));
+        current.ifPresent(it -> slots.reap(it, admission.isAdmitted()));
+      } else {
+        admission.rest();
+        slots.stopReaping();
       }
-      if (!isAdmitted() || (!wanted && nowNanos - drainNanos > config.drainTimeout().toNanos())) {
+      if (!admission.isAdmitted()
+          || (!wanted && nowNanos - drainNanos > config.drainTimeout().toNanos())) {
+        inheritable.close();
         candidacies.closeAll();
       } else {
         current.ifPresent(it -> follow(it, serving, nowNanos));
@@ -216,50 +227,6 @@ final class ShardMember {
     }
   }
 
-  /**
-   * Takes a slot, and admits this member once a read that began after the grant shows no other
-   * count. Of two members that join at the same time, at least one sees the other (H-3).
-   */
-  private void enter(ShardRoster read, long nowNanos) {
-    slots.reap(read);
-    if (isAdmitted()) {
-      return;
-    }
-    List<Slot> conflicts = read.conflicts(config);
-    logConflict(conflicts);
-    MemberSlots.Held slot = slots.held().orElse(null);
-    if (slot == null) {
-      if (slots.mayTake(read) && conflicts.isEmpty()) {
-        read.findFreeSlot().ifPresent(it -> slots.take(it, report(State.JOINING, new BitSet())));
-      }
-    } else if (conflicts.stream().anyMatch(it -> precedes(it, slot))) {
-      slots.leave();
-    } else if (conflicts.isEmpty() && read.askedNanos() - slot.sinceNanos() > 0) {
-      long waitedNanos = nowNanos - slot.sinceNanos();
-      long delayNanos = config.initialDelay().toNanos();
-      if (peers.stream().anyMatch(it -> it.state() != State.JOINING)
-          || Math.min(waitedNanos, nowNanos - membershipNanos) > delayNanos
-          || waitedNanos > MAX_INITIAL_DELAYS * delayNanos) {
-        admitted = Optional.of(slot);
-      }
-    }
-  }
-
-  private static boolean precedes(Slot other, MemberSlots.Held own) {
-    return other.report().orElseThrow().state() != State.JOINING || other.number() < own.number();
-  }
-
-  private void logConflict(List<Slot> conflicts) {
-    Optional<MemberReport> other = conflicts.stream().findFirst().flatMap(Slot::report);
-    if (other.isPresent() && other.get().count() != loggedCount) {
-      ShardLoop.LOG.log(
-          config.expects(other.get()) ? Level.INFO : Level.ERROR,
-          config.countConflict(other.get())
-              + " This member owns nothing until all members with that count have left.");
-    }
-    loggedCount = other.map(MemberReport::count).orElse(0);
-  }
-
   private void follow(ShardRoster read, BitSet serving, long nowNanos) {
     // Until then, a predecessor whose work does not return can still be the cause.
     long stalledNanos = config.drainTimeout().toNanos() + WARN_TTLS * ttlNanos;
@@ -269,25 +236,56 @@ final class ShardMember {
         .findFirst()
         .ifPresent(it -> fail(it, "it cannot start its work"));
     State working = failingUntilNanos - nowNanos > 0 ? State.FAILING : State.ACTIVE;
-    MemberReport own = report(wanted ? working : State.DRAINING, serving);
-    slots.publish(own);
-    candidacies.follow(read.members(config, admitted.orElseThrow().number(), own), own);
+    MemberReport own = config.report(wanted ? working : State.DRAINING, serving);
+    MemberSlots.Held slot = admission.slot();
+    slots.publish(own, slot);
+    List<MemberReport> members = read.members(config, slot.number(), own);
+    // All leaderships of a client share one lease, so the slot's stands for the shards' too.
+    boolean isLate = slot.leadership().inJeopardy();
+    if (candidacies.follow(members, own, !isLate) && isLate) {
+      warnLate(nowNanos);
+    }
+    observeInheritable(members, own, nowNanos);
   }
 
-  private MemberReport report(State state, BitSet shards) {
-    return new MemberReport(config.member(), config.count(), state, shards, config.address());
+  private void warnLate(long nowNanos) {
+    if (nowNanos - nextLateWarningNanos >= 0) {
+      nextLateWarningNanos = nowNanos + LATE_WARNING_NANOS;
+      host.log(
+          Level.WARNING,
+          ("This member takes on no more shards of '%s' while its lease renewals are late. If this"
+                  + " recurs, raise the TTL or reduce the load on the coordinator.")
+              .formatted(config.group()));
+    }
+  }
+
+  /**
+   * Times the leases of the shards that it would get if any one member failed, so that the repair
+   * takes one TTL. The set changes only while every shard has an owner, and at most once per poll.
+   */
+  private void observeInheritable(List<MemberReport> members, MemberReport own, long nowNanos) {
+    boolean isComplete =
+        members.stream().mapToInt(it -> it.shards().cardinality()).sum() == config.count();
+    if (host.isStore()
+        && host.minPollNanos() == 0
+        && isComplete
+        && nowNanos - nextInheritanceNanos >= 0) {
+      nextInheritanceNanos = nowNanos + ShardPace.POLL_NANOS;
+      BitSet shards = ShardAssignment.inheritable(config.count(), members, own);
+      inheritable.follow(shards.stream().mapToObj(config::shardElection));
+    }
   }
 
   /** Leaves new shards to the others, for twice as long if the last such time is recent. */
   private void fail(int shard, String why) {
-    long nowNanos = System.nanoTime();
+    long nowNanos = host.nanos();
     if (failingUntilNanos - nowNanos > 0) {
       return;
     }
     boolean isRecent = failingNanos > 0 && nowNanos - failingUntilNanos < MAX_FAILING_NANOS;
     failingNanos = isRecent ? Math.min(2 * failingNanos, MAX_FAILING_NANOS) : MIN_FAILING_NANOS;
     failingUntilNanos = nowNanos + failingNanos;
-    ShardLoop.LOG.log(
+    host.log(
         Level.WARNING,
         ("This member cannot serve shard %d of '%s', because %s. For %d min, other members take"
                 + " that shard and all new ones, if they can.")

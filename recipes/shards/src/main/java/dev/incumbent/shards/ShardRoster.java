@@ -2,7 +2,6 @@ package dev.incumbent.shards;
 
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections.Listed;
-import dev.incumbent.election.Freshness;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -16,11 +15,14 @@ import java.util.stream.Stream;
  * The slots of a group as one read showed them.
  *
  * @param slots every slot that was ever used, in order
+ * @param shards the shards' elections, if they were asked for; read after the slots
  * @param askedNanos when the read began: it shows all that happened before
  */
-record ShardRoster(List<Slot> slots, long askedNanos) {
+record ShardRoster(List<Slot> slots, Optional<List<Listed>> shards, long askedNanos) {
   /** One page of a listing, and one observation. */
-  static final int MAX_SLOTS = 1_000;
+  static final int PAGE = 1_000;
+
+  static final int MAX_SLOTS = PAGE;
 
   /**
    * @param report empty if no member holds it
@@ -31,6 +33,7 @@ record ShardRoster(List<Slot> slots, long askedNanos) {
    */
   record Slot(
       int number,
+      Listed listed,
       Optional<MemberReport> report,
       boolean isFree,
       long ttlMillis,
@@ -40,7 +43,8 @@ record ShardRoster(List<Slot> slots, long askedNanos) {
       Optional<ElectionView.Holder> holder = view.holder();
       return new Slot(
           number,
-          holder.flatMap(it -> MemberReport.parse(it.candidate().value(), it.metadata())),
+          listed,
+          holder.flatMap(MemberReport::of),
           holder.isEmpty() && !view.conditions().paused(),
           holder.map(ElectionView.Holder::ttlMillis).orElse(0L),
           listed.renewalAgeMillis().orElse(0));
@@ -59,26 +63,58 @@ record ShardRoster(List<Slot> slots, long askedNanos) {
     }
   }
 
-  static CompletableFuture<ShardRoster> read(ShardConfig config) {
-    long askedNanos = System.nanoTime();
-    String prefix = config.slotPrefix();
-    return config
-        .incumbent()
-        .coordinator()
-        .elections()
-        .list(prefix, "", MAX_SLOTS, Freshness.LINEARIZABLE)
-        .thenApply(
-            read -> {
-              List<Slot> slots = new ArrayList<>();
-              for (Listed listed : read.value().elections()) {
-                String number = listed.view().election().value().substring(prefix.length());
-                if (number.matches("0|[1-9][0-9]{0,2}")) {
-                  slots.add(Slot.of(Integer.parseInt(number), listed));
-                }
-              }
-              slots.sort(Comparator.comparingInt(Slot::number));
-              return new ShardRoster(List.copyOf(slots), askedNanos);
+  static CompletableFuture<ShardRoster> read(
+      ShardConfig config, ShardHost host, boolean withShards) {
+    long askedNanos = host.nanos();
+    return host.list(config.slotPrefix(), "")
+        .thenApply(page -> slots(config.slotPrefix(), page.elections()))
+        .thenCompose(
+            slots ->
+                withShards
+                    ? listShards(config.shardPrefix(), host, "", new ArrayList<>())
+                        .thenApply(it -> new ShardRoster(slots, Optional.of(it), askedNanos))
+                    : CompletableFuture.completedFuture(
+                        new ShardRoster(slots, Optional.empty(), askedNanos)));
+  }
+
+  private static List<Slot> slots(String prefix, List<Listed> elections) {
+    return elections.stream()
+        .filter(it -> suffix(prefix, it).matches("0|[1-9][0-9]{0,2}"))
+        .map(it -> Slot.of(Integer.parseInt(suffix(prefix, it)), it))
+        .sorted(Comparator.comparingInt(Slot::number))
+        .toList();
+  }
+
+  private static CompletableFuture<List<Listed>> listShards(
+      String prefix, ShardHost host, String after, List<Listed> found) {
+    return host.list(prefix, after)
+        .thenCompose(
+            page -> {
+              List<Listed> all = page.elections();
+              all.stream().filter(it -> suffix(prefix, it).matches("[0-9]+")).forEach(found::add);
+              return page.more() && !all.isEmpty()
+                  ? listShards(
+                      prefix, host, all.get(all.size() - 1).view().election().value(), found)
+                  : CompletableFuture.completedFuture(found);
             });
+  }
+
+  private static String suffix(String prefix, Listed listed) {
+    return listed.view().election().value().substring(prefix.length());
+  }
+
+  /** The slot leaderships of one member: usually one, or none. */
+  List<ElectionView.Holder> holders(String member) {
+    return slots.stream()
+        .flatMap(it -> it.listed().view().holder().stream())
+        .filter(it -> it.candidate().value().equals(member))
+        .toList();
+  }
+
+  /** Whether another member with the same count was admitted under the slot that it still holds. */
+  boolean hasAdmittedPeer(ShardConfig config) {
+    return peers(config)
+        .anyMatch(it -> it.report().orElseThrow().state() != MemberReport.State.JOINING);
   }
 
   Optional<Integer> findFreeSlot() {
@@ -98,7 +134,7 @@ record ShardRoster(List<Slot> slots, long askedNanos) {
                     .isPresent());
   }
 
-  /** The slots of members with another count, until their leases have really ended (H-3). */
+  /** The slots of members with another count, even if they are overdue (H-3). */
   List<Slot> conflicts(ShardConfig config) {
     return slots.stream()
         .filter(slot -> slot.report().filter(it -> it.count() != config.count()).isPresent())

@@ -55,11 +55,13 @@ public final class Shards implements AutoCloseable {
   private static final long COUNT_CHECK_SECONDS = 5;
 
   private final ShardConfig config;
+  private final LiveShardHost host;
   private final ShardMember member;
 
-  private Shards(ShardConfig config, AsyncShardWork work) {
-    this.config = config;
-    this.member = new ShardMember(config, work);
+  private Shards(Builder builder, AsyncShardWork work) {
+    config = builder.config();
+    host = new LiveShardHost(builder.incumbent, config, builder.fencedOptions());
+    member = new ShardMember(config, host, work);
   }
 
   /**
@@ -144,7 +146,7 @@ public final class Shards implements AutoCloseable {
   }
 
   private void requireNoTransaction(int shard) {
-    if (config.inTransaction().getAsBoolean() || member.candidacies().isInTransaction()) {
+    if (config.inTransaction().getAsBoolean() || host.isInTransaction()) {
       throw new RejectedException(
           Failure.of(
               FailureCode.REJECTED,
@@ -215,7 +217,8 @@ public final class Shards implements AutoCloseable {
       throw new IllegalStateException("Shards '" + name() + "' are closed. Create new ones.");
     }
     try {
-      requireSameCount(ShardRoster.read(config).get(COUNT_CHECK_SECONDS, TimeUnit.SECONDS));
+      requireSameCount(
+          ShardRoster.read(config, host, false).get(COUNT_CHECK_SECONDS, TimeUnit.SECONDS));
     } catch (ExecutionException | TimeoutException e) {
       ShardLoop.LOG.log(Level.DEBUG, "The shard count is checked when the coordinator answers", e);
     } catch (InterruptedException e) {
@@ -257,7 +260,7 @@ public final class Shards implements AutoCloseable {
   @Override
   public void close() {
     CompletableFuture<Void> closed = member.close();
-    String prefix = name() + "/shard/";
+    String prefix = config.shardPrefix();
     if (CurrentLeadership.find().filter(it -> it.election().value().startsWith(prefix)).isEmpty()) {
       closed.join();
     }
@@ -414,7 +417,7 @@ public final class Shards implements AutoCloseable {
 
     /** Like {@link #start(ShardWork)}, without a thread per shard. */
     public Shards startAsync(AsyncShardWork work) {
-      Shards shards = new Shards(config(), Objects.requireNonNull(work, "work"));
+      Shards shards = new Shards(this, Objects.requireNonNull(work, "work"));
       try {
         shards.join();
       } catch (RuntimeException e) {
@@ -426,24 +429,25 @@ public final class Shards implements AutoCloseable {
 
     /** Observes the group without owning shards until {@link Shards#join}: for a router. */
     public Shards build() {
-      return new Shards(config(), CompletableFuture::completedStage);
+      return new Shards(this, CompletableFuture::completedStage);
+    }
+
+    private LeadOptions fencedOptions() {
+      return fences.isEmpty() ? options : options.fencedBy(fences.toArray(Fence[]::new));
     }
 
     private ShardConfig config() {
       if (count == 0) {
         throw new IllegalStateException("Shards '" + name + "' have no count. Call count().");
       }
-      String unique = member + "#" + UUID.randomUUID().toString().substring(0, 8);
-      LeadOptions fenced =
-          fences.isEmpty() ? options : options.fencedBy(fences.toArray(Fence[]::new));
+      String unique =
+          ShardConfig.memberName(member, (int) UUID.randomUUID().getLeastSignificantBits(), count);
       return new ShardConfig(
-          incumbent,
           name,
           count,
           previousCount,
           unique,
           address,
-          fenced.candidate(unique),
           maxMoves.orElse(Math.max(4, count / 100)),
           initialDelay,
           drainTimeout,

@@ -16,13 +16,15 @@ final class UnownedShards {
   private static final long REPEAT_NANOS = TimeUnit.MINUTES.toNanos(1);
   private static final int MAX_NAMED = 10;
 
+  private final ShardHost host;
   private final String group;
   private final long[] sinceNanos;
   private BitSet unowned = new BitSet();
   private boolean warned;
   private long warnedNanos;
 
-  UnownedShards(String group, int count) {
+  UnownedShards(ShardHost host, String group, int count) {
+    this.host = host;
     this.group = group;
     this.sinceNanos = new long[count];
   }
@@ -63,7 +65,7 @@ final class UnownedShards {
               .limit(MAX_NAMED)
               .mapToObj(Integer::toString)
               .collect(Collectors.joining(", ", "", late.length > MAX_NAMED ? ", …" : ""));
-      ShardLoop.LOG.log(
+      host.log(
           Level.WARNING,
           "%d of %d shards of '%s' have had no owner for up to %d s: %s. %s"
               .formatted(
@@ -75,7 +77,7 @@ final class UnownedShards {
                   hint));
     } else if (warned && unowned.isEmpty()) {
       warned = false;
-      ShardLoop.LOG.log(Level.INFO, "All shards of '" + group + "' have an owner again.");
+      host.log(Level.INFO, "All shards of '" + group + "' have an owner again.");
     }
   }
 }

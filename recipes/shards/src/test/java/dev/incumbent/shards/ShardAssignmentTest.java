@@ -101,8 +101,8 @@ class ShardAssignmentTest {
     all.set(0, Shards.MAX_COUNT);
     String address = "http://a/ address=" + "x".repeat(237);
     MemberReport report = new MemberReport("a", Shards.MAX_COUNT, State.DRAINING, all, address);
-    assertThat(report.metadata().length()).isLessThan(CampaignConfig.MAX_METADATA_BYTES);
-    assertThat(MemberReport.parse("a", report.metadata())).contains(report);
+    assertThat(report.metadata(7).length()).isLessThan(CampaignConfig.MAX_METADATA_BYTES);
+    assertThat(MemberReport.parse("a", report.metadata(7))).contains(report);
   }
 
   @Test

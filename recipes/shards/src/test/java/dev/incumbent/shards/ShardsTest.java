@@ -239,6 +239,28 @@ class ShardsTest {
   }
 
   @Test
+  void h3_aNewCountWaitsForShardsThatOutliveTheirMembersSlot() throws Exception {
+    CountDownLatch release = new CountDownLatch(1);
+    Shards old = member(2).drainTimeout(Duration.ofHours(1)).start(shard -> release.await());
+    Balance.await(old);
+    Shards next = shortLivedMember(1).previousCount(2).start();
+    ElectionName slot = new ElectionName(group + "/member/0");
+    var elections = coordinator.connect().coordinator().elections();
+
+    try (Log log = new Log()) {
+      Await.answer(elections.operate(slot, new OperatorAct.Pause()));
+      coordinator.revoke(slot.value());
+      Await.until(() -> old.owned().isEmpty());
+      var unused = old.drain();
+      log.await("may still work with another shard count");
+      assertThat(next.owned()).isEmpty();
+    } finally {
+      release.countDown();
+    }
+    Balance.await(next);
+  }
+
+  @Test
   void admitsOneCountWhenTwoStartTogether() {
     Shards four = member(4).previousCount(8).build();
     Shards eight = member(8).previousCount(4).build();

@@ -1,0 +1,114 @@
+package dev.incumbent.shards;
+
+import static dev.incumbent.shards.VirtualTime.SECOND;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import dev.incumbent.shards.ModelElections.Kind;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+class ShardSimulationTest {
+  private static final long TTL = 5 * SECOND;
+
+  @Test
+  void h1ToH4_holdInAFewSeeds() {
+    Long seed = Long.getLong("shards.seed");
+    (seed == null ? LongStream.range(0, 15) : LongStream.of(seed))
+        .forEach(it -> new ShardSimulation(it).run());
+  }
+
+  @Test
+  @Tag("simulation")
+  void h1ToH4_holdInManySeeds() {
+    LongStream.range(15, Long.getLong("shards.seeds", 500))
+        .forEach(it -> new ShardSimulation(it).run());
+  }
+
+  @Test
+  void h3_detectsMembersThatCheckOnlyTheHeldSlots() {
+    assertThatThrownBy(
+            () -> {
+              for (long seed = 0; seed < 50; seed++) {
+                ShardSimulation simulation = new ShardSimulation(seed);
+                simulation.elections.listsOnlyHeldSlots = true;
+                simulation.run();
+              }
+            })
+        .hasMessageStartingWith("H-3");
+  }
+
+  @Test
+  void h3_aNewCountWaitsForTheLongerOldTtlAfterFastFailover() {
+    ShardSimulation simulation = new ShardSimulation(Kind.FAST_FAILOVER, 8, 6 * TTL);
+    List<ModelProcess> old = settle(simulation, 2);
+    simulation.change(3, TTL);
+    ModelProcess next = simulation.start();
+    simulation.time.pass(TTL);
+
+    // The slot ends as crashed, and then the shards, but their holder is not told.
+    old.get(0).cut(100 * TTL);
+    simulation.time.pass(2 * SECOND);
+    old.get(1).drainAndExit();
+    simulation.await("the new count", 10 * TTL, () -> next.working.size() == 3);
+
+    assertThat(next.log).anyMatch(it -> it.contains("may still work with another shard count"));
+  }
+
+  @Test
+  void h3_aNewCountDoesNotWaitAfterCleanEnds() {
+    ShardSimulation simulation = new ShardSimulation(Kind.FAST_FAILOVER, 8, 6 * TTL);
+    List<ModelProcess> old = settle(simulation, 3);
+    simulation.change(3, 6 * TTL);
+    simulation.start();
+    old.forEach(ModelProcess::drainAndExit);
+    simulation.await("the new count", TTL, simulation::isBalanced);
+  }
+
+  @Test
+  void aRestartWithTheSameCountDoesNotWaitAfterACrash() {
+    ShardSimulation simulation = new ShardSimulation(Kind.FENCED_CLUSTER, 8, 6 * TTL);
+    settle(simulation, 1).get(0).crash();
+    simulation.start();
+    simulation.await("the restart", TTL, simulation::isBalanced);
+  }
+
+  @Test
+  void pacingDelaysNeitherMovesNorTheRepairOf512Shards() {
+    ShardSimulation simulation = new ShardSimulation(Kind.FAST_FAILOVER, 512, TTL);
+    settle(simulation, 5);
+    simulation.joinAndDrain();
+    simulation.repairCrash();
+  }
+
+  @Test
+  void aMemberWithLateRenewalsTakesOnNoShardsAndLogsThat() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 512, 6 * TTL);
+    ModelProcess member = simulation.start();
+    simulation.await("the first shard", TTL, () -> !member.working.isEmpty());
+    member.cut(4 * TTL);
+    simulation.await("all shards", 6 * TTL, simulation::isBalanced);
+    assertThat(member.log).filteredOn(it -> it.contains("renewals are late")).hasSize(1);
+    assertThat(member.stops).isEmpty();
+  }
+
+  @Test
+  void listsOncePerFifthOfTheTtlOnAStoreThatBillsRequests() {
+    ShardSimulation simulation = new ShardSimulation(Kind.BILLED_STORE, 8, 30 * SECOND);
+    ModelProcess member = settle(simulation, 3).get(0);
+    simulation.time.pass(TTL);
+    member.listings = 0;
+    simulation.time.pass(60 * SECOND);
+    assertThat(member.listings).isBetween(8, 11);
+  }
+
+  private static List<ModelProcess> settle(ShardSimulation simulation, int members) {
+    List<ModelProcess> started = Stream.generate(simulation::start).limit(members).toList();
+    simulation.await("the first assignment", 20 * SECOND, simulation::isBalanced);
+    simulation.time.pass(SECOND);
+    return started;
+  }
+}
