@@ -1,6 +1,7 @@
 package dev.incumbent.rules;
 
 import java.io.IOException;
+import java.net.ConnectException;
 import java.net.URI;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
@@ -62,6 +63,19 @@ final class HttpApi {
       }
     }
     return lines;
+  }
+
+  void awaitOk(String path) throws IOException, InterruptedException {
+    while (true) {
+      try {
+        if (send("GET", path).statusCode() == 200) {
+          return;
+        }
+      } catch (ConnectException e) {
+        // It does not listen yet.
+      }
+      TimeUnit.MILLISECONDS.sleep(50);
+    }
   }
 
   void awaitOtherThanOk(String path) throws IOException, InterruptedException {

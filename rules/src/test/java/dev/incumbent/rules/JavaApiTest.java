@@ -81,6 +81,8 @@ class JavaApiTest {
           Module.CLUSTER,
           Module.COORDINATORS,
           Module.RECIPES,
+          Module.JOBS,
+          Module.SHARDS,
           Module.TEST,
           Module.MICROMETER,
           Module.SPRING,
@@ -93,13 +95,18 @@ class JavaApiTest {
           "Incumbent",
           "LeadOptions",
           "LeadershipListener",
+          "jobs.",
+          "shards.",
           "test.",
           "micrometer.",
+          "spring.ClusterJob",
           "spring.LeaderOnly",
           "spring.LeadershipEnded",
           "spring.LeadershipStarted",
           "spring.NotLeadingException",
+          "spring.PerShard",
           "spring.ReplicaStatus",
+          "spring.Unfenced",
           "election.",
           "fencing.",
           "error.",
@@ -119,11 +126,26 @@ class JavaApiTest {
           "store.StoredRecord",
           "store.StoreCapabilities");
 
+  /** Public only so that a fence can share its coordinator's code, as their Javadoc states. */
+  private static final List<String> NOT_STABLE =
+      List.of(
+          "coordinators.etcd.EtcdTransactions",
+          "coordinators.mongodb.MongoConnection",
+          "coordinators.redis.LuaScript",
+          "coordinators.redis.RedisAddress",
+          "coordinators.redis.RedisConnections",
+          "coordinators.s3.S3Address",
+          "coordinators.s3.S3Bucket",
+          "coordinators.s3.S3Document",
+          "coordinators.zookeeper.ZooKeeperSessions");
+
   /** What users name in their builds; the types may move, if these bring them along. */
   private static final List<String> ARTIFACTS =
       List.of(
           "incumbent",
           "incumbent-bom",
+          "incumbent-jobs",
+          "incumbent-shards",
           "incumbent-test",
           "incumbent-spring-boot-starter",
           "incumbent-spring",
@@ -139,7 +161,19 @@ class JavaApiTest {
           "incumbent-coordinator-zookeeper",
           "incumbent-coordinator-kubernetes",
           "incumbent-coordinator-consul",
+          "incumbent-coordinator-redis",
+          "incumbent-coordinator-mongodb",
+          "incumbent-coordinator-s3",
+          "incumbent-coordinator-dynamodb",
           "incumbent-fence-jdbc",
+          "incumbent-fence-files",
+          "incumbent-fence-redis",
+          "incumbent-fence-zookeeper",
+          "incumbent-fence-etcd",
+          "incumbent-fence-http",
+          "incumbent-fence-mongodb",
+          "incumbent-fence-s3",
+          "incumbent-fence-kafka",
           "incumbent-fencing-actions",
           "incumbent-fence-kit",
           "incumbent-coordinator-kit");
@@ -185,8 +219,12 @@ class JavaApiTest {
   }
 
   private static boolean isPromised(String name) {
+    return isAmong(PROMISED, name) && !isAmong(NOT_STABLE, name);
+  }
+
+  private static boolean isAmong(List<String> names, String name) {
     String own = name.substring(Layout.PROJECT.base().length() + 1);
-    return PROMISED.stream()
+    return names.stream()
         .anyMatch(
             one -> one.endsWith(".") ? own.startsWith(one) : (own + "$").startsWith(one + "$"));
   }

@@ -1,9 +1,11 @@
 package dev.incumbent.rules;
 
+import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assertions.assertAll;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import dev.incumbent.Incumbent;
 import dev.incumbent.cli.Main;
 import dev.incumbent.cli.Surroundings;
 import dev.incumbent.cli.dev.ChildProcesses;
@@ -16,11 +18,14 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.JdbcFence;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.TokenSpace;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.Jobs;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -36,6 +41,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.time.Instant;
+import java.time.ZoneOffset;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -58,6 +64,8 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(300)
 class JsonApiTest {
   private static final List<String> SMALL = List.of("-Xmx256m", "-XX:TieredStopAtLevel=1");
+
+  private static final Duration PATIENCE = Duration.ofMinutes(2);
 
   private static final String[] RUN_ROUTES = {"/health", "/ready", "/leader", "/metrics"};
 
@@ -115,11 +123,14 @@ class JsonApiTest {
       printed.merge("gameday", await(gameday), String::concat);
       await("\"queue\":[{", "show", "game");
       observe(() -> contest(anna, bert));
+      inspect();
       answer("list");
       answer("status");
       evening.countDown();
     }
     keepAndMove();
+    manageCertificates();
+    controlJobs();
     printed.put("dev", await(dev));
     List<String> variables = variables(await(run));
     Promises served = served(runHttpPort);
@@ -150,10 +161,68 @@ class JsonApiTest {
     served.add("metrics of incumbent server", server.metrics());
     served.add("routes of a leading incumbent run", run.routes(RUN_ROUTES));
     served.add("metrics of incumbent run", run.metrics());
+    addExporter(served);
     run("pause", "jobs", "--revoke");
     run.awaitOtherThanOk("/leader");
     served.add("routes of a waiting incumbent run", run.routes(RUN_ROUTES));
     return served;
+  }
+
+  private void addExporter(Promises served) throws Exception {
+    int port = Ports.free(1).get(0);
+    String http = "--http=127.0.0.1:" + port;
+    Thread exporter = new Thread(() -> run("exporter", http, "--interval=100ms"), "exporter");
+    exporter.start();
+    try {
+      HttpApi api = new HttpApi(port);
+      api.awaitOk("/ready");
+      served.add("routes of incumbent exporter", api.routes("/health", "/ready", "/metrics"));
+      served.add("metrics of incumbent exporter", api.metrics());
+    } finally {
+      exporter.interrupt();
+      exporter.join();
+    }
+  }
+
+  /** Leaves a scheduled job with a failed and a successful run, and examines the cluster. */
+  private void inspect() throws Exception {
+    for (String command : List.of("false", "true")) {
+      String call = "dev.incumbent.cli.Main run daily --at 02:00 --zone UTC --timeout 4m";
+      String[] words = (call + " --coordinator " + uri + " -- " + command).split(" ");
+      assertThat(children.java("daily", SMALL, List.of(words), line -> {}).awaitEnd(PATIENCE))
+          .isTrue();
+    }
+    answer("show", "daily");
+    answer("member list");
+    answer("doctor");
+  }
+
+  private void manageCertificates() {
+    Path ca = folder.resolve("ca");
+    String signer = "--ca=" + ca;
+    String app = folder.resolve("app.pem").toString();
+    answer("certs init", ca.toString());
+    answer("certs issue", "app", signer, "--lead=app/", "--observe", "--out=" + app);
+    answer("certs show", app);
+    answer("certs revoke", "app", signer);
+    answer("certs rotate", signer);
+  }
+
+  private void controlJobs() throws Exception {
+    JdbcDataSource database = new JdbcDataSource();
+    database.setUrl("jdbc:h2:mem:json-api;DB_CLOSE_DELAY=-1");
+    String url = "--url=" + database.getUrl();
+    try (Incumbent incumbent = Incumbent.connect(database);
+        Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
+      jobs.scheduleTransactional(
+          JobDefinition.of("yearly", "0 0 4 1 1 *", ZoneOffset.UTC), (run, connection) -> {});
+      await("\"job\":\"yearly\"", "jobs list", url);
+      answer("jobs run", "yearly", "--wait=2m", url);
+    }
+    answer("jobs list", url);
+    for (String command : List.of("history", "pause", "resume", "remove")) {
+      answer("jobs " + command, "yearly", url);
+    }
   }
 
   private void startServer() throws Exception {
@@ -208,6 +277,10 @@ class JsonApiTest {
     answer("show", "orders");
     answer("wait", "orders");
     String[] as = {"--election=orders", "--token=" + first.token(), "--grant=" + first.grant()};
+    answer("check", "orders", as[1], as[2]);
+    String files = "--url=" + folder.resolve("files").toUri();
+    answer("fence create", files, as[0]);
+    answer("fence show", files);
     answer("put", "text", "v", as[0], as[1], as[2]);
     answer("put", "bytes", "-", as[0], as[1], as[2]);
     answer("get", "text");
@@ -263,6 +336,7 @@ class JsonApiTest {
     JdbcFence fence = JdbcFence.of(database, "orders", "ledger");
     fence.create();
     fence.createScope(new TokenSpace("a-cluster", new ElectionName("orders")));
+    answer("fence show", "--url=" + database.getUrl(), "--scope=orders");
     answer(
         "fence move",
         "--url=" + database.getUrl(),
@@ -286,7 +360,8 @@ class JsonApiTest {
   /** As the refusal of another key names them. */
   private static List<String> keys(String refusal) {
     JsonObject error = JsonParser.parseString(refusal).getAsJsonObject().getAsJsonObject("error");
-    return words("[a-z][a-z-]+", error.get("allowed").getAsString()).toList();
+    return words("[a-z][a-z-]+", error.get("allowed").getAsString().replace("one of ", ""))
+        .toList();
   }
 
   private static Stream<String> words(String pattern, String text) {

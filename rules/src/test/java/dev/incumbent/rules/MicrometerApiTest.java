@@ -4,8 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.Candidacy;
+import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobMetrics;
+import dev.incumbent.jobs.Jobs;
 import dev.incumbent.micrometer.IncumbentMetrics;
 import dev.incumbent.micrometer.RefusedWrites;
+import dev.incumbent.shards.ShardMetrics;
+import dev.incumbent.shards.Shards;
 import dev.incumbent.test.TestCoordinator;
 import io.micrometer.core.instrument.Gauge;
 import io.micrometer.core.instrument.Meter;
@@ -16,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
+import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Test;
 
 /** What dashboards and alerts read from Micrometer: the name, type, unit and tags of each meter. */
@@ -41,8 +48,23 @@ class MicrometerApiTest {
       coordinator.awaitLeadership("jobs");
       candidacy.close();
       assertThat(ended.await(60, TimeUnit.SECONDS)).as("the end is counted").isTrue();
+      Shards shards = Shards.of(incumbent, "accounts").count(1).build();
+      new ShardMetrics(shards).bindTo(registry);
+      shards.close();
     }
+    registerJobMeters(registry);
     promises(registry).check("micrometer.txt");
+  }
+
+  private static void registerJobMeters(MeterRegistry registry) {
+    JdbcDataSource database = new JdbcDataSource();
+    database.setUrl("jdbc:h2:mem:job-meters;DB_CLOSE_DELAY=-1");
+    try (Incumbent incumbent = Incumbent.connect(database);
+        Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build();
+        JobMetrics metrics = new JobMetrics(jobs)) {
+      metrics.bindTo(registry);
+      jobs.schedule(JobDefinition.onRequest("invoices"), run -> {});
+    }
   }
 
   @Test

@@ -21,7 +21,7 @@ final class SpringApi {
     addBound(promises, record.getAnnotation(ConfigurationProperties.class).value(), record);
   }
 
-  private static void addBound(Promises promises, String prefix, Class<?> record)
+  static void addBound(Promises promises, String prefix, Class<?> record)
       throws NoSuchMethodException {
     RecordComponent[] components = record.getRecordComponents();
     Class<?>[] types = Stream.of(components).map(RecordComponent::getType).toArray(Class<?>[]::new);

@@ -2,7 +2,9 @@ package dev.incumbent.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.spring.ClusterJobProperties;
 import dev.incumbent.spring.IncumbentProperties;
+import dev.incumbent.spring.ShardGroupProperties;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
@@ -32,6 +34,8 @@ class SpringApiTest {
   @Test
   void everyConfigurationWrittenForAReleasedVersionIsUnderstood() throws Exception {
     Promises actual = bound(IncumbentProperties.class);
+    SpringApi.addBound(actual, ClusterJobProperties.class);
+    SpringApi.addBound(actual, "incumbent.shards.*", ShardGroupProperties.class);
     // This default depends on the coordinator, so no annotation has it.
     Duration ttl = new Binder(List.of()).bindOrCreate("incumbent", IncumbentProperties.class).ttl();
     actual.add("incumbent.ttl", List.of("defaults to " + ttl.toSeconds() + "s"));
