@@ -14,8 +14,9 @@ import java.util.Set;
 
 /** What {@code show --json} or {@code get --json} of an earlier version said. */
 record EarlierAnswer(JsonObject said) {
-  /** Fields that say how long something is still valid, or how old it is. */
-  private static final Set<String> PASSING = Set.of("ageMillis", "leaseLeftMillis");
+  /** Fields that depend on the time of the question. */
+  private static final Set<String> PASSING =
+      Set.of("ageMillis", "leaseLeftMillis", "renewalAgeMillis", "overdue");
 
   static EarlierAnswer parse(String line) {
     return new EarlierAnswer(JsonParser.parseString(line).getAsJsonObject());

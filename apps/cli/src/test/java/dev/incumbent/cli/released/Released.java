@@ -26,9 +26,10 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /** The stored files of each released version. Each test opens copies of its own. */
-enum Released {
+public enum Released {
   FIRST("35dde1e"),
-  SECOND("7e80856c");
+  SECOND("7e80856c"),
+  THIRD("d789940a");
 
   private final String commit;
 

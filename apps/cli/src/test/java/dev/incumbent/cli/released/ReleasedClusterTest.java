@@ -111,7 +111,7 @@ final class ReleasedClusterTest {
       for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }
-      assertNextTokenIsAbove(9_003, nodes.uri());
+      assertNextTokenIsAbove(release == Released.THIRD ? 9_002 : 9_003, nodes.uri());
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.released;
 
+import static java.nio.charset.StandardCharsets.UTF_8;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -7,6 +8,7 @@ import com.google.gson.JsonObject;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.StaleTokenException;
+import dev.incumbent.fence.files.FileFence;
 import dev.incumbent.fence.jdbc.FenceRecord;
 import dev.incumbent.fence.jdbc.FencedWriter;
 import dev.incumbent.fence.jdbc.JdbcFence;
@@ -22,10 +24,12 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** S-1, S-3: elections and fences in the tables of an earlier version come back whole. */
 @Timeout(180)
@@ -78,6 +82,28 @@ final class ReleasedDatabaseTest {
     } finally {
       server.stop();
     }
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"report", "broken", "tick"})
+  void opensTheSchedulesAndOutcomesOfCommands(String election) throws Exception {
+    String uri = "jdbc:sqlite:" + Released.THIRD.copy("elections.db", directory);
+    Released.THIRD.answers("sqlite-" + election + ".json").get(0).assertStillGivenBy(uri);
+  }
+
+  @Test
+  void continuesAFileFence() throws Exception {
+    String uri = "jdbc:sqlite:" + Released.THIRD.copy("elections.db", directory);
+    Released.THIRD.unpack("reports.tgz", directory);
+    try (FileFence fence = FileFence.of(directory.resolve("reports"));
+        Coordinator coordinator = Released.connect(uri)) {
+      assertThat(fence.findState().orElseThrow().token()).isEqualTo(1);
+      Leadership today = Released.lead(coordinator, "files", fence);
+      assertThat(today.token().value()).isEqualTo(2);
+      assertThat(fence.as(today).read("daily.csv")).hasValue("total\n".getBytes(UTF_8));
+      fence.as(today).replace("daily.csv", "new".getBytes(UTF_8));
+    }
+    assertThat(directory.resolve("reports/daily.csv")).hasContent("new");
   }
 
   private static void execute(String uri, String sql) throws SQLException {

@@ -23,8 +23,9 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 
 /**
- * The records that 7e80856c left in a real store. An adapter's test, in the adapter's package,
- * finds and decodes them with the adapter's code. This class then opens them without a server.
+ * The records that a released version left in a real store. An adapter's test, in the adapter's
+ * package, finds and decodes them with the adapter's code. This class then opens them without a
+ * server.
  */
 public final class ReleasedRecords {
   /** The elections in each dump, in order of name. */
@@ -34,8 +35,8 @@ public final class ReleasedRecords {
   private ReleasedRecords() {}
 
   /** Everything that the store contained, as its own client returned it. */
-  public static JsonElement dump(String store) throws IOException {
-    return JsonParser.parseString(Released.SECOND.text(store + ".json"));
+  public static JsonElement dump(Released release, String store) throws IOException {
+    return JsonParser.parseString(release.text(store + ".json"));
   }
 
   /**
@@ -44,7 +45,7 @@ public final class ReleasedRecords {
    * @param decode finds and decodes the record of an election in the store's dump
    */
   public static void assertOpensWhole(
-      String store, String clusterId, Function<ElectionName, StoredRecord> decode)
+      Released release, String store, String clusterId, Function<ElectionName, StoredRecord> decode)
       throws Exception {
     MemoryRecords records = new MemoryRecords(clusterId);
     ELECTIONS.forEach(election -> records.put(election, Optional.of(decode.apply(election))));
@@ -53,24 +54,27 @@ public final class ReleasedRecords {
     InMemoryLeaseStore memory = new InMemoryLeaseStore(records, true);
     try (Coordinator coordinator =
         StoreCoordinators.connect(memory, ClientConfig.of("test"), store)) {
-      long lastMailToken = 0;
-      for (EarlierAnswer answer : Released.SECOND.answers(store + ".jsonl")) {
-        JsonObject said = answer.said();
-        ElectionName election = new ElectionName(said.get("election").getAsString());
-        Read<Optional<Elections.Listed>> read =
-            coordinator
-                .elections()
-                .find(election, Freshness.LINEARIZABLE)
-                .get(60, TimeUnit.SECONDS);
-        answer.assertContainedIn(Json.election(read.value().orElseThrow(), read));
-        if (election.equals(Story.MAIL)) {
-          lastMailToken =
-              said.getAsJsonArray("history").get(0).getAsJsonObject().get("token").getAsLong();
-        }
-      }
-      assertThat(lastMailToken).isPositive();
-      assertThat(Released.lead(coordinator, Story.MAIL.value()).token().value())
-          .isGreaterThan(lastMailToken);
+      assertOpensWhole(release, store, coordinator);
     }
+  }
+
+  /** The same for a coordinator whose server has been given the dump. */
+  public static void assertOpensWhole(Released release, String store, Coordinator coordinator)
+      throws Exception {
+    long lastMailToken = 0;
+    for (EarlierAnswer answer : release.answers(store + ".jsonl")) {
+      JsonObject said = answer.said();
+      ElectionName election = new ElectionName(said.get("election").getAsString());
+      Read<Optional<Elections.Listed>> read =
+          coordinator.elections().find(election, Freshness.LINEARIZABLE).get(60, TimeUnit.SECONDS);
+      answer.assertContainedIn(Json.election(read.value().orElseThrow(), read));
+      if (election.equals(Story.MAIL)) {
+        lastMailToken =
+            said.getAsJsonArray("history").get(0).getAsJsonObject().get("token").getAsLong();
+      }
+    }
+    assertThat(lastMailToken).isPositive();
+    assertThat(Released.lead(coordinator, Story.MAIL.value()).token().value())
+        .isGreaterThan(lastMailToken);
   }
 }

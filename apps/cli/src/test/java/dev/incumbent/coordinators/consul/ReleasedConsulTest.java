@@ -3,30 +3,39 @@ package dev.incumbent.coordinators.consul;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
+import dev.incumbent.cli.released.Released;
 import dev.incumbent.cli.released.ReleasedRecords;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** S-1: the keys and values that 7e80856c left in Consul come back whole. */
+/** S-1: the keys and values that released versions left in Consul come back whole. */
 final class ReleasedConsulTest {
   /** The value of the key {@code incumbent/coordinator}. */
-  private static final String ID = "16f59259-09d0-4782-9b41-734df91c3fb5";
+  private static final Map<Released, String> IDS =
+      Map.of(
+          Released.SECOND,
+          "16f59259-09d0-4782-9b41-734df91c3fb5",
+          Released.THIRD,
+          "4d1aa97d-11aa-43fd-ad0b-87086f0c35d3");
 
-  @Test
-  void opensTheKeysOfAReleasedVersion() throws Exception {
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     Map<String, String> answers = new HashMap<>();
-    for (JsonElement entry : ReleasedRecords.dump("consul").getAsJsonArray()) {
+    for (JsonElement entry : ReleasedRecords.dump(release, "consul").getAsJsonArray()) {
       answers.put(entry.getAsJsonObject().get("Key").getAsString(), "[" + entry + "]");
     }
     ElectionKeys keys = new ElectionKeys("incumbent/elections/");
 
     ReleasedRecords.assertOpensWhole(
+        release,
         "consul",
-        ID,
+        IDS.get(release),
         election -> {
           KeptRecord record = KeptRecord.of(answers.get(keys.of(election)));
-          assertThat(record.cluster()).isEqualTo(ID);
+          assertThat(record.cluster()).isEqualTo(IDS.get(release));
           return record.stored();
         });
   }

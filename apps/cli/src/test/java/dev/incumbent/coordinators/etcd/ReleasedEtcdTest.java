@@ -3,29 +3,39 @@ package dev.incumbent.coordinators.etcd;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonElement;
+import dev.incumbent.cli.released.Released;
 import dev.incumbent.cli.released.ReleasedRecords;
 import io.etcd.jetcd.ByteSequence;
 import java.util.Base64;
 import java.util.LinkedHashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** S-1: the keys and values that 7e80856c left in etcd come back whole. */
+/** S-1: the keys and values that released versions left in etcd come back whole. */
 final class ReleasedEtcdTest {
-  @Test
-  void opensTheKeysOfAReleasedVersion() throws Exception {
+  private static final Map<Released, String> IDS =
+      Map.of(
+          Released.SECOND,
+          "806c8506-6322-428b-863e-1c4c29ab9de7",
+          Released.THIRD,
+          "23395b9f-f5ff-4a2f-8598-6c9428490c33");
+
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     Map<ByteSequence, ByteSequence> keys = new LinkedHashMap<>();
-    for (JsonElement entry : ReleasedRecords.dump("etcd").getAsJsonArray()) {
+    for (JsonElement entry : ReleasedRecords.dump(release, "etcd").getAsJsonArray()) {
       keys.put(bytes(entry, "key"), bytes(entry, "value"));
     }
     EtcdLayout layout = new EtcdLayout("/incumbent");
     String id = EtcdLayout.id(keys.remove(layout.cluster()));
 
-    assertThat(id).isEqualTo("806c8506-6322-428b-863e-1c4c29ab9de7");
+    assertThat(id).isEqualTo(IDS.get(release));
     assertThat(keys.keySet().stream().flatMap(key -> layout.name(key).stream()))
         .isEqualTo(ReleasedRecords.ELECTIONS);
     ReleasedRecords.assertOpensWhole(
-        "etcd", id, election -> EtcdLayout.record(keys.get(layout.election(election))));
+        release, "etcd", id, election -> EtcdLayout.record(keys.get(layout.election(election))));
   }
 
   private static ByteSequence bytes(JsonElement entry, String field) {

@@ -2,19 +2,22 @@ package dev.incumbent.coordinators.kubernetes;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.cli.released.Released;
 import dev.incumbent.cli.released.ReleasedRecords;
 import io.fabric8.kubernetes.api.model.coordination.v1.Lease;
 import io.fabric8.kubernetes.api.model.coordination.v1.LeaseList;
 import io.fabric8.kubernetes.client.utils.KubernetesSerialization;
 import java.util.HashMap;
 import java.util.Map;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** S-1: the Leases that 7e80856c left in Kubernetes come back whole. */
+/** S-1: the Leases that released versions left in Kubernetes come back whole. */
 final class ReleasedKubernetesTest {
-  @Test
-  void opensTheLeasesOfAReleasedVersion() throws Exception {
-    String list = ReleasedRecords.dump("kubernetes").toString();
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  void opensTheLeasesOfAReleasedVersion(Released release) throws Exception {
+    String list = ReleasedRecords.dump(release, "kubernetes").toString();
     Map<String, Lease> leases = new HashMap<>();
     for (Lease lease : new KubernetesSerialization().unmarshal(list, LeaseList.class).getItems()) {
       leases.put(lease.getMetadata().getName(), lease);
@@ -24,6 +27,7 @@ final class ReleasedKubernetesTest {
             .orElseThrow();
 
     ReleasedRecords.assertOpensWhole(
+        release,
         "kubernetes",
         id,
         election -> {

@@ -3,23 +3,27 @@ package dev.incumbent.coordinators.zookeeper;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
+import dev.incumbent.cli.released.Released;
 import dev.incumbent.cli.released.ReleasedRecords;
 import dev.incumbent.codec.Bytes;
 import java.util.Base64;
 import java.util.List;
-import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** S-1: the nodes that 7e80856c left in ZooKeeper come back whole. */
+/** S-1: the nodes that released versions left in ZooKeeper come back whole. */
 final class ReleasedZooKeeperTest {
   private static final String ROOT = "/incumbent";
 
-  @Test
-  void opensTheNodesOfAReleasedVersion() throws Exception {
-    JsonObject nodes = ReleasedRecords.dump("zookeeper").getAsJsonObject();
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  void opensTheNodesOfAReleasedVersion(Released release) throws Exception {
+    JsonObject nodes = ReleasedRecords.dump(release, "zookeeper").getAsJsonObject();
 
     assertThat(children(nodes, ROOT).stream().flatMap(it -> ElectionNodes.decode(it).stream()))
         .isEqualTo(ReleasedRecords.ELECTIONS);
     ReleasedRecords.assertOpensWhole(
+        release,
         "zookeeper",
         data(nodes, ROOT).toUtf8(),
         election -> {

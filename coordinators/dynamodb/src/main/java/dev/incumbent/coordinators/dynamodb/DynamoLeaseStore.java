@@ -165,7 +165,7 @@ final class DynamoLeaseStore implements LeaseStore {
     return found;
   }
 
-  private StoredRecord decode(Map<String, AttributeValue> item, String cluster) {
+  StoredRecord decode(Map<String, AttributeValue> item, String cluster) {
     String found = field(item, CLUSTER, AttributeValue::s);
     if (!found.equals(cluster)) {
       throw replaced("a record has the cluster id " + found + " instead of " + cluster);

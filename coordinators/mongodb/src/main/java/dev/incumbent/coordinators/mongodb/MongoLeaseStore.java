@@ -69,7 +69,7 @@ final class MongoLeaseStore implements LeaseStore {
   private static final String SERVERS = "mongodb";
 
   /** A number, which no comparison with a name matches. */
-  private static final BsonInt32 CLUSTER_KEY = new BsonInt32(0);
+  static final BsonInt32 CLUSTER_KEY = new BsonInt32(0);
 
   /** Below the call timeout of the smallest lease. */
   private static final long RECONNECT_MILLIS = 200;
@@ -165,7 +165,7 @@ final class MongoLeaseStore implements LeaseStore {
     return found;
   }
 
-  private StoredRecord decode(BsonDocument document, String cluster) {
+  StoredRecord decode(BsonDocument document, String cluster) {
     String found = document.getString(CLUSTER).getValue();
     if (!found.equals(cluster)) {
       throw replaced("has a record with the cluster id " + found + " instead of " + cluster);

@@ -48,7 +48,7 @@ public final class S3Bucket implements AutoCloseable {
     private final String etag;
     private final byte[] bytes;
 
-    private Download(String etag, byte[] bytes) {
+    Download(String etag, byte[] bytes) {
       this.etag = etag;
       this.bytes = bytes;
     }

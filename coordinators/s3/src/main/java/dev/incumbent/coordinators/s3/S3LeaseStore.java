@@ -37,14 +37,14 @@ import java.util.function.Supplier;
 final class S3LeaseStore implements LeaseStore {
   private static final Duration SMALLEST_LEASE = Duration.ofSeconds(2);
   private static final String RECORD = "incumbent-election/1";
-  private static final String ID = "incumbent-coordinator/1";
+  static final String ID = "incumbent-coordinator/1";
   private static final int MAX_OBJECT_BYTES =
       S3Document.MAX_HEADER_BYTES + StoreCapabilities.DEFAULT_BODY_BYTES;
 
   /** One name for all servers: a bucket keeps every acknowledged write. */
   private static final String SERVERS = "s3";
 
-  private record Found(String etag, S3Document document, String cluster, StoredRecord stored) {}
+  record Found(String etag, S3Document document, String cluster, StoredRecord stored) {}
 
   private final S3Address address;
   private final String prefix;
@@ -168,7 +168,7 @@ final class S3LeaseStore implements LeaseStore {
     return found;
   }
 
-  private static Found parse(S3Bucket.Download object) {
+  static Found parse(S3Bucket.Download object) {
     S3Document document = object.parse(RECORD);
     StoredRecord stored =
         new StoredRecord(
