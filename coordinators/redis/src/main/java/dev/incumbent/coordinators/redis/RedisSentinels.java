@@ -5,6 +5,7 @@ import dev.incumbent.error.StoreDeniedException;
 import java.net.InetSocketAddress;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
@@ -17,7 +18,8 @@ import redis.clients.jedis.exceptions.JedisException;
 /**
  * Tracks the primary by polling every Sentinel. A replaced primary can continue to accept writes,
  * so a client cannot wait for its connection to fail. The highest configuration epoch wins, because
- * a partitioned Sentinel still names the old primary.
+ * a partitioned Sentinel still names the old primary. It is kept when its Sentinel stops answering,
+ * and given up only if every Sentinel answers with a lower one: then they have been reset.
  *
  * <p>Thread-safe. The first call starts one thread per Sentinel.
  */
@@ -32,7 +34,7 @@ final class RedisSentinels implements AutoCloseable {
   private final List<RedisLoop> loops = new ArrayList<>();
   private final Map<Integer, Primary> answers = new HashMap<>();
   private final Map<Integer, IncumbentException> failures = new HashMap<>();
-  private Optional<InetSocketAddress> primary = Optional.empty();
+  private Optional<Primary> primary = Optional.empty();
   private long settledNanos;
   private boolean closed;
 
@@ -57,7 +59,7 @@ final class RedisSentinels implements AutoCloseable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
-    return primary.orElseThrow(this::failure);
+    return primary.orElseThrow(this::failure).server();
   }
 
   /** The first answer may be outdated, so the other Sentinels get one interval to add theirs. */
@@ -118,8 +120,11 @@ final class RedisSentinels implements AutoCloseable {
     }
     failures.remove(index);
     answers.put(index, answer);
-    primary =
-        answers.values().stream().max(Comparator.comparing(Primary::epoch)).map(Primary::server);
+    Primary newest = Collections.max(answers.values(), Comparator.comparing(Primary::epoch));
+    if (answers.size() == loops.size()
+        || newest.epoch() >= primary.map(Primary::epoch).orElse(0L)) {
+      primary = Optional.of(newest);
+    }
     notifyAll();
   }
 

@@ -138,17 +138,59 @@ final class RedisDataLossTest {
         group.primary().call("ACL", "SETUSER", "default", "-slaveof", "-replicaof");
         group.sentinels().get(1).call("SENTINEL", "FAILOVER", "main");
         group.awaitPromotion();
-        Await.until("the store uses the new primary", () -> usesReplica(store, group));
+        Await.until("the store uses the new primary", () -> uses(store, group.replica()));
         assertThat(store.compareAndSet(ORDERS, 0, record(1), before)).isFalse();
         assertThat(group.primary().text("INFO")).contains("role:master");
       }
     }
   }
 
-  private static boolean usesReplica(RedisLeaseStore store, SentinelGroup group) {
+  @Test
+  void keepsTheHighestEpochUntilEverySentinelHasBeenReset() throws Exception {
+    try (RedisServer old = RedisServer.started(ServerProgram.REDIS);
+        RedisServer promoted = RedisServer.started(ServerProgram.REDIS);
+        RedisServer outdated = sentinel(old, 0);
+        RedisServer current = sentinel(promoted, 1);
+        RedisLeaseStore store =
+            RedisStores.open(
+                "redis://:%s@127.0.0.1:%d,127.0.0.1:%d?sentinel=main"
+                    .formatted(RedisServer.PASSWORD, outdated.port(), current.port()))) {
+      Await.until("the store uses the new primary", () -> uses(store, promoted));
+      current.call("SENTINEL", "REMOVE", "main");
+      long before = commandsProcessed(outdated);
+      Await.until(
+          "the outdated Sentinel has been polled ten more times",
+          () -> {
+            assertThat(uses(store, old)).isFalse();
+            return commandsProcessed(outdated) > before + 20;
+          });
+      current.call("SENTINEL", "MONITOR", "main", "127.0.0.1", old.port(), 3);
+      Await.until("the store follows the reset Sentinels", () -> uses(store, old));
+    }
+  }
+
+  private static RedisServer sentinel(RedisServer primary, int epoch) throws Exception {
+    return RedisServer.started(
+        ServerProgram.REDIS,
+        "sentinel monitor main 127.0.0.1 " + primary.port() + " 3",
+        "sentinel config-epoch main " + epoch,
+        "sentinel current-epoch " + epoch);
+  }
+
+  /** Subtracts the two commands of each connection that this method opens. */
+  private static long commandsProcessed(RedisServer server) {
+    String stats = server.text("INFO", "stats");
+    return stat(stats, "total_commands_processed") - 2 * stat(stats, "total_connections_received");
+  }
+
+  private static long stat(String stats, String name) {
+    return Long.parseLong(stats.replaceFirst("(?s).*" + name + ":(\\d+).*", "$1"));
+  }
+
+  private static boolean uses(RedisLeaseStore store, RedisServer expected) {
     try {
       String server = store.sight(ORDERS).server().orElseThrow();
-      return group.replica().text("INFO").contains("master_replid:" + server);
+      return expected.text("INFO").contains("master_replid:" + server);
     } catch (IncumbentException e) {
       return false;
     }
