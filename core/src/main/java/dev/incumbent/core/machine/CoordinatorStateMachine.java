@@ -63,7 +63,7 @@ public final class CoordinatorStateMachine {
               + (state.index() + 1));
     }
     StateTransaction transaction = new StateTransaction(state, term, index, entry);
-    CommandRules commands = new CommandRules(transaction);
+    CommandRules commands = new CommandRules(transaction, OperatorActs.Repetition.IGNORED);
     List<OperationResult> results = new ArrayList<>(entry.commands().size());
     for (Command command : entry.commands()) {
       results.add(commands.apply(command));
@@ -83,7 +83,7 @@ public final class CoordinatorStateMachine {
     private final OperatorActs operators;
     private final StandingOperations standings;
 
-    CommandRules(StateTransaction transaction) {
+    CommandRules(StateTransaction transaction, OperatorActs.Repetition repeatedPause) {
       Leaderships leaderships = new Leaderships(transaction);
       this.sessions = new SessionOperations(transaction, leaderships);
       this.campaigns = new CampaignOperations(transaction, leaderships);
@@ -91,7 +91,7 @@ public final class CoordinatorStateMachine {
       this.keyValues = new KeyValues(transaction);
       this.delays = new DelayExpiry(transaction, leaderships);
       this.floor = new TokenFloor(transaction, leaderships);
-      this.operators = new OperatorActs(transaction, leaderships, floor);
+      this.operators = new OperatorActs(transaction, leaderships, floor, repeatedPause);
       this.standings = new StandingOperations(transaction, leaderships);
     }
 

@@ -13,7 +13,8 @@ import java.util.stream.Collectors;
 
 /**
  * Applies operator actions to an election. Each action that changes something adds a note of who
- * performed it. Repeating an action changes nothing and gets the same reply.
+ * performed it. Repeating an action gets the same reply, and changes nothing but {@linkplain
+ * Repetition the notes}.
  *
  * <p>Not guaranteed: that an operator's assertion is true, such as that a process is dead or that
  * nothing can write through a fence. Assertions are trusted.
@@ -21,11 +22,28 @@ import java.util.stream.Collectors;
 final class OperatorActs {
   private static final int SHOWN_TOKENS = 16;
 
+  /** What a pause of a paused election, or a resumption of a running one, leaves behind. */
+  enum Repetition {
+    /** Nothing. Released log entries must keep applying this way. */
+    IGNORED,
+    /**
+     * A note. A store's record may be a rolled-back one, and only the note keeps a client that
+     * heals it from undoing the action.
+     */
+    NOTED
+  }
+
   private final StateTransaction transaction;
   private final Leaderships leaderships;
   private final TokenFloor floor;
+  private final Repetition repeatedPause;
 
-  OperatorActs(StateTransaction transaction, Leaderships leaderships, TokenFloor floor) {
+  OperatorActs(
+      StateTransaction transaction,
+      Leaderships leaderships,
+      TokenFloor floor,
+      Repetition repeatedPause) {
+    this.repeatedPause = repeatedPause;
     this.transaction = transaction;
     this.leaderships = leaderships;
     this.floor = floor;
@@ -95,7 +113,7 @@ final class OperatorActs {
   }
 
   private OperationResult setPaused(SessionId by, ElectionRecord election, boolean paused) {
-    if (election.conditions().paused() != paused) {
+    if (election.conditions().paused() != paused || repeatedPause == Repetition.NOTED) {
       note(
           by,
           election.withConditions(election.conditions().withPaused(paused)),

@@ -43,7 +43,7 @@ final class RecordMachine {
         new LogEntry(
             entry.randomHigh(), entry.randomLow(), entry.writer().atMillis(), entry.asked());
     transaction = new StateTransaction(before.state(), term, term, log);
-    commands = new CommandRules(transaction);
+    commands = new CommandRules(transaction, OperatorActs.Repetition.NOTED);
     leaderships = new Leaderships(transaction);
   }
 

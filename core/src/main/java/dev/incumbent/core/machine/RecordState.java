@@ -211,7 +211,12 @@ public final class RecordState {
         .isPresent();
   }
 
-  /** The same, once its holder's leadership has ended. */
+  /** Whether an operator has paused the election. */
+  public boolean isPaused() {
+    return state.tables().election(name).filter(it -> it.conditions().paused()).isPresent();
+  }
+
+  /** Whether the election is {@linkplain #isOpen open} once its holder's leadership has ended. */
   public boolean isOpenOnceVacant() {
     return state.tables().election(name).filter(RecordState::isOpenOnceVacant).isPresent();
   }

@@ -30,6 +30,13 @@ final class RecordKnowledge {
   private Optional<RecordState> doubted = Optional.empty();
 
   /**
+   * The last record with a pause or resumption that a rollback undid while this client was idle. An
+   * observer may be unable to write, so it reports the store's record, and keeps this one until the
+   * action is restored or superseded.
+   */
+  private Optional<RecordState> undone = Optional.empty();
+
+  /**
    * Knows nothing yet.
    *
    * @param part the client's current participation, if any
@@ -51,7 +58,15 @@ final class RecordKnowledge {
 
   /** The record that the next write replaces. */
   Optional<KnownRecord> known() {
-    return known;
+    return known.map(
+        it ->
+            undone
+                .map(seen -> new KnownRecord(it.version(), healed(it.state(), seen), it.stamp()))
+                .orElse(it));
+  }
+
+  private RecordState healed(RecordState read, RecordState seen) {
+    return read.healedBy(seen, step.wallMillis());
   }
 
   /** The record that was accepted last. */
@@ -87,7 +102,7 @@ final class RecordKnowledge {
 
   /** Whether the record seems to have rolled back, and a write has to prove it. */
   boolean mustHeal() {
-    return doubted.isPresent();
+    return doubted.isPresent() || undone.isPresent();
   }
 
   /** Until when nothing is granted. */
@@ -134,6 +149,7 @@ final class RecordKnowledge {
     } else if (part.get().filter(Participation::isActive).isEmpty()) {
       doubted = Optional.empty();
       guard(best.get());
+      undone = best.filter(it -> losesOperatorAct(read.state(), it)).or(() -> undone);
       accept(read, false);
     } else {
       doubt(read, best.get());
@@ -161,7 +177,7 @@ final class RecordKnowledge {
       guard(best);
     }
     doubted = Optional.of(best);
-    RecordState healed = read.state().healedBy(best, step.wallMillis());
+    RecordState healed = healed(read.state(), best);
     known = Optional.of(new KnownRecord(read.version(), healed, read.stamp()));
     deadlines.see(healed, step.nanos());
   }
@@ -176,7 +192,12 @@ final class RecordKnowledge {
     deadlines = new ObservedDeadlines();
   }
 
+  private boolean losesOperatorAct(RecordState read, RecordState seen) {
+    return healed(read, seen).isPaused() != read.isPaused();
+  }
+
   private void accept(KnownRecord now, boolean granting) {
+    undone = undone.filter(it -> losesOperatorAct(now.state(), it));
     staleReads.accepted(now.version(), granting);
     known = Optional.of(now);
     rollbacks.accepted(now.state());

@@ -2,6 +2,7 @@ package dev.incumbent.core.records;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
 import dev.incumbent.core.protocol.SessionEvent;
@@ -11,6 +12,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.store.StoredRecord;
+import java.util.List;
 import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
@@ -93,6 +95,87 @@ final class StoreWentBackTest {
     world.run(StoreWorld.TTL_MILLIS);
     operateAfterRollbackWithASlowClock(old, new OperatorAct.Resume());
     assertThat(world.view().conditions().paused()).isFalse();
+  }
+
+  @Test
+  void healingKeepsAPauseThatTheRolledBackRecordAlreadyHad() {
+    lead();
+    operate(two, new OperatorAct.Pause());
+    Optional<StoredRecord> paused = world.stored();
+    operate(two, new OperatorAct.Resume());
+    operateAfterRollbackWithASlowClock(paused, new OperatorAct.Pause());
+    assertThat(world.view().conditions().paused()).isTrue();
+  }
+
+  @Test
+  void healingKeepsAResumptionThatTheRolledBackRecordAlreadyHad() {
+    lead();
+    operate(two, new OperatorAct.Pause());
+    operate(two, new OperatorAct.Resume());
+    Optional<StoredRecord> running = world.stored();
+    operate(two, new OperatorAct.Pause());
+    operateAfterRollbackWithASlowClock(running, new OperatorAct.Resume());
+    assertThat(world.view().conditions().paused()).isFalse();
+  }
+
+  @Test
+  void idleCandidateRestoresAPauseThatItObserved() {
+    one.open();
+    one.campaign("a");
+    world.run(10);
+    one.release(one.token(), EndReason.RESIGNED, Optional.empty());
+    observePauseAndLoseTheRecord();
+    assertThat(world.view().conditions().paused()).isTrue();
+    one.campaign("a");
+    world.run(2 * StoreWorld.TTL_MILLIS);
+    assertThat(one.holds()).isEmpty();
+  }
+
+  @Test
+  void observerWritesNothingButRestoresThePauseWhenItCampaigns() {
+    createElection();
+    one.open();
+    observePauseAndLoseTheRecord();
+    assertThat(one.writes()).isZero();
+    one.campaign("a");
+    world.run(2 * StoreWorld.TTL_MILLIS);
+    assertThat(one.holds()).isEmpty();
+    assertThat(world.view().conditions().paused()).isTrue();
+  }
+
+  @Test
+  void observerForgetsALostPauseOnceAnOperatorResumes() {
+    createElection();
+    one.open();
+    observePauseAndLoseTheRecord();
+    StoreClient newcomer = world.client("newcomer");
+    newcomer.open();
+    newcomer.campaign("c");
+    world.run(10);
+    operate(newcomer, new OperatorAct.Resume());
+    newcomer.close();
+    one.campaign("a");
+    world.run(2 * StoreWorld.TTL_MILLIS);
+    assertThat(one.holds()).isPresent();
+  }
+
+  private void createElection() {
+    StoreClient creator = world.client("creator");
+    creator.open();
+    creator.campaign("c");
+    world.run(10);
+    creator.close();
+    world.run(10);
+  }
+
+  private void observePauseAndLoseTheRecord() {
+    one.send(new ClientMessage.Observe(1, List.of(StoreWorld.ELECTION), Optional.empty()));
+    two.open();
+    operate(two, new OperatorAct.Pause());
+    two.close();
+    world.run(StoreWorld.TTL_MILLIS);
+    world.put(Optional.empty());
+    world.run(StoreWorld.TTL_MILLIS);
   }
 
   private void operateAfterRollbackWithASlowClock(Optional<StoredRecord> old, OperatorAct act) {

@@ -73,6 +73,7 @@ public final class CronRunner {
     Signals.handOver(this::onSignal);
     times.schedule().findDaylightSavingProblem(Instant.now()).ifPresent(output::warn);
     ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-overdue", task));
+    PauseWatch.start(coordinator.elections(), config.election(), timer);
     try {
       Optional<Duration> retry = Optional.empty();
       do {

@@ -15,6 +15,9 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -95,6 +98,27 @@ class CronRunTest {
     assertThat(json.getAsJsonObject("schedule").get("cron").getAsString()).isEqualTo(cron);
     assertThat(json.get("dueAtMillis").getAsLong())
         .isEqualTo(earlier.plusDays(1).toInstant().toEpochMilli());
+  }
+
+  @Test
+  void anIdleSchedulerRestoresAPauseThatTheStoreLoses() throws Exception {
+    ZonedDateTime earlier = ZonedDateTime.now(ZoneOffset.UTC).minusHours(1);
+    start(earlier.getMinute() + " " + earlier.getHour() + " * * *", "--zone UTC", "true")
+        .awaitSaid("the next instant is");
+    command("pause", "job");
+    // Nothing shows that the scheduler has read the record, so allow it three intervals.
+    Instant seen = Instant.now().plusSeconds(15);
+    Await.until(() -> Instant.now().isAfter(seen));
+
+    try (Connection connection = DriverManager.getConnection(uri);
+        Statement sql = connection.createStatement()) {
+      assertThat(sql.executeUpdate("DELETE FROM incumbent_election WHERE election = 'job'"))
+          .isOne();
+    }
+
+    Await.until(() -> command("list").contains("job"));
+    JsonObject json = JsonParser.parseString(command("show", "job", "--json")).getAsJsonObject();
+    assertThat(json.toString()).contains("\"paused\":true");
   }
 
   @Test
