@@ -10,8 +10,11 @@ import java.lang.System.Logger.Level;
 import java.lang.reflect.Method;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Savepoint;
 import java.sql.Statement;
+import java.util.HashSet;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -19,10 +22,14 @@ import org.jspecify.annotations.Nullable;
  * statement that belongs to a leadership, and again at the commit (S-3). A transaction that was
  * already open at that statement is <em>adopted</em>: it is fenced from there to its end.
  *
- * <p>A transaction that the fence refuses is rolled back immediately. Until the caller has rolled
- * back too, every use repeats the refusal, so that a commit after an ignored refusal cannot look
- * like a success. That rollback always succeeds, because frameworks would otherwise hide the
- * refusal behind its error.
+ * <p>A transaction locks once, and is dead if it ends behind the caller's back, as in a deadlock.
+ * An adopted one can have savepoints that are older than its lock. The end of one of those can
+ * remove the lock or its marker, so the transaction then checks again.
+ *
+ * <p>A transaction that is dead or that the fence refuses is rolled back immediately. Until the
+ * caller has rolled back too, every use repeats the refusal, so that a commit after an ignored
+ * refusal cannot look like a success. That rollback always succeeds, because frameworks would
+ * otherwise hide the refusal behind its error.
  *
  * <p>Threads: for one at a time.
  */
@@ -46,8 +53,17 @@ final class ConnectionTransaction {
   /** The row that the open transaction has locked or is trying to lock. */
   private @Nullable ElectionRow row;
 
-  /** Present while the row is known to be locked. */
+  /** Present once the open transaction has locked the row. */
   private @Nullable LockedFence held;
+
+  /** The savepoints that are newer than the lock: JDBC's objects, and the names of those in SQL. */
+  private final Set<Object> newerSavepoints = new HashSet<>();
+
+  /** A savepoint that is older than the lock has ended. */
+  private boolean mustCheckAgain;
+
+  /** The refusal has undone statements that had succeeded, and no commit has reported it. */
+  private boolean hasLostWork;
 
   /** Why the open transaction was rolled back without the caller's asking. */
   private @Nullable Exception refusal;
@@ -102,7 +118,7 @@ final class ConnectionTransaction {
   }
 
   private LockedFence lock(FencedWriter worker) throws Exception {
-    if (held != null) {
+    if (held != null && !mustCheckAgain) {
       return held;
     }
     writer = worker;
@@ -114,7 +130,12 @@ final class ConnectionTransaction {
       if (adopts) {
         free.fence().requireClaimVisible(target);
       }
+      if (held != null && !held.transaction().equals(lock.transaction())) {
+        throw free.fence().endedEarly();
+      }
       held = lock;
+      mustCheckAgain = false;
+      newerSavepoints.clear();
       return lock;
     } catch (SQLException | IncumbentException e) {
       Exception reason = failed(e);
@@ -137,21 +158,78 @@ final class ConnectionTransaction {
         && writer.remaining().get().toMillis() > 0;
   }
 
-  /** The lock, or its marker, may have been rolled back: the next use checks again. */
-  void forgetLock() {
-    held = null;
+  void noteSavepoint(Object savepoint) {
+    if (held != null) {
+      newerSavepoints.add(savepoint);
+    }
   }
 
-  /** Returns what to throw for an error of the driver. */
-  Exception afterError(SQLException error) {
-    if (row != null && SqlStates.isConnectionLost(error)) {
+  /** Records a release of the savepoint, or a rollback to it, that has succeeded. */
+  void noteSavepointEnd(Object savepoint, boolean isReleased) {
+    boolean isNewer =
+        isReleased ? newerSavepoints.remove(savepoint) : newerSavepoints.contains(savepoint);
+    // An unknown object shows that the transaction was opened past this proxy.
+    if (held != null && !isNewer && (hasUnfencedWork || savepoint instanceof Savepoint)) {
+      hasUnfencedWork = true;
+      mustCheckAgain = true;
+    }
+  }
+
+  /** Records a fenced statement that has succeeded. */
+  void noteExecuted(String sql) {
+    if (hasUnfencedWork) {
+      SqlCommands.findSavepointSet(sql).ifPresent(this::noteSavepoint);
+      SqlCommands.findSavepointReleased(sql).ifPresent(name -> noteSavepointEnd(name, true));
+      SqlCommands.findSavepointRolledBackTo(sql).ifPresent(name -> noteSavepointEnd(name, false));
+    }
+  }
+
+  /** Where that change commits, it must not release a lock or bypass the check. */
+  void beforeIsolationChange(@Nullable FencedWriter worker) throws Exception {
+    boolean isOpen = refusal == null && (held != null || hasUnfencedWork);
+    if (worker == null || !isOpen || !rows.dialect(target).commitsAtIsolationChange()) {
+      return;
+    }
+    if (held != null) {
+      throw FenceRefusals.isolationChange().toException();
+    }
+    commit(worker);
+  }
+
+  /**
+   * Returns what to throw for an error of the driver.
+   *
+   * @param ranSql whether the call can have reached the database
+   */
+  Exception afterError(SQLException error, boolean ranSql) {
+    if (row == null) {
+      return error;
+    }
+    FencedTransaction fence = row.fence();
+    if (SqlStates.isConnectionLost(error)) {
       return failed(error);
     }
-    if (SqlStates.isRetryable(error)) {
-      // Some databases have rolled everything back, and continue in a new transaction.
-      forgetLock();
+    boolean isConflict = SqlStates.isRetryable(error);
+    if (!(ranSql || isConflict) || survives(error)) {
+      return error;
     }
+    if (isConflict) {
+      return failed(error);
+    }
+    // The statement may have committed before it failed.
+    Exception ended = failed(fence.endedEarly());
+    ended.addSuppressed(error);
     return error;
+  }
+
+  /** If the database does not answer, the marker decides at the commit. */
+  private boolean survives(SQLException error) {
+    try {
+      return held == null || rows.dialect(target).survives(target, held, error);
+    } catch (SQLException e) {
+      error.addSuppressed(e);
+      return true;
+    }
   }
 
   /**
@@ -175,7 +253,12 @@ final class ConnectionTransaction {
       commit(writer);
       return result;
     } catch (SQLException e) {
-      throw refusal == null ? failed(e) : e;
+      if (refusal != null) {
+        throw e;
+      }
+      // On SQLite, asking is what makes the rollback possible.
+      boolean unused = SqlStates.isConnectionLost(e) || survives(e);
+      throw failed(e);
     } finally {
       // Returning to autocommit mode commits whatever is open.
       if (row != null) {
@@ -205,16 +288,29 @@ final class ConnectionTransaction {
    * @param committer null if the commit itself belongs to no leadership
    */
   void commit(@Nullable FencedWriter committer) throws Exception {
-    requireWhole();
-    FencedWriter worker = writer == null && hasUnfencedWork ? committer : writer;
-    if (worker == null) {
-      reset();
-      target.commit();
-      return;
+    try {
+      requireWhole();
+      FencedWriter worker = writer == null && hasUnfencedWork ? committer : writer;
+      if (worker == null) {
+        reset();
+        target.commit();
+      } else {
+        commitFenced(worker);
+      }
+    } finally {
+      hasLostWork = false;
     }
-    if (hasUnfencedWork) {
-      // The lock of an adopted transaction can be inside a savepoint that has ended since.
-      forgetLock();
+  }
+
+  private void commitFenced(FencedWriter worker) throws Exception {
+    if (hasUnfencedWork && held != null && !mustCheckAgain) {
+      try {
+        Objects.requireNonNull(row).fence().requireStillHeld(target, held);
+      } catch (SQLException | IncumbentException e) {
+        throw failed(e);
+      }
+      // A script can have ended an older savepoint, which no transaction id reveals.
+      mustCheckAgain = true;
     }
     LockedFence lock = lock(worker);
     try {
@@ -247,6 +343,9 @@ final class ConnectionTransaction {
 
   /** In JDBC, a change to autocommit mode commits. */
   void setAutoCommit(boolean wanted, @Nullable FencedWriter committer) throws Exception {
+    if (wanted && hasLostWork) {
+      commit(committer);
+    }
     if (gone || wanted == target.getAutoCommit()) {
       return;
     }
@@ -299,12 +398,15 @@ final class ConnectionTransaction {
     }
     row = null;
     held = null;
+    mustCheckAgain = false;
+    newerSavepoints.clear();
   }
 
   private void reset() {
     release();
     writer = null;
     refusal = null;
+    hasLostWork = false;
     hasUnfencedWork = false;
     begunByCommand = false;
   }
@@ -312,6 +414,7 @@ final class ConnectionTransaction {
   /** Rolls back, and returns what to throw. */
   private Exception failed(Exception reason) {
     FencedTransaction fence = row == null ? null : row.fence();
+    hasLostWork = held != null || hasUnfencedWork;
     release();
     if (reason instanceof SQLException e && SqlStates.isConnectionLost(e)) {
       closeTarget();

@@ -63,9 +63,8 @@ final class ElectionRows {
     return new ElectionRow(table.transactions(election, writer), "");
   }
 
-  /** Whether what this command defines would be committed without the lock. */
-  boolean commitsDefinitions(Connection connection) throws SQLException {
-    return table.dialect(connection).commitsDefinitions();
+  FenceDialect dialect(Connection connection) throws SQLException {
+    return table.dialect(connection);
   }
 
   /** To be called when the transaction has ended. */

@@ -84,9 +84,24 @@ sealed interface FenceDialect
     return false;
   }
 
-  /** Whether a statement that defines something commits, and lets the lock go before it does. */
-  default boolean commitsDefinitions() {
+  /** Whether the statement commits, and so releases the lock, before it takes effect. */
+  default boolean commitsImplicitly(String sql) {
     return false;
+  }
+
+  /** Whether a change of the isolation level commits the open transaction. */
+  default boolean commitsAtIsolationChange() {
+    return false;
+  }
+
+  /**
+   * Whether the transaction of {@code held} is still open directly after one of its statements has
+   * failed. Unlike {@link #isStillHeld}, this leaves the transaction's savepoints intact, and it
+   * can mistake a later transaction for that one.
+   */
+  default boolean survives(Connection connection, LockedFence held, SQLException error)
+      throws SQLException {
+    return true;
   }
 
   /** Whether the connection is in a transaction with changes that are not committed. */

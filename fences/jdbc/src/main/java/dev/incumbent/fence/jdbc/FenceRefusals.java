@@ -80,6 +80,15 @@ final class FenceRefusals {
     return unfenceable(writer, "it was opened by a BEGIN command, not by setAutoCommit(false)");
   }
 
+  static Failure isolationChange() {
+    return new Failure(
+        FailureCode.REJECTED,
+        "On this database, a change of the isolation level commits the leader's open transaction."
+            + " Set the level before the transaction's first statement.",
+        "a change of the isolation level",
+        "a change between transactions");
+  }
+
   private static Failure unfenceable(FencedWriter writer, String reason) {
     String message =
         "The leader of %s with token %s cannot use the transaction that is open on this connection:"

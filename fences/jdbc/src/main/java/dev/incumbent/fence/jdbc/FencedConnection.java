@@ -12,6 +12,8 @@ import java.sql.DatabaseMetaData;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -25,6 +27,7 @@ import org.jspecify.annotations.Nullable;
  */
 final class FencedConnection {
   private static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
+  private static final Set<String> FETCHES = Set.of("next", "getMoreResults");
 
   private final Connection target;
   private final ElectionRows rows;
@@ -98,18 +101,17 @@ final class FencedConnection {
         transaction.setAutoCommit(Boolean.TRUE.equals(first), writer());
         yield null;
       }
-      case "rollback" -> {
-        if (first == null) {
+      case "rollback", "releaseSavepoint" -> {
+        if (args == null) {
           transaction.rollback(writer() != null);
         } else {
-          Object unused = pass(target, method, args);
-          transaction.forgetLock();
+          endSavepoint(method, args);
         }
         yield null;
       }
-      case "setSavepoint" -> {
-        // A rollback to a savepoint that is older than the lock would release the lock.
-        transaction.enter(writer());
+      case "setSavepoint" -> setSavepoint(method, args);
+      case "setTransactionIsolation" -> {
+        transaction.beforeIsolationChange(writer());
         yield pass(target, method, args);
       }
       default ->
@@ -117,6 +119,26 @@ final class FencedConnection {
               ? statement(first instanceof String sql ? sql : "", method, args)
               : fence(method, pass(target, method, args));
     };
+  }
+
+  private Object setSavepoint(Method method, @Nullable Object @Nullable [] args) throws Throwable {
+    FencedWriter writer = writer();
+    if (writer != null && target.getAutoCommit()) {
+      throw refused("savepoint of a leader", "in autocommit mode", "one within a transaction");
+    }
+    // A rollback to a savepoint that is older than the lock would release the lock.
+    transaction.enter(writer);
+    Object savepoint = Objects.requireNonNull(pass(target, method, args));
+    transaction.noteSavepoint(savepoint);
+    return savepoint;
+  }
+
+  private void endSavepoint(Method method, @Nullable Object[] args) throws Throwable {
+    transaction.requireWhole();
+    Object unused = pass(target, method, args);
+    if (args[0] != null) {
+      transaction.noteSavepointEnd(args[0], method.getName().equals("releaseSavepoint"));
+    }
   }
 
   private Statement statement(String sql, Method method, @Nullable Object @Nullable [] args)
@@ -129,7 +151,12 @@ final class FencedConnection {
   }
 
   private Statement fence(Statement statement, String prepared) {
-    return DriverProxy.before(Statement.class, statement, new StatementCalls(statement, prepared));
+    return fence(statement, prepared, new PendingBatch());
+  }
+
+  private Statement fence(Statement statement, String prepared, PendingBatch batch) {
+    return DriverProxy.before(
+        Statement.class, statement, new StatementCalls(statement, prepared, batch));
   }
 
   /** Every path from a driver's object back to its connection leads to the fenced one. */
@@ -184,7 +211,9 @@ final class FencedConnection {
     try {
       return DriverProxy.pass(driver, method, args);
     } catch (SQLException e) {
-      throw transaction.afterError(e);
+      String name = method.getName();
+      throw transaction.afterError(
+          e, name.startsWith("execute") || FETCHES.contains(name) || WRITES_ROW.contains(name));
     }
   }
 
@@ -216,11 +245,26 @@ final class FencedConnection {
   }
 
   private static void requireNoBoundary(String sql) {
-    if (SqlCommands.endsTransaction(sql) || SqlCommands.beginsTransaction(sql)) {
+    if (SqlCommands.endsTransaction(sql)
+        || SqlCommands.beginsTransaction(sql)
+        || SqlCommands.enablesAutocommit(sql)) {
       throw refused(
           "SQL command from a leader",
           sql.strip(),
           "the equivalent method of Connection: setAutoCommit(false), commit() or" + " rollback()");
+    }
+  }
+
+  /** Rejects a leader's statement or batch entry that would end the transaction. */
+  private void requireFenceable(String sql) throws SQLException {
+    requireNoBoundary(sql);
+    if (rows.dialect(target).commitsImplicitly(sql)) {
+      throw refused(
+          "SQL command from a leader",
+          sql.strip(),
+          "a statement that does not commit implicitly (for example, DELETE instead of"
+              + " TRUNCATE). If a stale leader can safely run it, use"
+              + " FencedDataSource.withoutFence(...) or unfenced()");
     }
   }
 
@@ -233,6 +277,20 @@ final class FencedConnection {
     return new RejectedException(Failure.rejected(what, value, allowed));
   }
 
+  /** What has been added to a statement's batch. */
+  private static final class PendingBatch {
+    /** The entries that have their own SQL text. */
+    final List<String> commands = new ArrayList<>();
+
+    /** The leadership under which it was filled; it may be executed later. */
+    @Nullable FencedWriter writer;
+
+    void clear() {
+      commands.clear();
+      writer = null;
+    }
+  }
+
   /** The calls of one statement. */
   private final class StatementCalls implements InvocationHandler {
     private final Statement statement;
@@ -240,12 +298,12 @@ final class FencedConnection {
     /** Its SQL text, or empty if it is not a prepared statement. */
     private final String prepared;
 
-    /** The leadership under which the pending batch was filled; it may be executed later. */
-    private @Nullable FencedWriter batchWriter;
+    private final PendingBatch batch;
 
-    StatementCalls(Statement statement, String prepared) {
+    StatementCalls(Statement statement, String prepared, PendingBatch batch) {
       this.statement = statement;
       this.prepared = prepared;
+      this.batch = batch;
     }
 
     @Override
@@ -262,24 +320,56 @@ final class FencedConnection {
       String name = method.getName();
       String sql = args != null && args[0] instanceof String text ? text : prepared;
       if (name.startsWith("execute")) {
-        FencedWriter writer = writer(batchWriter == null ? owner : batchWriter);
-        if (name.endsWith("Batch")) {
-          batchWriter = null;
-        }
-        return execute(writer, sql, method, args);
+        FencedWriter writer = writer(batch.writer == null ? owner : batch.writer);
+        return name.endsWith("Batch")
+            ? executeBatch(writer, method)
+            : execute(writer, List.of(sql), method, args);
       }
       if (name.equals("addBatch")) {
-        FencedWriter writer = writer();
-        if (writer != null) {
-          requireNoBoundary(sql);
-          batchWriter = writer;
-        }
-      } else if (name.equals("clearBatch")) {
-        batchWriter = null;
+        addBatch(sql, method, args);
+        return null;
+      }
+      if (name.equals("clearBatch")) {
+        batch.clear();
       } else if (name.equals("unwrap") && args != null && args[0] instanceof Class<?> type) {
         return unwrapStatement(type);
       }
       return pass(statement, method, args);
+    }
+
+    private void addBatch(String sql, Method method, @Nullable Object @Nullable [] args)
+        throws Throwable {
+      FencedWriter writer = writer();
+      if (writer != null) {
+        transaction.requireWhole();
+        requireFenceable(sql);
+        batch.writer = writer;
+      }
+      Object unused = pass(statement, method, args);
+      if (args != null) {
+        batch.commands.add(sql);
+      }
+    }
+
+    /** Entries are checked again, because they can have been added outside the leadership. */
+    private @Nullable Object executeBatch(@Nullable FencedWriter writer, Method method)
+        throws Throwable {
+      List<String> commands = new ArrayList<>(batch.commands);
+      if (!prepared.isEmpty() || commands.isEmpty()) {
+        commands.add(prepared);
+      }
+      batch.clear();
+      try {
+        return execute(writer, commands, method, null);
+      } catch (SQLException | RuntimeException e) {
+        // The driver still has the entries of a rejected batch, and the next call would run them.
+        try {
+          statement.clearBatch();
+        } catch (SQLException closed) {
+          e.addSuppressed(closed);
+        }
+        throw e;
+      }
     }
 
     /** A proxy cannot stand in for a class, so only a transaction's lock can cover that. */
@@ -290,7 +380,7 @@ final class FencedConnection {
         return driver;
       }
       if (type.isInterface() && driver instanceof Statement unwrapped) {
-        return fence(unwrapped, prepared);
+        return fence(unwrapped, prepared, batch);
       }
       if (!target.getAutoCommit()) {
         transaction.enter(writer);
@@ -300,30 +390,33 @@ final class FencedConnection {
 
     private @Nullable Object execute(
         @Nullable FencedWriter writer,
-        String sql,
+        List<String> commands,
         Method method,
         @Nullable Object @Nullable [] args)
         throws Throwable {
-      if (SqlCommands.isTransactionSetting(sql)) {
-        transaction.mayBeReadOnly();
-        return DriverProxy.pass(statement, method, args);
+      if (writer != null) {
+        transaction.requireWhole();
       }
-      if (writer == null) {
-        transaction.noteUnfenced(sql);
-        return DriverProxy.pass(statement, method, args);
+      int settings = 0;
+      for (String sql : commands) {
+        if (SqlCommands.isTransactionSetting(sql)) {
+          transaction.beforeIsolationChange(writer);
+          transaction.mayBeReadOnly();
+          settings++;
+        } else if (writer == null) {
+          transaction.noteUnfenced(sql);
+        } else {
+          requireFenceable(sql);
+        }
       }
-      requireNoBoundary(sql);
-      if (SqlCommands.isDefinition(sql) && rows.commitsDefinitions(target)) {
-        throw refused(
-            "SQL command from a leader",
-            sql.strip(),
-            "a statement that does not commit implicitly (for example, DELETE instead of"
-                + " TRUNCATE). If a stale leader can safely run it, use"
-                + " FencedDataSource.withoutFence(...) or unfenced()");
+      if (writer == null || settings == commands.size()) {
+        return DriverProxy.pass(statement, method, args);
       }
       if (!target.getAutoCommit()) {
         transaction.enter(writer);
-        return pass(statement, method, args);
+        Object result = pass(statement, method, args);
+        commands.forEach(transaction::noteExecuted);
+        return result;
       }
       if (statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
         throw updatableInAutocommit();

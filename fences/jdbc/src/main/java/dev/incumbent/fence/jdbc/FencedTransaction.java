@@ -81,9 +81,16 @@ final class FencedTransaction {
   /** Commits the transaction in which the row was locked, if it still is and there is time. */
   void commit(Connection connection, LockedFence held) throws SQLException {
     requireTimeLeft("the transaction was rolled back");
-    FenceDialect dialect = dialects.of(connection);
-    if (!dialect.isStillHeld(connection, held) || !commit(dialect, connection, held)) {
-      throw new OutcomeUnknownException(endedEarly());
+    requireStillHeld(connection, held);
+    if (!commit(dialects.of(connection), connection, held)) {
+      throw endedEarly();
+    }
+  }
+
+  /** Consumes the marker of {@code held}, so only a commit or another lock may follow. */
+  void requireStillHeld(Connection connection, LockedFence held) throws SQLException {
+    if (!dialects.of(connection).isStillHeld(connection, held)) {
+      throw endedEarly();
     }
   }
 
@@ -172,14 +179,15 @@ final class FencedTransaction {
     writer.identity().requireMillisLeft(notDone);
   }
 
-  private Failure endedEarly() {
-    return failure(
-        FailureCode.OUTCOME_UNKNOWN,
-        "the transaction ended before its commit, because of a COMMIT or ROLLBACK that"
-            + " bypassed the fence, a statement that commits implicitly (such as DDL), or an"
-            + " ignored deadlock. The statements before that point were either all committed or"
-            + " all rolled back. Later statements ran without the fence's lock, and were rolled"
-            + " back unless the work committed them too");
+  OutcomeUnknownException endedEarly() {
+    return new OutcomeUnknownException(
+        failure(
+            FailureCode.OUTCOME_UNKNOWN,
+            "the transaction ended before its commit, because of a COMMIT or ROLLBACK that"
+                + " bypassed the fence, a statement that commits implicitly (such as DDL), or an"
+                + " ignored deadlock. The statements before that point were either all committed or"
+                + " all rolled back. Later statements ran without the fence's lock, and were rolled"
+                + " back unless the work committed them too"));
   }
 
   private Failure failure(FailureCode code, String what) {

@@ -111,8 +111,19 @@ final class H2FenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean commitsDefinitions() {
+  public boolean commitsImplicitly(String sql) {
+    return SqlCommands.isDefinition(sql) || SqlCommands.isTemporaryDefinition(sql);
+  }
+
+  @Override
+  public boolean commitsAtIsolationChange() {
     return true;
+  }
+
+  @Override
+  public boolean survives(Connection connection, LockedFence held, SQLException error)
+      throws SQLException {
+    return isStillHeld(connection, held);
   }
 
   /** In H2, every DDL statement commits and a deadlock rolls back, and the session continues. */

@@ -156,6 +156,7 @@ final class MysqlFenceDialect implements FenceDialect {
   private static final Pattern REPEATING =
       Pattern.compile("jdbc:mariadb:[\\w-]+:.*[?&]transactionReplay=true.*");
 
+  private static final int DEADLOCK = 1213;
   private static final int DUPLICATE_KEY = 1062;
   private static final int ERROR_AT_COMMIT = 1180;
   private static final int IN_TRANSACTION = 1568;
@@ -351,8 +352,23 @@ final class MysqlFenceDialect implements FenceDialect {
   }
 
   @Override
-  public boolean commitsDefinitions() {
-    return true;
+  public boolean commitsImplicitly(String sql) {
+    return SqlCommands.isDefinition(sql);
+  }
+
+  /**
+   * Whether other errors roll back depends on settings such as {@code innodb_rollback_on_timeout}.
+   * A batch can continue after a deadlock, in a new transaction.
+   */
+  @Override
+  public boolean survives(Connection connection, LockedFence held, SQLException error)
+      throws SQLException {
+    if (error.getErrorCode() == DEADLOCK) {
+      return false;
+    }
+    return isMariadb
+        ? UnnamedStatements.isTrue(connection, "SELECT @@in_transaction")
+        : hasWritten(connection);
   }
 
   /** Every DDL statement commits and a deadlock rolls back, and the session continues. */

@@ -1,11 +1,14 @@
 package dev.incumbent.fence.jdbc;
 
+import java.util.Locale;
+import java.util.Optional;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 
 /** Recognizes, by its first words, SQL text that affects the transaction in which it runs. */
 final class SqlCommands {
   /** Whitespace and comments. */
-  private static final String BLANKS = "(?:\\s|--[^\\n]*+\\n|/\\*.*?\\*/)*+";
+  private static final String BLANKS = "(?:\\s|(?:--|#|//)[^\\n]*+\\n|/\\*.*?\\*/)*+";
 
   private static final String REST_OF_ONE_STATEMENT = "[^;]*+;?\\s*+";
 
@@ -28,7 +31,25 @@ final class SqlCommands {
   private static final Pattern DEFINITION =
       command(
           "(?:ALTER|TRUNCATE|RENAME|GRANT|REVOKE|LOCK|UNLOCK|ANALYZE|OPTIMIZE"
+              + "|REPAIR|CHECK|FLUSH|COMMENT|RUNSCRIPT"
               + "|(?:CREATE|DROP)(?!\\s+(?:LOCAL\\s+|GLOBAL\\s+)?TEMPORARY))\\b");
+
+  private static final Pattern TEMPORARY_DEFINITION =
+      command("CREATE\\s+(?:LOCAL\\s+|GLOBAL\\s+)?TEMPORARY\\b(?!.*\\bTRANSACTIONAL\\b)");
+
+  private static final Pattern AUTOCOMMIT_ON =
+      command(
+          "SET\\s+(?:SESSION\\s+|LOCAL\\s+|@@(?:SESSION\\.|LOCAL\\.)?)?AUTOCOMMIT\\b"
+              + "[\\s:=']*+(?!(?:0|OFF|FALSE)\\b)");
+
+  private static final String SAVEPOINT_NAME = "\\s++([^\\s;]++)";
+
+  private static final Pattern SAVEPOINT = command("SAVEPOINT" + SAVEPOINT_NAME);
+
+  private static final Pattern RELEASE = command("RELEASE(?:\\s+SAVEPOINT)?" + SAVEPOINT_NAME);
+
+  private static final Pattern ROLLBACK_TO =
+      command("ROLLBACK(?:\\s+(?:WORK|TRANSACTION))?\\s+TO(?:\\s+SAVEPOINT)?" + SAVEPOINT_NAME);
 
   private SqlCommands() {}
 
@@ -54,6 +75,35 @@ final class SqlCommands {
   /** DDL and similar statements, which commit implicitly on some databases. */
   static boolean isDefinition(String sql) {
     return DEFINITION.matcher(sql).lookingAt();
+  }
+
+  /** Whether it creates a temporary table without H2's keyword {@code TRANSACTIONAL}. */
+  static boolean isTemporaryDefinition(String sql) {
+    return TEMPORARY_DEFINITION.matcher(sql).lookingAt();
+  }
+
+  /** Such a statement commits, and so does every later one. */
+  static boolean enablesAutocommit(String sql) {
+    return AUTOCOMMIT_ON.matcher(sql).lookingAt();
+  }
+
+  static Optional<String> findSavepointSet(String sql) {
+    return findName(SAVEPOINT, sql);
+  }
+
+  static Optional<String> findSavepointReleased(String sql) {
+    return findName(RELEASE, sql);
+  }
+
+  static Optional<String> findSavepointRolledBackTo(String sql) {
+    return findName(ROLLBACK_TO, sql);
+  }
+
+  private static Optional<String> findName(Pattern command, String sql) {
+    Matcher matcher = command.matcher(sql);
+    return matcher.lookingAt()
+        ? Optional.of(matcher.group(1).toLowerCase(Locale.ROOT))
+        : Optional.empty();
   }
 
   private static Pattern command(String words) {

@@ -131,6 +131,24 @@ final class SqliteFenceDialect implements FenceDialect {
     }
   }
 
+  /**
+   * The driver does not notice a rollback by SQLite: its later statements would each commit, and
+   * its own rollback would fail. A {@code BEGIN} that succeeds repairs both.
+   */
+  @Override
+  public boolean survives(Connection connection, LockedFence held, SQLException error)
+      throws SQLException {
+    try {
+      execute(connection, "BEGIN");
+      return false;
+    } catch (SQLException e) {
+      if (String.valueOf(e.getMessage()).contains("within a transaction")) {
+        return true;
+      }
+      throw e;
+    }
+  }
+
   @Override
   public boolean commit(Connection connection, LockedFence held) throws SQLException {
     connection.commit();

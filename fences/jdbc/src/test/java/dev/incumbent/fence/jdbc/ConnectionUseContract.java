@@ -72,6 +72,22 @@ abstract class ConnectionUseContract {
       scene.lead(5, () -> run(statement::addBatch));
       scene.claim(6);
       assertThatThrownBy(statement::executeBatch).isInstanceOf(StaleTokenException.class);
+      assertThat(statement.executeBatch()).as("the rejected entries are gone").isEmpty();
+    }
+    assertThat(scene.entries()).isEmpty();
+  }
+
+  @Test
+  final void s3_checksAgainAfterARollbackToASavepointThatWasSetOnTheDriver() throws Exception {
+    FencedScene scene = claimed();
+    try (Connection connection = scene.dataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      Savepoint older = connection.unwrap(Connection.class).setSavepoint();
+      scene.lead(5, () -> write(scene, connection, "undone"));
+      connection.rollback(older);
+      scene.claim(6);
+      assertThatThrownBy(() -> write(scene, connection, "stale"))
+          .isInstanceOf(StaleTokenException.class);
     }
     assertThat(scene.entries()).isEmpty();
   }

@@ -319,7 +319,7 @@ abstract class FencedDataSourceContract {
                           "/* staging */ CREATE TABLE IF NOT EXISTS by_a_leader (i INT)");
                       return insert(scene, "with its table", 5);
                     });
-    if (database().dialect().dialect().commitsDefinitions()) {
+    if (database().dialect().dialect().commitsImplicitly("CREATE TABLE t (i INT)")) {
       assertThatThrownBy(() -> scene.lead(5, define))
           .isInstanceOf(RejectedException.class)
           .hasMessageContaining("CREATE TABLE")

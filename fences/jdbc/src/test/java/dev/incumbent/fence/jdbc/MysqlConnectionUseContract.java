@@ -1,11 +1,17 @@
 package dev.incumbent.fence.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.error.OutcomeUnknownException;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.sql.Statement;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.parallel.ResourceLock;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** On MySQL and MariaDB a schema is a database. */
 abstract class MysqlConnectionUseContract extends ConnectionUseContract {
@@ -15,6 +21,42 @@ abstract class MysqlConnectionUseContract extends ConnectionUseContract {
   @Override
   final void switchTo(Connection connection, String schema) throws SQLException {
     connection.setCatalog(schema);
+  }
+
+  /** The batch reports only its first error, and its last entry opens another transaction. */
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  @ResourceLock(DeadlockRival.TABLE)
+  final void commitsNothingAfterADeadlockThatABatchHides(boolean isAdopted) throws Exception {
+    FencedScene scene = FencedScene.created(database());
+    scene.claim(5);
+    DeadlockRival.createTable(database());
+    String insert = "INSERT INTO ledger VALUES ('" + scene.ledger().scope() + "', '%s', 5)";
+    try (DeadlockRival rival = new DeadlockRival(database());
+        Connection connection = scene.dataSource().getConnection();
+        Statement batch = connection.createStatement()) {
+      int session = DeadlockRival.prepareVictim(database(), connection);
+      connection.setAutoCommit(false);
+      if (isAdopted) {
+        write(scene, connection, "the caller's");
+      }
+      scene.lead(5, () -> write(scene, connection, "before"));
+      batch.addBatch(insert.formatted("before"));
+      batch.addBatch(DeadlockRival.CLOSING_UPDATE);
+      batch.addBatch(insert.formatted("after"));
+      assertThatThrownBy(() -> rival.defeat(connection, session, batch::executeBatch))
+          .isInstanceOf(SQLException.class);
+      assertThatThrownBy(
+              () -> {
+                connection.releaseSavepoint(connection.setSavepoint());
+                batch.execute("SAVEPOINT newer");
+                batch.execute("RELEASE SAVEPOINT newer");
+                write(scene, connection, "later");
+                connection.commit();
+              })
+          .isInstanceOfAny(OutcomeUnknownException.class, SQLException.class);
+    }
+    assertThat(scene.entries()).isEmpty();
   }
 
   @Test
