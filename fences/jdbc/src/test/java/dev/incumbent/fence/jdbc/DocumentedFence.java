@@ -13,17 +13,6 @@ import org.jspecify.annotations.Nullable;
 final class DocumentedFence {
   private static final String REJECTED = "REJECTED";
 
-  private static final Set<Kind> WITHOUT_STATEMENT =
-      Set.of(
-          Kind.ADD_INSERT,
-          Kind.ADD_DUPLICATE_KEY,
-          Kind.ADD_DDL,
-          Kind.ADD_COMMIT,
-          Kind.AUTOCOMMIT_OFF,
-          Kind.SET_ISOLATION,
-          Kind.ROLLBACK_TO_SAVEPOINT,
-          Kind.RELEASE_SAVEPOINT);
-
   private static final Set<Kind> ENDS = Set.of(Kind.COMMIT, Kind.ROLLBACK, Kind.AUTOCOMMIT_ON);
 
   private final SqlDialect dialect;
@@ -61,8 +50,8 @@ final class DocumentedFence {
     if (plain.isAutocommit()) {
       return kind == Kind.EXECUTE_BATCH ? runAtomically(call) : plain.run(call);
     }
+    isLocked |= kind == Kind.SAVEPOINT || plain.executesStatement(call);
     String outcome = plain.run(call);
-    isLocked |= !WITHOUT_STATEMENT.contains(kind);
     if (ENDS.contains(kind)) {
       isLocked = false;
       hasFailedCommit = false;

@@ -73,6 +73,15 @@ final class ScriptSession implements AutoCloseable {
     };
   }
 
+  boolean executesStatement(Call call) {
+    return switch (call.kind()) {
+      case ADD_INSERT, ADD_DUPLICATE_KEY, ADD_DDL, ADD_COMMIT, SAVEPOINT, SET_ISOLATION -> false;
+      case COMMIT, ROLLBACK, AUTOCOMMIT_ON, AUTOCOMMIT_OFF -> false;
+      case ROLLBACK_TO_SAVEPOINT, RELEASE_SAVEPOINT -> call.choose(savepoints) instanceof String;
+      default -> true;
+    };
+  }
+
   String run(Call call) throws Exception {
     try {
       return applies(call) ? perform(call) : SKIPPED;
