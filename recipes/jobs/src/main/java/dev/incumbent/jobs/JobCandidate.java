@@ -1,39 +1,66 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
 import java.sql.SQLException;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import org.jspecify.annotations.Nullable;
 
 /**
  * One campaign in a job's election. It ends after one attempt, or when it is withdrawn.
  *
+ * <p>A candidate that is elected ahead only waits. It reads the job's row at the instant, like any
+ * other leader, so J-1 to J-3 do not depend on when it was elected.
+ *
  * <p>Threads: safe for use by any thread.
  */
 final class JobCandidate {
+  enum Kind {
+    /** For an instant that is seconds away, if the election is vacant. */
+    AHEAD,
+    /** For a run that is due, if the election is vacant. Losing costs no write. */
+    IF_VACANT,
+    /** Waits behind the leader, to replace it. */
+    STANDBY
+  }
+
   private enum Phase {
     WAITING,
-    LEADING,
+    /** Leads, and waits for the instant or for a slot. */
+    ELECTED,
+    RUNNING,
     WITHDRAWN
   }
 
   private final JobRunner runner;
-  private final Semaphore slots;
+  private final JobLoad load;
+  private final Kind kind;
   private final AtomicReference<Phase> phase = new AtomicReference<>(Phase.WAITING);
+  private final Semaphore changes = new Semaphore(0);
   private final long startNanos = System.nanoTime();
   private final Candidacy candidacy;
   private final CompletableFuture<?> finished;
+  private volatile long dueNanos;
   private volatile boolean hasLed;
+  private volatile boolean foundOccupied;
   private volatile @Nullable Throwable error;
 
-  /** Starts the campaign. */
-  JobCandidate(JobRunner runner, JobSettings settings, Semaphore slots) {
+  /**
+   * Starts the campaign.
+   *
+   * @param dueNanos when the run is due, by {@link System#nanoTime}
+   */
+  JobCandidate(JobRunner runner, JobSettings settings, JobLoad load, Kind kind, long dueNanos) {
     this.runner = runner;
-    this.slots = slots;
-    candidacy = settings.coordinator().campaign(runner.campaign(), this::lead);
+    this.load = load;
+    this.kind = kind;
+    this.dueNanos = dueNanos;
+    CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
+    candidacy = settings.coordinator().campaign(config, this::lead);
     finished =
         candidacy
             .finished()
@@ -42,9 +69,14 @@ final class JobCandidate {
                   if (thrown != null) {
                     error = thrown;
                   } else if (!hasLed && phase.get() != Phase.WITHDRAWN) {
-                    error =
-                        new IllegalStateException(
-                            "The campaign ended early: " + reason.map(Enum::name).orElse("closed"));
+                    if (kind != Kind.STANDBY && reason.isEmpty()) {
+                      foundOccupied = true;
+                    } else {
+                      error =
+                          new IllegalStateException(
+                              "The campaign ended early: "
+                                  + reason.map(Enum::name).orElse("closed"));
+                    }
                   }
                   return true;
                 })
@@ -52,29 +84,55 @@ final class JobCandidate {
   }
 
   private void lead(Leadership leadership) throws InterruptedException {
-    if (!phase.compareAndSet(Phase.WAITING, Phase.LEADING)) {
+    if (!phase.compareAndSet(Phase.WAITING, Phase.ELECTED)) {
       return;
     }
     hasLed = true;
-    boolean hasSlot = slots.tryAcquire();
+    boolean hasSlot = false;
     try {
-      if (hasSlot) {
+      hasSlot = kind == Kind.STANDBY ? load.tryAcquire() : awaitInstantAndSlot(leadership);
+      if (hasSlot && phase.compareAndSet(Phase.ELECTED, Phase.RUNNING)) {
         runner.lead(leadership);
       }
     } catch (SQLException | RuntimeException e) {
       error = e;
     } finally {
       if (hasSlot) {
-        slots.release();
+        load.release();
       }
       // After a hand-over the coordinator campaigns again.
-      phase.set(Phase.WAITING);
+      phase.updateAndGet(it -> it == Phase.WITHDRAWN ? it : Phase.WAITING);
     }
   }
 
-  /** Leaves the election, unless this candidate leads it. Does not block. */
+  private boolean awaitInstantAndSlot(Leadership leadership) throws InterruptedException {
+    var unused = leadership.stopSignal().asStage().thenRun(changes::release);
+    while (!mustResign(leadership) && dueNanos - System.nanoTime() > 0) {
+      boolean unusedChange = changes.tryAcquire(dueNanos - System.nanoTime(), TimeUnit.NANOSECONDS);
+    }
+    return load.acquire(() -> mustResign(leadership));
+  }
+
+  private boolean mustResign(Leadership leadership) {
+    return phase.get() == Phase.WITHDRAWN || leadership.stopSignal().cause().isPresent();
+  }
+
+  /**
+   * Starts no later than this. A poll's estimate of the database's clock is never early, so the
+   * earliest is the best. Only the polling thread calls it.
+   */
+  void dueBy(long nanos) {
+    if (nanos - dueNanos < 0) {
+      dueNanos = nanos;
+      changes.release();
+    }
+  }
+
+  /** Leaves the election, unless this candidate is running the job. Does not block. */
   void withdraw() {
-    if (phase.compareAndSet(Phase.WAITING, Phase.WITHDRAWN)) {
+    Phase before = phase.getAndUpdate(it -> it == Phase.RUNNING ? it : Phase.WITHDRAWN);
+    if (before == Phase.WAITING || before == Phase.ELECTED) {
+      changes.release();
       // Closing waits for a claim that is under way.
       Thread closing = new Thread(candidacy::close, "incumbent-jobs-withdraw");
       closing.setDaemon(true);
@@ -82,8 +140,28 @@ final class JobCandidate {
     }
   }
 
-  boolean isWaiting() {
-    return phase.get() == Phase.WAITING;
+  /** Whether it campaigned ahead, and has neither started the run nor ended. */
+  boolean isAhead() {
+    return kind == Kind.AHEAD && (isCampaigning() || isElected());
+  }
+
+  /** Whether it still waits for its first grant and claim. */
+  boolean isCampaigning() {
+    return !hasLed && phase.get() == Phase.WAITING && !finished.isDone();
+  }
+
+  /** Whether it leads, and waits for the instant or for a slot. */
+  boolean isElected() {
+    return phase.get() == Phase.ELECTED;
+  }
+
+  /** Whether it has ended because another replica had the election. */
+  boolean foundOccupied() {
+    return foundOccupied;
+  }
+
+  long dueNanos() {
+    return dueNanos;
   }
 
   long ageNanos() {

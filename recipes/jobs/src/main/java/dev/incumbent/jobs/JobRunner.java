@@ -45,6 +45,7 @@ final class JobRunner {
   private final JobSettings settings;
   private final JobListener listener;
   private final CampaignConfig campaign;
+  private final CampaignConfig campaignIfVacant;
   private final @Nullable ClassLoader classLoader = Thread.currentThread().getContextClassLoader();
   private final List<JobAttempt> hung = new CopyOnWriteArrayList<>();
   private volatile Optional<JobAttempt> current = Optional.empty();
@@ -62,11 +63,12 @@ final class JobRunner {
     this.task = task;
     this.settings = settings;
     this.listener = listener;
-    this.campaign = campaign(job, transactional, settings);
+    this.campaign = campaign(job, transactional, settings).build();
+    this.campaignIfVacant = campaign(job, transactional, settings).onlyIfVacant().build();
   }
 
   /** Built once, so that invalid fences are rejected when the job is added. */
-  private static CampaignConfig campaign(
+  private static CampaignConfig.Builder campaign(
       JobDefinition job, boolean transactional, JobSettings settings) {
     Stream<Fence> fences = Stream.concat(settings.fences().stream(), job.fences().stream());
     CampaignConfig.Builder config =
@@ -74,12 +76,16 @@ final class JobRunner {
             .fencedBy(fences.distinct().toArray(Fence[]::new))
             .finishAfterLoss();
     return transactional && job.fastFailover()
-        ? config.fastFailover().build()
-        : config.revocation(Revocation.AFTER_LEASE).build();
+        ? config.fastFailover()
+        : config.revocation(Revocation.AFTER_LEASE);
   }
 
   CampaignConfig campaign() {
     return campaign;
+  }
+
+  CampaignConfig campaignIfVacant() {
+    return campaignIfVacant;
   }
 
   JobPlan plan() {

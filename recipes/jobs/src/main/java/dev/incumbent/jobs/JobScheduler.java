@@ -1,6 +1,7 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.jobs.JobCandidate.Kind;
 import dev.incumbent.jobs.JobTable.Reading;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -18,12 +19,13 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.concurrent.TimeUnit;
+import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One replica's polling thread. It reads all jobs with one query, campaigns for those that are due
- * or running elsewhere, and withdraws from those that are done. Safety does not depend on it: the
- * leader reads the row again under the fence.
+ * One replica's polling thread. It reads all jobs with one query, campaigns for those that are
+ * about to be due, due or running elsewhere, and withdraws from those that are done. Safety does
+ * not depend on it: the leader reads the row again under the fence.
  */
 final class JobScheduler {
   private static final Logger LOG = System.getLogger(Jobs.class.getName());
@@ -35,18 +37,35 @@ final class JobScheduler {
   private static final int BUSY_MILLIS = 50;
 
   private static final int MAX_BUSY_MILLIS = 500;
-  private static final Duration MIN_POLL_GAP = Duration.ofMillis(20);
+  private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
-  /** A campaign reserves a slot for this long; after that it is probably behind a dead leader. */
-  private static final Duration RESERVATION = Duration.ofSeconds(1);
+  /** A replica campaigns this long before an instant, at a random point so that work spreads. */
+  private static final Duration MIN_LEAD = Duration.ofSeconds(1);
 
-  private static final Duration CONTENDED_POLL = Duration.ofMillis(100);
+  private static final Duration MAX_LEAD = Duration.ofSeconds(4);
+
+  /** More campaigns at a time would only queue for the connections of the claims. */
+  private static final int MAX_CAMPAIGNS_AHEAD = 8;
+
+  /** A job that tolerates less delay could miss its run if a replica crashed while it waited. */
+  private static final Duration MIN_SKIP_AFTER_AHEAD = Duration.ofMinutes(1);
+
+  /** After so many tries the leader is probably dead, and only a standby is sure to replace it. */
+  private static final int MAX_OCCUPIED = 3;
+
   private static final Duration WARN_AFTER = Duration.ofMinutes(1);
   private static final int MAX_ERROR_DELAY_SECONDS = 16;
 
   private record Poll(Reading reading, long nanos) {
     Instant now() {
       return reading.now().plusNanos(System.nanoTime() - nanos);
+    }
+
+    /** Never early, because the database read its clock before it replied. */
+    long nanosAt(Instant instant) {
+      return instant.isAfter(reading.now())
+          ? nanos + Duration.between(reading.now(), instant).toNanos()
+          : nanos;
     }
   }
 
@@ -58,26 +77,41 @@ final class JobScheduler {
     int errors;
     Instant warnedOf = Instant.MIN;
 
+    /** The random part of the next lead, from 0 to 1. */
+    double leadShare = ThreadLocalRandom.current().nextDouble();
+
+    /** Each instant gets one campaign ahead. */
+    Instant campaignedAheadFor = Instant.MIN;
+
+    /** How many campaigns found the election occupied since {@link #latest} last changed. */
+    int occupied;
+
+    long occupiedNanos;
+    Optional<RunRecord> latest = Optional.empty();
+
     Entry(JobRunner runner) {
       this.runner = runner;
     }
   }
 
-  private record DueJob(Entry entry, Instant at, boolean isRunning) {}
+  private record DueJob(Entry entry, Instant at, JobRow row) {}
+
+  private record UpcomingJob(Entry entry, Instant at, long dueNanos, long campaignNanos) {}
 
   private final JobSettings settings;
   private final Map<String, Entry> entries = new ConcurrentHashMap<>();
-  private final Semaphore slots;
+  private final JobLoad load;
   private final Semaphore wakeUps = new Semaphore(0);
   private final Thread thread = new Thread(this::loop, "incumbent-jobs");
   private volatile Optional<Poll> lastPoll = Optional.empty();
   private volatile boolean stopped;
+  private final List<UpcomingJob> upcoming = new ArrayList<>();
   private boolean pollFails;
   private int jitterMillis;
 
   JobScheduler(JobSettings settings) {
     this.settings = settings;
-    slots = new Semaphore(settings.maxConcurrentRuns());
+    load = new JobLoad(settings.maxConcurrentRuns());
   }
 
   void start() {
@@ -154,12 +188,27 @@ final class JobScheduler {
           return;
         }
         wakeUps.drainPermits();
-        Duration sleep = tick().minus(MIN_POLL_GAP);
-        TimeUnit.NANOSECONDS.sleep(MIN_POLL_GAP.toNanos());
-        boolean unused = wakeUps.tryAcquire(sleep.toNanos(), TimeUnit.NANOSECONDS);
+        sleep(tick());
       }
     } catch (InterruptedException e) {
       LOG.log(Level.WARNING, "No job runs here any more, because the thread was interrupted.");
+    }
+  }
+
+  /** Waits until the next poll. Campaigns ahead start meanwhile, and need no poll of their own. */
+  private void sleep(Duration duration) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    long gapNanos = load.pollGap().toNanos();
+    long totalNanos = duration.toNanos();
+    while (!stopped) {
+      long aheadNanos = campaignAhead();
+      long leftNanos = Math.max(totalNanos, gapNanos) - (System.nanoTime() - startNanos);
+      if (leftNanos <= 0) {
+        return;
+      }
+      if (wakeUps.tryAcquire(Math.min(leftNanos, aheadNanos), TimeUnit.NANOSECONDS)) {
+        totalNanos = 0;
+      }
     }
   }
 
@@ -169,8 +218,11 @@ final class JobScheduler {
       // Before the poll, so that it shows what these candidates wrote.
       List<Entry> polled = List.copyOf(entries.values());
       polled.forEach(JobScheduler::collect);
+      upcoming.clear();
+      long startNanos = System.nanoTime();
       Reading reading = settings.store().autoCommit(JobTable::readAll);
       Poll poll = new Poll(reading, System.nanoTime());
+      load.polledIn(poll.nanos() - startNanos);
       lastPoll = Optional.of(poll);
       Duration sleep = dispatch(polled, poll);
       repair(polled, reading);
@@ -214,7 +266,11 @@ final class JobScheduler {
     if (candidate != null && candidate.finished().isDone()) {
       entry.candidate = null;
       Throwable error = candidate.error();
-      if (error == null) {
+      if (candidate.foundOccupied()) {
+        long now = System.nanoTime();
+        entry.occupied++;
+        entry.occupiedNanos = now + Math.max(0, candidate.dueNanos() - now);
+      } else if (error == null) {
         entry.errors = 0;
       } else {
         backOff(entry, error);
@@ -241,22 +297,98 @@ final class JobScheduler {
       Optional<Instant> at =
           Optional.ofNullable(row).flatMap(it -> entry.runner.plan().dueAt(it, now));
       JobCandidate candidate = entry.candidate;
-      if (row == null || at.isEmpty() || at.get().isAfter(now)) {
+      if (row == null || at.isEmpty()) {
         Optional.ofNullable(candidate).ifPresent(JobCandidate::withdraw);
-        wakeAt = earlier(wakeAt, at.orElse(wakeAt).plusMillis(jitterMillis));
+        continue;
+      }
+      if (!row.latest().equals(entry.latest)) {
+        entry.latest = row.latest();
+        entry.occupied = 0;
+      }
+      if (at.get().isAfter(now)) {
+        wakeAt = earlier(wakeAt, prepare(entry, row, at.get(), poll));
         continue;
       }
       warnIfLate(entry, row, at.get(), now);
       if (candidate == null) {
-        due.add(new DueJob(entry, at.get(), row.isRunning()));
-      } else if (candidate.isWaiting()
-          && !row.isRunning()
-          && candidate.ageNanos() < RESERVATION.toNanos()) {
+        due.add(new DueJob(entry, at.get(), row));
+        continue;
+      }
+      candidate.dueBy(poll.nanos());
+      boolean expectsGrant =
+          candidate.isCampaigning() && candidate.ageNanos() < load.patience().toNanos();
+      if (!row.isRunning() && (expectsGrant || candidate.isElected())) {
         reserved++;
       }
     }
     wakeAt = earlier(wakeAt, campaignForDue(due, reserved, now));
+    upcoming.sort(Comparator.comparingLong(it -> it.campaignNanos() - poll.nanos()));
     return Duration.between(poll.now(), wakeAt);
+  }
+
+  /** Plans or updates the campaign ahead of a run that is not due yet, and returns when to poll. */
+  private Instant prepare(Entry entry, JobRow row, Instant at, Poll poll) {
+    Instant now = poll.reading().now();
+    JobCandidate candidate = entry.candidate;
+    if (candidate != null) {
+      if (candidate.isAhead() && at.isBefore(now.plus(MAX_LEAD).plus(MIN_LEAD))) {
+        candidate.dueBy(poll.nanosAt(at));
+      } else {
+        candidate.withdraw();
+      }
+    } else if (at.isBefore(now.plus(MAX_LEAD).plus(settings.pollInterval()))
+        && row.openRun().isEmpty()
+        && !at.equals(entry.campaignedAheadFor)
+        && entry
+            .runner
+            .plan()
+            .job()
+            .skipAfter()
+            .filter(it -> it.compareTo(MIN_SKIP_AFTER_AHEAD) < 0)
+            .isEmpty()) {
+      double idleShare = (double) load.freeSlots() / settings.maxConcurrentRuns();
+      long spreadNanos = (long) (MAX_LEAD.minus(MIN_LEAD).toNanos() * entry.leadShare * idleShare);
+      long dueNanos = poll.nanosAt(at);
+      upcoming.add(
+          new UpcomingJob(entry, at, dueNanos, dueNanos - MIN_LEAD.toNanos() - spreadNanos));
+    }
+    boolean hasRunner = entry.occupied > 0 || (candidate != null && candidate.isElected());
+    return hasRunner ? at.plus(load.shortRun()) : at.plusMillis(jitterMillis);
+  }
+
+  /** Starts the campaigns whose time has come, and returns the nanoseconds until the next. */
+  private synchronized long campaignAhead() {
+    if (upcoming.isEmpty()) {
+      return Long.MAX_VALUE;
+    }
+    List<JobCandidate> ahead = candidates().filter(JobCandidate::isAhead).toList();
+    long elected = ahead.stream().filter(JobCandidate::isElected).count();
+    long campaigning = ahead.size() - elected;
+    while (!stopped && !upcoming.isEmpty() && elected < settings.maxElectedAhead()) {
+      UpcomingJob job = upcoming.get(0);
+      long now = System.nanoTime();
+      if (job.campaignNanos() - now > 0) {
+        return job.campaignNanos() - now;
+      }
+      if (campaigning >= Math.min(MAX_CAMPAIGNS_AHEAD, settings.maxElectedAhead() - elected)) {
+        return CHECK_INTERVAL.toNanos();
+      }
+      upcoming.remove(0);
+      if (job.dueNanos() - now > 0 && mayCampaign(job.entry())) {
+        job.entry().campaignedAheadFor = job.at();
+        job.entry().leadShare = ThreadLocalRandom.current().nextDouble();
+        campaign(job.entry(), Kind.AHEAD, job.dueNanos());
+        campaigning++;
+      }
+    }
+    return Long.MAX_VALUE;
+  }
+
+  private boolean mayCampaign(Entry entry) {
+    return !stopped
+        && load.freeSlots() > 0
+        && System.nanoTime() - entry.notBeforeNanos >= 0
+        && !entry.runner.hasTooManyHungThreads();
   }
 
   /** Campaigns oldest first, and returns when to look again. */
@@ -266,27 +398,29 @@ final class JobScheduler {
     Instant wakeAt = Instant.MAX;
     int reserved = alreadyReserved;
     for (DueJob job : due) {
-      int free = slots.availablePermits();
-      if (stopped
-          || free == 0
-          || System.nanoTime() - job.entry().notBeforeNanos < 0
-          || job.entry().runner.hasTooManyHungThreads()) {
+      if (!mayCampaign(job.entry())) {
         continue;
       }
-      int busy = settings.maxConcurrentRuns() - free + reserved;
-      Instant turn =
-          job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));
-      if (job.isRunning()) {
+      int free = load.freeSlots();
+      Instant turn = turn(job, settings.maxConcurrentRuns() - free + reserved, now);
+      if (turn.isAfter(now)) {
+        // The leader's run needs a standby soon after it has started.
+        boolean expectsStart = job.entry().occupied == 1;
+        wakeAt = earlier(wakeAt, expectsStart ? earlier(turn, now.plus(load.shortRun())) : turn);
+      } else if (job.row().isRunning()) {
         // A standby must see the leader alive before fast failover can replace it.
-        campaign(job.entry());
-      } else if (turn.isAfter(now)) {
-        wakeAt = earlier(wakeAt, turn);
+        campaign(job.entry(), Kind.STANDBY, System.nanoTime());
       } else if (reserved >= free) {
-        wakeAt = earlier(wakeAt, now.plus(CONTENDED_POLL));
+        wakeAt = earlier(wakeAt, now.plus(load.shortRun()));
       } else {
-        campaign(job.entry());
+        Kind kind = job.entry().occupied < MAX_OCCUPIED ? Kind.IF_VACANT : Kind.STANDBY;
+        campaign(job.entry(), kind, System.nanoTime());
         reserved++;
       }
+    }
+    if (reserved >= load.freeSlots()) {
+      // Runs that are elected ahead would overtake those that already wait for a slot.
+      upcoming.clear();
     }
     if (due.isEmpty()) {
       jitterMillis = ThreadLocalRandom.current().nextInt(JITTER_MILLIS);
@@ -294,14 +428,42 @@ final class JobScheduler {
     return wakeAt;
   }
 
-  private void campaign(Entry entry) {
+  /** When this replica may campaign for a job that is due. */
+  private Instant turn(DueJob job, int busy, Instant now) {
+    if (job.row().isRunning()) {
+      Instant startedAt = job.row().latest().orElseThrow().startedAt();
+      return startedAt.isAfter(now) ? now : startedAt.plus(load.shortRun());
+    }
+    Entry entry = job.entry();
+    if (entry.occupied > 0) {
+      // Long enough for a leader that finds no slot to resign.
+      long waitNanos = load.patience().toNanos() * 3 / 2 * Math.min(entry.occupied, MAX_OCCUPIED);
+      return now.plusNanos(entry.occupiedNanos + waitNanos - System.nanoTime());
+    }
+    return job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));
+  }
+
+  private void campaign(Entry entry, Kind kind, long dueNanos) {
     try {
-      JobCandidate candidate = new JobCandidate(entry.runner, settings, slots);
+      JobCandidate candidate = new JobCandidate(entry.runner, settings, load, kind, dueNanos);
       entry.candidate = candidate;
-      var unused = candidate.finished().thenRun(this::wake);
+      var unused =
+          candidate
+              .finished()
+              .thenRun(
+                  () -> {
+                    if (!candidate.foundOccupied()
+                        || candidate.dueNanos() - System.nanoTime() < 0) {
+                      wake();
+                    }
+                  });
     } catch (RuntimeException e) {
       backOff(entry, e);
     }
+  }
+
+  private Stream<JobCandidate> candidates() {
+    return entries.values().stream().flatMap(it -> Stream.ofNullable(it.candidate));
   }
 
   /** Once per instant that has not started, and once per run that is in the next one's way. */
@@ -315,7 +477,7 @@ final class JobScheduler {
     String why;
     if (row.isRunning()) {
       why = "its previous run on " + row.latest().orElseThrow().runner() + " has not ended";
-    } else if (slots.availablePermits() == 0) {
+    } else if (load.freeSlots() == 0) {
       why = "this replica runs its maximum of " + settings.maxConcurrentRuns() + " jobs";
     } else if (entry.runner.hasTooManyHungThreads()) {
       why = "earlier attempts still hang on this replica, which needs a restart";
@@ -357,16 +519,12 @@ final class JobScheduler {
   private void awaitCandidates(Duration limit) throws InterruptedException {
     long endNanos = System.nanoTime() + limit.toNanos();
     while (true) {
-      List<JobCandidate> open =
-          entries.values().stream()
-              .flatMap(it -> Optional.ofNullable(it.candidate).stream())
-              .filter(it -> !it.finished().isDone())
-              .toList();
+      List<JobCandidate> open = candidates().filter(it -> !it.finished().isDone()).toList();
       open.forEach(JobCandidate::withdraw);
       if (open.isEmpty() || System.nanoTime() - endNanos >= 0) {
         return;
       }
-      TimeUnit.NANOSECONDS.sleep(MIN_POLL_GAP.toNanos());
+      TimeUnit.NANOSECONDS.sleep(CHECK_INTERVAL.toNanos());
     }
   }
 }

@@ -17,6 +17,7 @@ record JobSettings(
     CandidateName candidate,
     Duration pollInterval,
     int maxConcurrentRuns,
+    int maxElectedAhead,
     int historySize,
     Duration shutdownTimeout,
     boolean createTables,

@@ -258,6 +258,7 @@ public final class Jobs implements AutoCloseable {
     private Optional<CandidateName> candidate = Optional.empty();
     private Duration pollInterval = Duration.ofSeconds(1);
     private int maxConcurrentRuns = 10;
+    private int maxElectedAhead = 64;
     private int historySize = 100;
     private Duration shutdownTimeout = Duration.ofSeconds(20);
     private boolean createTables = true;
@@ -293,6 +294,17 @@ public final class Jobs implements AutoCloseable {
     public Builder maxConcurrentRuns(int value) {
       JobSettings.requireRange("maxConcurrentRuns", value, 1, 1_000);
       maxConcurrentRuns = value;
+      return this;
+    }
+
+    /**
+     * Limits for how many jobs this replica is elected up to 4 s before their instants, so that
+     * they start on time. Each has a waiting thread. If the replica crashes in that time, these
+     * runs wait for its lease to expire. Range: 0 to 1,000. Default: 64.
+     */
+    public Builder maxElectedAhead(int value) {
+      JobSettings.requireRange("maxElectedAhead", value, 0, 1_000);
+      maxElectedAhead = value;
       return this;
     }
 
@@ -345,6 +357,7 @@ public final class Jobs implements AutoCloseable {
               candidate.orElseGet(() -> new CandidateName(ThisHost.process())),
               pollInterval,
               maxConcurrentRuns,
+              maxElectedAhead,
               historySize,
               shutdownTimeout,
               createTables,

@@ -62,6 +62,7 @@ public class ClusterJobAutoConfiguration {
           .cronEnabled(properties.cronEnabled())
           .pollInterval(properties.pollInterval())
           .maxConcurrentRuns(Optional.ofNullable(properties.maxConcurrentRuns()).orElse(runs))
+          .maxElectedAhead(properties.maxElectedAhead())
           .historySize(properties.historySize())
           .shutdownTimeout(properties.shutdownTimeout())
           .build();

@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
 
 /**
@@ -18,4 +19,18 @@ public record ClusterJobProperties(
     @DefaultValue("1s") Duration pollInterval,
     @Nullable Integer maxConcurrentRuns,
     @DefaultValue("100") int historySize,
-    @DefaultValue("20s") Duration shutdownTimeout) {}
+    @DefaultValue("20s") Duration shutdownTimeout,
+    @DefaultValue("64") int maxElectedAhead) {
+  @ConstructorBinding
+  public ClusterJobProperties {}
+
+  /** Uses the defaults for all other properties. */
+  public ClusterJobProperties(
+      boolean cronEnabled,
+      Duration pollInterval,
+      @Nullable Integer maxConcurrentRuns,
+      int historySize,
+      Duration shutdownTimeout) {
+    this(cronEnabled, pollInterval, maxConcurrentRuns, historySize, shutdownTimeout, 64);
+  }
+}
