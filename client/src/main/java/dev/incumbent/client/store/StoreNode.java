@@ -64,7 +64,11 @@ final class StoreNode implements Transport {
     this.client = client;
     coordinator =
         new RecordCoordinator(
-            setup.label(), setup.store().capabilities(), setup.random(), setup.clocks().read());
+            setup.label(),
+            setup.store().capabilities(),
+            StoreCoordinators.callTimeout(setup.ttl()),
+            setup.random(),
+            setup.clocks().read());
     loop = new SerialLoop<>(new CoordinatorTurns(), setup.clocks());
     calls = new StoreCalls(setup.clocks(), setup.ttl(), loop::tell);
   }

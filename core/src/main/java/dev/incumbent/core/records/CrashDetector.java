@@ -18,6 +18,10 @@ import java.util.TreeSet;
  * grace period, on one server and with no failed call in between. So a restart or failover of the
  * store, or a reset that hits every client, proves nothing, and the lease decides.
  *
+ * <p>A lock belongs to a process, not to an election. A released lock is therefore probed for 10 s
+ * after its last election, so that the process's other elections can be joined and taken over. The
+ * grace period starts again for them, because a live holder may just have regained its lock.
+ *
  * <p>NOT guaranteed: that the holder is dead. S-3 decides, as for every {@code ON_SUSPICION} end.
  */
 final class CrashDetector {
@@ -25,6 +29,9 @@ final class CrashDetector {
 
   /** The time in which a live holder reconnects, or withdraws its lock from the record. */
   static final long GRACE_NANOS = 120_000_000;
+
+  /** How long a released lock is still probed after its last election. */
+  static final long LINGER_NANOS = 10_000_000_000L;
 
   private static final long RETRY_NANOS = 1_000_000_000;
 
@@ -35,6 +42,7 @@ final class CrashDetector {
   private static final class Evidence {
     private final Set<ElectionName> elections = new TreeSet<>();
     private boolean seenHeld;
+    private long unwatchedNanos;
     private OptionalLong freeSinceNanos = OptionalLong.empty();
     private Optional<Crash> crash = Optional.empty();
   }
@@ -79,14 +87,18 @@ final class CrashDetector {
 
   private void watch(ElectionName name, long lock) {
     lockOf.put(name, lock);
-    evidence.computeIfAbsent(lock, it -> new Evidence()).elections.add(name);
+    Evidence seen = evidence.computeIfAbsent(lock, it -> new Evidence());
+    if (seen.elections.isEmpty()) {
+      reset(seen, seen.seenHeld);
+    }
+    seen.elections.add(name);
   }
 
   private void unwatch(ElectionName name) {
     Long lock = lockOf.remove(name);
     Evidence seen = lock == null ? null : evidence.get(lock);
-    if (seen != null && seen.elections.remove(name) && seen.elections.isEmpty()) {
-      evidence.remove(lock);
+    if (seen != null && seen.elections.remove(name)) {
+      seen.unwatchedNanos = step.nanos();
     }
   }
 
@@ -98,12 +110,20 @@ final class CrashDetector {
 
   /** Starts the probe that is due, if one is. */
   void settle() {
+    if (open.isEmpty()) {
+      evidence.values().removeIf(this::isUnneeded);
+    }
     if (wakeAt().isPresent() && nextProbeNanos - step.nanos() <= 0) {
       OpenProbe probe =
           new OpenProbe(calls.nextCall(), step.nanos(), new TreeSet<>(evidence.keySet()));
       open = Optional.of(probe);
       step.act(new StoreAction.ProbeLocks(probe.call(), List.copyOf(evidence.keySet())));
     }
+  }
+
+  private boolean isUnneeded(Evidence seen) {
+    return seen.elections.isEmpty()
+        && (seen.freeSinceNanos.isEmpty() || step.nanos() - seen.unwatchedNanos >= LINGER_NANOS);
   }
 
   OptionalLong wakeAt() {

@@ -108,6 +108,11 @@ final class Participation {
     return writtenStamp < renewal && binds(known);
   }
 
+  /** Whether a leadership here, or a grant in doubt, has a renewal or a request to write. */
+  boolean isUrgent(Optional<KnownRecord> known) {
+    return (writtenStamp < renewalStamp || hasAsked()) && binds(known);
+  }
+
   /** Whether the session holds the election, or may come to hold it by a write under way. */
   boolean binds(Optional<KnownRecord> known) {
     return reported.held().isPresent()

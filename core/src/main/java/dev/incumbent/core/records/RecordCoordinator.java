@@ -9,6 +9,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.session.NodeView;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.time.RandomSource;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -50,11 +51,16 @@ public final class RecordCoordinator {
    * A host of a client that has not connected yet.
    *
    * @param label where the records are, for people
+   * @param callTimeout after how long the host reports a call as failed
    */
   public RecordCoordinator(
-      String label, StoreCapabilities capabilities, RandomSource random, ClockReading now) {
+      String label,
+      StoreCapabilities capabilities,
+      Duration callTimeout,
+      RandomSource random,
+      ClockReading now) {
     step = new RecordStep(random, capabilities, now);
-    calls = new StoreCallTable(step);
+    calls = new StoreCallTable(step, callTimeout);
     self = new NodeSelf(label);
     observers = new StoreObservers(step, calls);
     syncs = new RecordSyncs(step, calls, observers::accepted);

@@ -29,7 +29,8 @@ import java.util.OptionalLong;
  * </pre>
  *
  * <p>{@link PollSchedule} decides when to read, {@link RecordKnowledge} what to believe, and {@link
- * Participation} what to write.
+ * Participation} what to write. A call waits for room in the {@link CallWindow}, unless a leader
+ * needs it for a renewal or a request.
  */
 final class RecordSync {
   /** Who is told of each record that is accepted. */
@@ -38,6 +39,14 @@ final class RecordSync {
 
     /** A call was answered, or failed: {@link #step} may have something to do. */
     void touched(RecordSync sync);
+  }
+
+  /** Which call the next step may make although the window has no room. */
+  private enum Turn {
+    NONE,
+    /** Directly after a read, which would be outdated after another wait. */
+    WRITE,
+    ANY
   }
 
   /** A lease has room for some calls: one that takes longer has failed. */
@@ -57,6 +66,9 @@ final class RecordSync {
   private Optional<Participation> part = Optional.empty();
   private boolean observed;
   private boolean busy;
+  private boolean queued;
+  private Turn turn = Turn.NONE;
+  private Optional<CallWindow.Slot> slot = Optional.empty();
   private OptionalLong askedNanos = OptionalLong.empty();
 
   RecordSync(RecordStep step, StoreCallTable calls, Listener listener, ElectionName name) {
@@ -173,6 +185,9 @@ final class RecordSync {
     if (staleReads.isWaiting()) {
       return OptionalLong.of(staleReads.atNanos());
     }
+    if (queued && !isUrgent()) {
+      return OptionalLong.empty();
+    }
     OptionalLong poll = polls.nextPollNanos(isActive());
     Optional<KnownRecord> known = knowledge.known();
     if (part.isEmpty() || known.isEmpty()) {
@@ -184,18 +199,37 @@ final class RecordSync {
 
   /** Begins the call that is due, if any is. */
   void step() {
+    Turn given = turn;
+    turn = Turn.NONE;
     if (busy || readRetries.isWaiting() || writeRetries.isWaiting() || staleReads.isWaiting()) {
       return;
     }
     Optional<KnownRecord> known = knowledge.known();
-    if (!mustRead() && known.isPresent() && part.isPresent()) {
+    boolean admitted = isUrgent() || given == Turn.ANY || calls.window().hasRoom();
+    if ((admitted || given == Turn.WRITE) && !mustRead() && known.isPresent() && part.isPresent()) {
       part.get().next(known.get(), knowledge.deadlines(), writeContext()).ifPresent(this::write);
     }
-    if (!busy && mustRead()) {
+    if (admitted && !busy && mustRead()) {
       busy = true;
       polls.reading();
       calls.read(name, new ReadCall(step.stamp(), step.nanos()));
     }
+    if (busy) {
+      slot = Optional.of(calls.window().occupy());
+    } else if (!admitted && !queued) {
+      queued = true;
+      calls.window().await(this::admit);
+    }
+  }
+
+  private boolean isUrgent() {
+    return part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
+  }
+
+  private void admit() {
+    queued = false;
+    turn = Turn.ANY;
+    listener.touched(this);
   }
 
   private boolean mustRead() {
@@ -219,7 +253,8 @@ final class RecordSync {
 
     @Override
     public void read(Sighting sighting) {
-      answered();
+      answered(true);
+      turn = Turn.WRITE;
       if (!step.capabilities().staleReads()) {
         askedNanos = OptionalLong.of(sentNanos);
       }
@@ -230,7 +265,7 @@ final class RecordSync {
 
     @Override
     public void failed(Failure failure) {
-      answered();
+      answered(false);
       knowledge.readFailed();
       loseIfGone(failure);
       backOff(failure, readRetries, StoreDenials.readOf(name));
@@ -290,7 +325,7 @@ final class RecordSync {
 
     @Override
     public void wasSet(boolean done) {
-      answered();
+      answered(true);
       writeRetries.succeeded();
       if (done) {
         if (step.capabilities().staleReads()) {
@@ -307,7 +342,7 @@ final class RecordSync {
 
     @Override
     public void failed(Failure failure) {
-      answered();
+      answered(false);
       polls.want();
       if (failure.code().surelyNotApplied()) {
         participation.surelyNot(write);
@@ -348,7 +383,9 @@ final class RecordSync {
     }
   }
 
-  private void answered() {
+  private void answered(boolean succeeded) {
+    slot.ifPresent(it -> it.release(succeeded));
+    slot = Optional.empty();
     busy = false;
     listener.touched(this);
   }

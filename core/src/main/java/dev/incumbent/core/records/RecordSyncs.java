@@ -36,6 +36,9 @@ final class RecordSyncs implements RecordSync.Listener {
   private final TreeSet<Alarm> byTime = new TreeSet<>();
   private final TreeSet<ElectionName> touched = new TreeSet<>();
 
+  /** Raised after each scan, so that many active elections do not cause a scan per event. */
+  private int forgetAbove = 2 * IDLE_KEPT;
+
   RecordSyncs(RecordStep step, StoreCallTable calls, Consumer<RecordSync> accepted) {
     this.step = step;
     this.calls = calls;
@@ -84,7 +87,7 @@ final class RecordSyncs implements RecordSync.Listener {
 
   /** Lets each whose time has come do what is due. */
   void wake() {
-    for (Alarm alarm : List.copyOf(byTime)) {
+    for (Alarm alarm : byTime) {
       if (alarm.atNanos() - step.nanos() > 0) {
         break;
       }
@@ -95,13 +98,11 @@ final class RecordSyncs implements RecordSync.Listener {
   /** Lets those that were touched begin their next call; returns them. */
   List<RecordSync> settle() {
     List<RecordSync> settled = new ArrayList<>();
-    while (!touched.isEmpty()) {
-      ElectionName name = touched.first();
-      touched.remove(name);
-      RecordSync sync = byName.get(name);
+    while (!touched.isEmpty() || calls.window().admitNext()) {
+      RecordSync sync = touched.isEmpty() ? null : byName.get(touched.pollFirst());
       if (sync != null) {
         sync.step();
-        set(name, sync.wakeAt());
+        set(sync.name(), sync.wakeAt());
         settled.add(sync);
       }
     }
@@ -132,12 +133,13 @@ final class RecordSyncs implements RecordSync.Listener {
   }
 
   private void forgetIdle() {
-    if (byName.size() > 2 * IDLE_KEPT) {
+    if (byName.size() > forgetAbove) {
       List<RecordSync> idle = all().stream().filter(it -> !it.isActive()).toList();
       for (RecordSync sync : idle.subList(0, Math.max(0, idle.size() - IDLE_KEPT))) {
         byName.remove(sync.name());
         set(sync.name(), OptionalLong.empty());
       }
+      forgetAbove = byName.size() + IDLE_KEPT;
     }
   }
 }

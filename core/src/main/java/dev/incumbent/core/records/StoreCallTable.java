@@ -59,15 +59,21 @@ final class StoreCallTable {
   private final TreeMap<Long, Open<Listing>> listings = new TreeMap<>();
   private final TreeMap<Long, Open<Naming>> namings = new TreeMap<>();
   private final StoreDenials denials;
+  private final CallWindow window;
   private final ArrayDeque<StoreEvent.Failed> withheld = new ArrayDeque<>();
   private Optional<Pause> pause = Optional.empty();
   private long last;
   private long answered;
   private long failures;
 
-  StoreCallTable(RecordStep step) {
+  StoreCallTable(RecordStep step, Duration callTimeout) {
+    this.window = new CallWindow(step, callTimeout.toNanos());
     this.step = step;
     this.denials = new StoreDenials(step);
+  }
+
+  CallWindow window() {
+    return window;
   }
 
   StoreDenials denials() {

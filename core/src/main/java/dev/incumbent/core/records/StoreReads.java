@@ -39,6 +39,9 @@ final class StoreReads {
   /** How many elections are looked at for those of which an operator should know something. */
   private static final int MAX_NOTABLE_LOOKS = 1_000;
 
+  /** A read that has waited this long for the {@link CallWindow} fails instead of starting. */
+  private static final long MAX_WAIT_NANOS = 5_000_000_000L;
+
   private final RecordStep step;
   private final StoreCallTable calls;
   private final RecordSyncs syncs;
@@ -223,6 +226,7 @@ final class StoreReads {
     private final Predicate<ElectionView> wanted;
     private final Optional<Consumer<String>> more;
     private final TreeMap<ElectionName, RecordState> read = new TreeMap<>();
+    private final long sinceNanos = step.nanos();
     private boolean failed;
 
     Gathering(
@@ -239,33 +243,46 @@ final class StoreReads {
     }
 
     boolean begin() {
-      names.forEach(this::read);
+      names.forEach(name -> calls.window().await(() -> read(name)));
       return names.isEmpty() ? finish() : true;
     }
 
     private void read(ElectionName name) {
+      if (step.nanos() - sinceNanos > MAX_WAIT_NANOS) {
+        fail(Failure.of(FailureCode.UNAVAILABLE, "the store is too slow for the waiting reads"));
+      }
+      if (failed) {
+        return;
+      }
+      CallWindow.Slot slot = calls.window().occupy();
       calls.read(
           name,
           new StoreCallTable.Reading() {
             @Override
             public void read(Sighting sighting) {
+              slot.release(true);
               try {
                 wasRead(name, sighting.stored());
               } catch (CodecException e) {
-                failed(Failure.of(FailureCode.UNAVAILABLE, "record '" + name + "': " + e));
+                fail(Failure.of(FailureCode.UNAVAILABLE, "record '" + name + "': " + e));
               }
             }
 
             @Override
             public void failed(Failure failure) {
+              slot.release(false);
               // A storage may say it once only, to whoever asks first.
               syncs.find(name).ifPresent(it -> it.loseIfGone(failure));
-              if (!failed) {
-                failed = true;
-                asked.fail(step.unavailable(failure));
-              }
+              fail(failure);
             }
           });
+    }
+
+    private void fail(Failure failure) {
+      if (!failed) {
+        failed = true;
+        asked.fail(step.unavailable(failure));
+      }
     }
 
     private void wasRead(ElectionName name, Optional<StoredRecord> stored) {

@@ -55,7 +55,9 @@ final class StoreClient {
     this.rate = rate;
     origin = world.random().nextLong() >> 8;
     session = new SessionId(world.random().nextLong(), world.random().nextLong());
-    host = new RecordCoordinator(name, world.capabilities(), world.random()::nextLong, clock());
+    host =
+        new RecordCoordinator(
+            name, world.capabilities(), StoreWorld.CALL_TIMEOUT, world.random()::nextLong, clock());
     wire = new StoreWire(world, this);
   }
 
@@ -174,7 +176,11 @@ final class StoreClient {
   boolean isValid() {
     return holds().filter(it -> !released.contains(it.token())).isPresent()
         && withdrawn().isEmpty()
-        && deadlineNanos - clock().nanos() > 0;
+        && hasLease();
+  }
+
+  boolean hasLease() {
+    return deadlineNanos - clock().nanos() > 0;
   }
 
   /** Whether what it holds was withdrawn. */

@@ -24,6 +24,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 final class StoreFastFailoverTest {
   private static final long LOCK = -7;
   private static final long GRACE_MILLIS = CrashDetector.GRACE_NANOS / StoreWorld.MILLI;
+  private static final long LINGER_MILLIS = CrashDetector.LINGER_NANOS / StoreWorld.MILLI;
   private static final long FAST_MILLIS = 180;
 
   private final StoreWorld world = new StoreWorld();
@@ -123,9 +124,79 @@ final class StoreFastFailoverTest {
     world.run(FAST_MILLIS);
 
     assertThat(standby.events()).filteredOn(SessionEvent.Granted.class::isInstance).hasSize(6);
+    world.run(LINGER_MILLIS);
     long after = standby.probes();
     world.run(1_000);
     assertThat(standby.probes()).isEqualTo(after);
+  }
+
+  /** Returns a standby that has replaced a killed leader, which also led another election. */
+  private StoreClient survivorOfAnotherElection() {
+    StoreClient leader = leader();
+    StoreClient standby = world.client("standby");
+    standby.open();
+    for (StoreClient client : List.of(leader, standby)) {
+      client.request(campaign(new ElectionName("slot"), "member", client == leader));
+      world.run(100);
+    }
+    kill(leader);
+    millisUntilLeads(standby);
+    return standby;
+  }
+
+  private Optional<EndReason> endAfterJoining(StoreClient standby) {
+    standby.request(campaign(StoreWorld.ELECTION, "standby", false));
+    world.run(FAST_MILLIS + 10);
+    return world.record().endOf(new FencingToken(1));
+  }
+
+  @Test
+  void l1_aCrashAlsoEndsALeadershipWhoseElectionIsJoinedLater() {
+    StoreClient standby = survivorOfAnotherElection();
+    world.run(LINGER_MILLIS - 100);
+    assertThat(endAfterJoining(standby)).contains(EndReason.CRASHED);
+  }
+
+  @Test
+  void aCrashIsForgottenTenSecondsAfterItsLastElection() {
+    StoreClient standby = survivorOfAnotherElection();
+    world.run(LINGER_MILLIS + 100);
+    assertThat(endAfterJoining(standby)).isEmpty();
+  }
+
+  @Test
+  void aCrashIsForgottenWhenACallFails() {
+    StoreClient standby = survivorOfAnotherElection();
+    standby.fate(StoreWire.Fate.UNAVAILABLE);
+    world.run(1_500);
+    assertThat(endAfterJoining(standby)).isEmpty();
+  }
+
+  @Test
+  void aCrashIsForgottenWhenTheServerChanges() {
+    StoreClient standby = survivorOfAnotherElection();
+    world.servedBy("second");
+    assertThat(endAfterJoining(standby)).isEmpty();
+  }
+
+  static LongStream probePhases() {
+    return LongStream.of(0, 10, 20, 30, 40);
+  }
+
+  @ParameterizedTest
+  @MethodSource("probePhases")
+  void aLockThatIsRegainedAndAdvertisedBetweenTwoProbesIsNoCrash(long phaseMillis) {
+    StoreClient leader = leader();
+    standby();
+    world.locks().remove(LOCK);
+    world.run(60);
+    lose(leader, LOCK);
+    world.run(1_000 + phaseMillis);
+
+    acquire(leader, LOCK);
+    world.run(1_000);
+
+    assertThat(world.record().endOf(new FencingToken(1))).isEmpty();
   }
 
   @Test

@@ -7,6 +7,7 @@ import dev.incumbent.store.StoredRecord;
 import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Function;
@@ -45,6 +46,8 @@ final class StoreWire implements StoreAction.Cases {
   private long lists;
   private Function<StoreAction, Optional<StoreEvent>> rejection = action -> Optional.empty();
   private long probes;
+  private long timeouts;
+  private OptionalLong connectionFreeNanos = OptionalLong.empty();
   private Optional<Optional<StoredRecord>> old = Optional.empty();
 
   StoreWire(StoreWorld world, StoreClient client) {
@@ -58,6 +61,15 @@ final class StoreWire implements StoreAction.Cases {
 
   void callsTake(long millis) {
     callMillis = millis;
+  }
+
+  /** From now on reads and writes queue for one connection, and time out as a host's calls do. */
+  void usesOneConnection() {
+    connectionFreeNanos = OptionalLong.of(world.nowNanos());
+  }
+
+  long timeouts() {
+    return timeouts;
   }
 
   long reads() {
@@ -186,8 +198,18 @@ final class StoreWire implements StoreAction.Cases {
       StoreEvent.Failed unheard, Supplier<StoreEvent> done, Supplier<StoreEvent> stale) {
     Fate fate = fates.isEmpty() ? Fate.DONE : fates.poll();
     long half = callMillis * StoreWorld.MILLI / 2;
+    long startNanos = Math.max(world.nowNanos(), connectionFreeNanos.orElse(0));
+    if (connectionFreeNanos.isPresent()) {
+      long lateNanos = world.nowNanos() + StoreWorld.CALL_TIMEOUT.toNanos();
+      if (startNanos > lateNanos) {
+        timeouts++;
+        answer(lateNanos, new StoreEvent.Failed(unheard.call(), refused()));
+        return;
+      }
+      connectionFreeNanos = OptionalLong.of(startNanos + 2 * half);
+    }
     world.at(
-        world.nowNanos() + half,
+        startNanos + half,
         () -> answer(world.nowNanos() + half, arrive(fate, unheard, done, stale)));
   }
 

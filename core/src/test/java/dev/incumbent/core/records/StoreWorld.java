@@ -23,6 +23,7 @@ final class StoreWorld {
   static final ElectionName ELECTION = new ElectionName("orders");
   static final long TTL_MILLIS = 2_000;
   static final LeaseTimings TIMINGS = LeaseTimings.ofTtl(Duration.ofMillis(TTL_MILLIS));
+  static final Duration CALL_TIMEOUT = Duration.ofMillis(TTL_MILLIS / 4);
   static final long POLL_MILLIS = 20;
   static final long MILLI = 1_000_000;
 

@@ -63,7 +63,9 @@ final class PrivateNode implements SimWire {
             StoreCapabilities.DEFAULT_BODY_BYTES,
             shape.staleReads());
     Draw draw = world.draw("private node of " + client);
-    host = new RecordCoordinator("records", capabilities, draw, machine.clock().read());
+    Duration callTimeout = world.scenario.shape().timings().ttl().dividedBy(4);
+    host =
+        new RecordCoordinator("records", capabilities, callTimeout, draw, machine.clock().read());
   }
 
   SimClient client() {

@@ -1,0 +1,98 @@
+package dev.incumbent.core.records;
+
+import java.util.ArrayDeque;
+
+/**
+ * Limits the reads and writes in flight, so that renewals do not queue behind them in the store.
+ * Campaigns, polls and reads wait here in order of arrival, where they do not time out. A leader's
+ * renewals and requests never wait, but count towards the limit.
+ *
+ * <p>Ordering the host's queue would not suffice: a campaign that has been sent may win, so every
+ * renewal has to wait for it.
+ *
+ * <p>The limit adapts to the store. While calls are waiting, each prompt reply raises it by one. A
+ * reply that was queued in the store for a tenth of the call timeout lowers it by one, and so does
+ * a failure. A store that batches therefore gets many calls at a time, and one with two connections
+ * gets few.
+ *
+ * <p>At most one entry per election waits, plus the reads that {@link StoreReads} has accepted.
+ */
+final class CallWindow {
+  private static final int MIN_SIZE = 4;
+  private static final int INITIAL_SIZE = 8;
+  private static final int MAX_SIZE = 1_024;
+
+  private final RecordStep step;
+  private final long timeoutNanos;
+  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private int size = INITIAL_SIZE;
+  private int inFlight;
+
+  /** When at least half of the window was last in use. */
+  private long usedNanos;
+
+  /** The latency of the latest call that had few others ahead of it. */
+  private long baselineNanos;
+
+  CallWindow(RecordStep step, long timeoutNanos) {
+    this.step = step;
+    this.timeoutNanos = timeoutNanos;
+    usedNanos = step.nanos();
+  }
+
+  /** Whether a call may start now without overtaking another. */
+  boolean hasRoom() {
+    return inFlight < size && waiting.isEmpty();
+  }
+
+  /** Runs {@code turn} when there is room for one call, which it need not make. */
+  void await(Runnable turn) {
+    waiting.add(turn);
+  }
+
+  /** Gives the next waiter its turn if there is room, and returns whether it did. */
+  boolean admitNext() {
+    if (inFlight >= size || waiting.isEmpty()) {
+      return false;
+    }
+    waiting.remove().run();
+    return true;
+  }
+
+  /** Counts a call that starts now. */
+  Slot occupy() {
+    if (step.nanos() - usedNanos > 2 * timeoutNanos) {
+      size = INITIAL_SIZE; // The store may have slowed down since the limit was learned.
+      usedNanos = step.nanos();
+    }
+    inFlight++;
+    if (2 * inFlight >= size) {
+      usedNanos = step.nanos();
+    }
+    return new Slot(inFlight <= MIN_SIZE);
+  }
+
+  /** A call in flight. */
+  final class Slot {
+    private final long sentNanos = step.nanos();
+    private final boolean setsBaseline;
+
+    private Slot(boolean setsBaseline) {
+      this.setsBaseline = setsBaseline;
+    }
+
+    void release(boolean succeeded) {
+      inFlight--;
+      long latencyNanos = step.nanos() - sentNanos;
+      if (succeeded && setsBaseline) {
+        baselineNanos = latencyNanos;
+      }
+      long promptNanos = Math.min(baselineNanos + timeoutNanos / 10, timeoutNanos / 2);
+      if (!succeeded || latencyNanos > promptNanos) {
+        size = Math.max(size - 1, MIN_SIZE);
+      } else if (!waiting.isEmpty()) {
+        size = Math.min(size + 1, MAX_SIZE);
+      }
+    }
+  }
+}
