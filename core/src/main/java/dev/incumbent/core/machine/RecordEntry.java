@@ -42,6 +42,21 @@ public record RecordEntry(
         writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, List.of());
   }
 
+  /** The same with each preference reduced to the question of who leads. */
+  RecordEntry withoutTakeovers() {
+    List<Command> reduced = asked.stream().map(RecordEntry::withoutTakeover).toList();
+    return new RecordEntry(
+        writer, randomHigh, randomLow, floor, mayGrant, decided, rejoins, reduced);
+  }
+
+  private static Command withoutTakeover(Command command) {
+    return command instanceof Command.Sequenced it
+            && it.operation() instanceof Operation.Prefer prefer
+        ? new Command.Sequenced(
+            it.session(), it.sequence(), it.acknowledged(), prefer.withoutTakeover())
+        : command;
+  }
+
   /** The same with more decided commands. */
   public RecordEntry alsoDeciding(List<Command> more) {
     List<Command> all = new ArrayList<>(decided);

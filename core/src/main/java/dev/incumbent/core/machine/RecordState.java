@@ -125,9 +125,11 @@ public final class RecordState {
     return RecordLength.needed(this);
   }
 
-  /** What one entry makes of it. */
+  /** What one entry makes of it. A preference waits while the election is paused. */
   public RecordWrite apply(RecordEntry entry) {
-    return RecordMachine.apply(this, entry);
+    boolean paused =
+        state.tables().election(name).filter(it -> it.conditions().paused()).isPresent();
+    return RecordMachine.apply(this, paused ? entry.withoutTakeovers() : entry);
   }
 
   public ElectionName name() {

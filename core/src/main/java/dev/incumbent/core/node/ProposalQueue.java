@@ -8,6 +8,7 @@ import dev.incumbent.core.protocol.Command;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.OperatorAct;
 import dev.incumbent.session.SessionId;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -111,12 +112,23 @@ final class ProposalQueue {
 
   /** Whether somebody is about to enter that election: his campaign is not applied yet. */
   boolean hasCampaignIn(ElectionName election) {
+    return unapplied(election).anyMatch(Operation.Campaign.class::isInstance);
+  }
+
+  /** Whether a pause of that election is queued or in flight. */
+  boolean hasPauseOf(ElectionName election) {
+    return unapplied(election)
+        .anyMatch(
+            it -> it instanceof Operation.Operate by && by.act() instanceof OperatorAct.Pause);
+  }
+
+  private Stream<Operation> unapplied(ElectionName election) {
     return Stream.concat(
             queue.stream().map(Queued::command),
             inFlight.values().stream().flatMap(it -> it.commands().stream()))
         .flatMap(it -> CommandKinds.sequenced(it).stream())
         .map(Command.Sequenced::operation)
-        .anyMatch(it -> it instanceof Operation.Campaign && it.election().equals(election));
+        .filter(it -> it.election().equals(election));
   }
 
   /** Where to wait for the next entry. */

@@ -149,7 +149,24 @@ final class RequestTable {
         request.session(),
         request.sequence(),
         request.acknowledged(),
-        asDecided(withPresentSuccessor(request.operation())));
+        asDecided(withPresentSuccessor(withoutTakeoverIfPaused(request.operation()))));
+  }
+
+  /**
+   * A preference waits while its election is paused, or is about to be. That is decided before the
+   * log, because every release must apply a logged preference alike.
+   */
+  private Operation withoutTakeoverIfPaused(Operation operation) {
+    if (operation instanceof Operation.Prefer prefer
+        && (state
+                .state()
+                .election(prefer.election())
+                .filter(it -> it.conditions().paused())
+                .isPresent()
+            || proposals.hasPauseOf(prefer.election()))) {
+      return prefer.withoutTakeover();
+    }
+    return operation;
   }
 
   /** L-4: a named successor that is not attached here is passed over. */

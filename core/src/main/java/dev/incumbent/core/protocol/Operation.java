@@ -300,6 +300,11 @@ public sealed interface Operation {
     public <R> R match(Cases<R> cases) {
       return cases.prefer(this);
     }
+
+    /** The same, asking only who leads. The candidate asks again after its interval. */
+    public Prefer withoutTakeover() {
+      return new Prefer(election, candidate, Optional.empty());
+    }
   }
 
   /**

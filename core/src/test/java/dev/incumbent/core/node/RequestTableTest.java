@@ -12,10 +12,13 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.ServerMessage.RequestRefused;
 import dev.incumbent.core.protocol.ServerMessage.Response;
 import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.FailureCode;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import org.junit.jupiter.api.Test;
 
@@ -47,6 +50,34 @@ class RequestTableTest extends Requesting {
 
     assertThat(node.submitted()).isEmpty();
     assertThat(node.take(1)).containsExactly(new Response(client.session, 1, TestClient.done()));
+  }
+
+  @Test
+  void aPreferenceIsLoggedWithoutItsTakeoverFromAPausesArrivalUntilTheResumption() {
+    TestClient client = opened();
+    SessionEvent.Granted grant = client.campaign(node, 1, 1, Revocation.AFTER_LEASE);
+    Operation.Prefer prefer =
+        new Operation.Prefer(
+            grant.election(), new CandidateName("high"), Optional.of(grant.token()));
+    Operation waiting =
+        new Operation.Prefer(prefer.election(), prefer.candidate(), Optional.empty());
+
+    node.receive(
+        1, client.request(new Operation.Operate(grant.election(), new OperatorAct.Pause())));
+    assertThat(logged(client, prefer)).as("behind a pause in flight").isEqualTo(waiting);
+    assertThat(logged(client, prefer)).as("while paused").isEqualTo(waiting);
+
+    node.receive(
+        1, client.request(new Operation.Operate(grant.election(), new OperatorAct.Resume())));
+    node.commitAll(1);
+    assertThat(logged(client, prefer)).isEqualTo(prefer);
+  }
+
+  private Operation logged(TestClient client, Operation operation) {
+    node.receive(1, client.request(operation));
+    List<Command> commands = node.submittedCommands();
+    node.commitAll(1);
+    return ((Command.Sequenced) commands.get(commands.size() - 1)).operation();
   }
 
   @Test

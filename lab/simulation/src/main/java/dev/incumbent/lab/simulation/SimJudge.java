@@ -2,6 +2,9 @@ package dev.incumbent.lab.simulation;
 
 import dev.incumbent.core.machine.ApplyResult;
 import dev.incumbent.core.machine.CoordinatorState;
+import dev.incumbent.core.protocol.Command;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.SessionEvent;
 
 /** All invariants of one world, and the agenda by which they say when. */
 final class SimJudge {
@@ -73,12 +76,28 @@ final class SimJudge {
   void applied(SimWorld world, ApplyResult applied, CoordinatorState state) {
     grants.applied(applied.electionEvents());
     logObservers.applied(applied.electionEvents());
+    noHandOverWhilePaused(applied, state);
     if (judgesKeys) {
       store.applied(applied, state);
     }
     if (judgesLeases) {
       LeaseCheck.applied(world, applied, state);
     }
+  }
+
+  /** An entry with an operator's action is exempt: its hand-over may precede its pause. */
+  private static void noHandOverWhilePaused(ApplyResult applied, CoordinatorState state) {
+    for (ApplyResult.Told told : applied.sessionEvents()) {
+      if (told.event() instanceof SessionEvent.HandoverRequested request
+          && state.election(request.election()).filter(it -> it.conditions().paused()).isPresent()
+          && applied.entry().commands().stream().noneMatch(SimJudge::operates)) {
+        throw new ViolationException("pause", request + " in a paused election");
+      }
+    }
+  }
+
+  private static boolean operates(Command command) {
+    return command instanceof Command.Sequenced it && it.operation() instanceof Operation.Operate;
   }
 
   /** The cluster goes on from a copy. */

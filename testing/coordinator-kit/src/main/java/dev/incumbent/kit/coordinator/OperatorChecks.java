@@ -13,6 +13,7 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.fencing.FencingToken;
+import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
@@ -39,6 +40,21 @@ abstract class OperatorChecks extends ShowChecks {
     assertThat(next.led()).as("leaderships granted in a paused election").isEmpty();
     operate(operator, new OperatorAct.Resume());
     awaitLead(next, 1);
+  }
+
+  @Test
+  public final void operators_aPreferenceWaitsWhileTheElectionIsPaused() throws Exception {
+    Coordinator operator = client("operator");
+    Leadership held = lead(client("one"), contender("low"));
+    operate(operator, new OperatorAct.Pause());
+    Contender high = contender("high");
+    Duration interval = Duration.ofSeconds(1);
+    campaign(client("two"), high, config -> config.priority(1).preferred(Duration.ZERO, interval));
+    awaitQueued(operator, high);
+    giveTheChance(interval.multipliedBy(2), () -> held.stopSignal().cause().isPresent());
+    assertThat(held.stopSignal().cause()).as("the stop signal in a paused election").isEmpty();
+    operate(operator, new OperatorAct.Resume());
+    awaitLead(high, 1);
   }
 
   /** The lease is far longer than the check. */

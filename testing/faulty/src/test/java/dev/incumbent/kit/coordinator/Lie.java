@@ -104,10 +104,13 @@ enum Lie implements Liar {
       "l4_successorThatLeftIsPassedOver",
       "l4_operatorsHandOverIsTheHolders",
       "l4_scheduledHandOverComesWhenItIsDue",
-      "queue_preferredCandidateTakesOver"),
+      "queue_preferredCandidateTakesOver",
+      "operators_aPreferenceWaitsWhileTheElectionIsPaused"),
   WAITS_FOR_AN_ABSENT_SUCCESSOR("l4_successorThatLeftIsPassedOver"),
   FORGETS_REQUESTED_HAND_OVERS(
-      "l4_operatorsHandOverIsTheHolders", "queue_preferredCandidateTakesOver"),
+      "l4_operatorsHandOverIsTheHolders",
+      "queue_preferredCandidateTakesOver",
+      "operators_aPreferenceWaitsWhileTheElectionIsPaused"),
   TELLS_NO_END_AFTER_A_RETURN(
       "c1_oneEndWhenTheWorkReturns",
       "c1_throwingEndIsToldOnce",
@@ -163,7 +166,10 @@ enum Lie implements Liar {
   KEEPS_AN_UNHEALTHY_LEADER("health_anUnhealthyLeaderYields"),
   LETS_THE_UNHEALTHY_STAND("health_anUnhealthyCandidateDoesNotStand"),
   RENEWS_BETWEEN_CHECKS("c2_isRenewedWhileAHealthCheckHangs"),
-  IGNORES_PREFERENCES("queue_preferredCandidateTakesOver"),
+  IGNORES_PREFERENCES(
+      "queue_preferredCandidateTakesOver", "operators_aPreferenceWaitsWhileTheElectionIsPaused"),
+  HANDS_OVER_WHILE_PAUSED(
+      "operators_pauseAndResumeAnElection", "operators_aPreferenceWaitsWhileTheElectionIsPaused"),
   IGNORES_TENURES("queue_tenureEndsForTheNextThatWaits"),
   HANDS_OVER_TOO_EARLY("l4_scheduledHandOverComesWhenItIsDue"),
   KEEPS_SCHEDULED_HAND_OVERS("l4_scheduledHandOverEndsWithItsLeadership"),

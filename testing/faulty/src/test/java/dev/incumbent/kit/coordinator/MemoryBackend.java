@@ -174,7 +174,7 @@ final class MemoryBackend implements AutoCloseable {
   synchronized void requireSuccessor(ElectionName election, CandidateName to) {
     requireQuorum();
     Contest contest = elector.require(election);
-    if (contest.paused) {
+    if (contest.paused && lie != Lie.HANDS_OVER_WHILE_PAUSED) {
       throw Failure.rejected("hand-over", election.value(), "one that is not paused").toException();
     }
     if (contest.queue.stream().noneMatch(s -> s.candidate().equals(to))) {

@@ -25,6 +25,12 @@ final class MemoryPreference {
     standsSince = world.nanos();
   }
 
+  /** Its request was rejected, so it asks again after the interval. */
+  void refused() {
+    asked = false;
+    seenSince = world.nanos();
+  }
+
   /** Whether it must ask for the leadership now, while it waits. */
   boolean asks(Optional<Held> holder) {
     long now = world.nanos();

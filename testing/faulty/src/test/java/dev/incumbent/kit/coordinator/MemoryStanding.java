@@ -77,6 +77,7 @@ final class MemoryStanding {
         client.backend().requestHandOver(config.election(), config.candidate());
       } catch (IncumbentException e) {
         // Paused, or nobody leads: it goes on waiting.
+        preference.refused();
       }
     }
   }
