@@ -180,6 +180,11 @@ final class MemberChange {
           "the node at %s calls itself %s. Use the address exactly as in its --listen"
               .formatted(address, node.self().front()));
     }
+    if (group.member(node.self().node()).isPresent() && node.group().isEmpty()) {
+      throw ChangePlan.rejected(
+          "the node at %s has the id of a member, but its data directory is from before it joined. Start it with --join and an empty data directory"
+              .formatted(address));
+    }
     if (group.members().contains(node.self())) {
       return Optional.empty();
     }

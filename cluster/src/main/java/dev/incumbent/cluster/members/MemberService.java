@@ -182,6 +182,7 @@ public final class MemberService implements StreamListener, AutoCloseable {
     }
     if (request instanceof MemberMessage.Probe probe) {
       probe.group().ifPresent(known::learn);
+      probe.group().ifPresent(membership::shown);
       return identity();
     } else if (request instanceof MemberMessage.Invite invite) {
       return accept(invite);

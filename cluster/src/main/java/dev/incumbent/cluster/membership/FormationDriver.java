@@ -5,6 +5,7 @@ import dev.incumbent.cluster.folder.DataFolder;
 import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.cluster.folder.RandomId;
+import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.time.RandomSource;
@@ -88,6 +89,26 @@ final class FormationDriver implements Formation.Action.Cases {
     say("admitted to cluster " + group.cluster() + "; catching up before becoming a member");
     formed.complete(group);
     return true;
+  }
+
+  /**
+   * A running cluster has sent its members. It admits a node before it lists it, so a node that is
+   * listed while it still waits has lost what it stored since (S-11), and will never be admitted.
+   */
+  void shown(FormedCluster group) {
+    if (waitsForAdmission() && group.member(self.node()).isPresent()) {
+      formed.completeExceptionally(
+          StartRefusals.refusal(
+              "node "
+                  + self.node()
+                  + " is already a member of cluster "
+                  + group.cluster()
+                  + ", but data directory "
+                  + folder.path()
+                  + " is from before it joined",
+              folder.path().toString(),
+              "start the node with its most recent data directory, or " + StartRefusals.REJOIN));
+    }
   }
 
   /** What this node says of itself now. */

@@ -101,6 +101,11 @@ public final class Membership implements AutoCloseable {
     return admitted;
   }
 
+  /** Rejects the start if this node waits to join a cluster that already lists it. */
+  public void shown(FormedCluster group) {
+    thread.execute(() -> formation.shown(group));
+  }
+
   private void join(@Nullable FormedCluster group, @Nullable Throwable error) {
     if (group != null) {
       var unused =

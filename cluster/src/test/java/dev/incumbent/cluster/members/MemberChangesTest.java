@@ -221,6 +221,35 @@ class MemberChangesTest {
   }
 
   @Test
+  void s11_aCopyFromBeforeTheNodeJoinedNeitherStartsNorCountsAsAReplacement() throws Exception {
+    try (ChangingCluster cluster = new ChangingCluster(directory).form(3)) {
+      String address = cluster.address(3);
+      cluster.join(3);
+      Path early = Files.copy(cluster.data(3).resolve("node"), directory.resolve("early"));
+      cluster.members().add(address);
+      cluster.loseDisk(3);
+      Files.copy(early, Files.createDirectories(cluster.data(3)).resolve("node"));
+
+      // It waits for peers that do not exist, so only the leader can tell what is wrong.
+      cluster.start(3, cluster.config(3).bootstrap(true).peers(cluster.addresses(3, 4, 5)));
+      assertThatThrownBy(() -> cluster.members().replace(address, address))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("from before it joined");
+
+      cluster.stop(3);
+      Node copy = cluster.join(3);
+      assertThatThrownBy(() -> copy.awaitReady(ChangingCluster.BOUND))
+          .isInstanceOf(RejectedException.class)
+          .hasMessageContaining("from before it joined")
+          .hasMessageContaining("an empty data directory");
+
+      cluster.loseDisk(3);
+      cluster.join(3);
+      cluster.awaitReady(3);
+    }
+  }
+
+  @Test
   void aRestoredClusterGrowsAndItsNewNodeHasTheBackupsState() throws Exception {
     Path backup = directory.resolve("backup");
     try (ChangingCluster old = new ChangingCluster(directory.resolve("old")).form(1);
