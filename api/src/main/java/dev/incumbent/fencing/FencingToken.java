@@ -15,7 +15,7 @@ public record FencingToken(long value) implements Comparable<FencingToken> {
 
   /**
    * The number of remaining tokens below which an operator should be warned: 2^40. Each restore of
-   * the coordinator uses up 2^32 tokens.
+   * the coordinator uses up at least 2^32 tokens.
    */
   public static final long FEW = 1L << 40;
 

@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.folder;
 
+import dev.incumbent.core.machine.Backup;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -63,6 +64,11 @@ public record FormedCluster(
     public Settings withCopy(Optional<Copy> newCopy) {
       return new Settings(historyKept, maxTtlMillis, newCopy);
     }
+
+    /** The same without the restore's offset, which nodes need not have in common to form. */
+    public Settings withoutOffset() {
+      return withCopy(copy.map(it -> new Copy(it.cluster(), it.digest())));
+    }
   }
 
   /**
@@ -70,8 +76,10 @@ public record FormedCluster(
    *
    * @param cluster the id of the cluster that it is of
    * @param digest the SHA-256 of its bytes: 64 hexadecimal digits
+   * @param offset how far the restore raises each counter. Each node proposes one by its own clock,
+   *     and the cluster is formed with the largest
    */
-  public record Copy(RandomId cluster, String digest) {
+  public record Copy(RandomId cluster, String digest, long offset) {
     private static final Pattern DIGEST = Pattern.compile("[0-9a-f]{64}");
 
     public Copy {
@@ -79,6 +87,21 @@ public record FormedCluster(
         throw new IllegalArgumentException(
             "digest '" + digest + "' is malformed: expected 64 hexadecimal digits");
       }
+      if (offset < Backup.MIN_OFFSET || offset > Backup.MAX_OFFSET) {
+        throw new IllegalArgumentException(
+            "offset %d is out of range: expected %d to %d"
+                .formatted(offset, Backup.MIN_OFFSET, Backup.MAX_OFFSET));
+      }
+    }
+
+    /** A backup whose offset is not recorded. */
+    public Copy(RandomId cluster, String digest) {
+      this(cluster, digest, Backup.MIN_OFFSET);
+    }
+
+    /** Whether the offset must be recorded, in a form that releases with a fixed one reject. */
+    public boolean hasOwnOffset() {
+      return offset != Backup.MIN_OFFSET;
     }
 
     @Override
@@ -127,6 +150,11 @@ public record FormedCluster(
         new Revision(
             Math.max(revision.level(), other.level()),
             Math.max(revision.version(), other.version())));
+  }
+
+  /** The same without the restore's offset, for a reader that needs only the ids and members. */
+  public FormedCluster withoutOffset() {
+    return new FormedCluster(cluster, formation, settings.withoutOffset(), members, revision);
   }
 
   /** How many voters are a majority. */

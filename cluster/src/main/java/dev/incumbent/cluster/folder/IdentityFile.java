@@ -16,12 +16,13 @@ import java.util.stream.Stream;
  * The text of the file {@code node}: who the node is, and its group once formed.
  *
  * <pre>
- * incumbent-node VERSION     3 with a revision line, 2 with a formation line, else 1
+ * incumbent-node VERSION     4 with an offset line, 3 with a revision line, 2 with a formation line, else 1
  * node ID
  * cluster ID                 this and the following with the group only
  * formation ID               only if it is another than the cluster's
  * settings HISTORY MAXTTL    ends kept an election, longest time to live in milliseconds
  * copy ID DIGEST             only if it was formed from a backup: the cluster's id in it, its SHA-256
+ * offset OFFSET              how far the restore raised each counter; only if that is not 2^32
  * revision LEVEL VERSION     only above format level 1; older programs then reject the file
  * joined FRONT RAFT BASE     only if the node joined a running cluster
  * member ID FRONT RAFT       one a voter
@@ -33,21 +34,31 @@ final class IdentityFile {
   static final int VERSION = 1;
   static final int VERSION_WITH_FORMATION = 2;
   static final int VERSION_WITH_REVISION = 3;
+  static final int VERSION_WITH_OFFSET = 4;
 
   private final FolderText text;
   private final FolderText textWithFormation;
   private final FolderText textWithRevision;
+  private final FolderText textWithOffset;
 
   IdentityFile(Path file) {
     this.text = new FolderText(file, "incumbent-node", VERSION);
     this.textWithFormation = new FolderText(file, "incumbent-node", VERSION_WITH_FORMATION);
     this.textWithRevision = new FolderText(file, "incumbent-node", VERSION_WITH_REVISION);
+    this.textWithOffset = new FolderText(file, "incumbent-node", VERSION_WITH_OFFSET);
   }
 
   byte[] encode(NodeIdentity identity) {
     List<String> lines = new ArrayList<>();
     lines.add("node " + identity.node());
     identity.group().ifPresent(group -> encode(group, identity.admission(), lines));
+    if (identity
+        .group()
+        .flatMap(it -> it.settings().copy())
+        .filter(Copy::hasOwnOffset)
+        .isPresent()) {
+      return textWithOffset.encode(lines);
+    }
     if (identity.group().filter(IdentityFile::isRevised).isPresent()) {
       return textWithRevision.encode(lines);
     }
@@ -73,6 +84,7 @@ final class IdentityFile {
     }
     lines.add("settings " + settings.historyKept() + " " + settings.maxTtlMillis());
     settings.copy().ifPresent(copy -> lines.add("copy " + copy.cluster() + " " + copy.digest()));
+    settings.copy().filter(Copy::hasOwnOffset).ifPresent(it -> lines.add("offset " + it.offset()));
     if (isRevised(group)) {
       lines.add("revision " + group.revision().level() + " " + group.revision().version());
     }
@@ -87,10 +99,10 @@ final class IdentityFile {
 
   NodeIdentity decode(byte[] content) {
     FolderText found =
-        Stream.of(text, textWithFormation)
+        Stream.of(text, textWithFormation, textWithRevision)
             .filter(it -> it.isHeaderOf(content))
             .findFirst()
-            .orElse(textWithRevision);
+            .orElse(textWithOffset);
     Deque<String> lines = new ArrayDeque<>(found.decode(content));
     try {
       RandomId node = RandomId.parse(field(lines.remove(), "node", 1)[1]);
@@ -107,7 +119,7 @@ final class IdentityFile {
             .map(line -> RandomId.parse(field(line, "formation", 1)[1]))
             .orElse(cluster);
     Settings settings = settings(lines.remove());
-    Optional<Copy> copy = next(lines, "copy").map(IdentityFile::copy);
+    Optional<Copy> copy = next(lines, "copy").map(line -> copy(line, next(lines, "offset")));
     FormedCluster.Revision revision =
         next(lines, "revision").map(IdentityFile::revision).orElse(FormedCluster.Revision.FIRST);
     Optional<NodeIdentity.Admission> admission =
@@ -148,9 +160,12 @@ final class IdentityFile {
     return new Settings(Integer.parseInt(fields[1]), Long.parseLong(fields[2]));
   }
 
-  private static Copy copy(String line) {
+  private static Copy copy(String line, Optional<String> offsetLine) {
     String[] fields = field(line, "copy", 2);
-    return new Copy(RandomId.parse(fields[1]), fields[2]);
+    RandomId cluster = RandomId.parse(fields[1]);
+    return offsetLine
+        .map(it -> new Copy(cluster, fields[2], Long.parseLong(field(it, "offset", 1)[1])))
+        .orElseGet(() -> new Copy(cluster, fields[2]));
   }
 
   private static Member member(String line) {

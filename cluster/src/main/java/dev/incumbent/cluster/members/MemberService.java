@@ -210,7 +210,8 @@ public final class MemberService implements StreamListener, AutoCloseable {
         host.bootstrapsAlone(),
         host.engine().isPresent(),
         leadingEngine().isPresent(),
-        known.group());
+        // Operators' tools read this, and those of earlier releases reject an offset.
+        known.group().map(FormedCluster::withoutOffset));
   }
 
   private MemberMessage accept(MemberMessage.Invite invite) throws InterruptedException {

@@ -6,6 +6,7 @@ import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.core.codec.ByteReader;
 import dev.incumbent.core.codec.ByteWriter;
 import dev.incumbent.core.codec.CodecException;
+import java.util.Optional;
 import java.util.function.Function;
 
 /**
@@ -30,6 +31,12 @@ public final class FormCodec {
   private static final int COPIED = 3;
   private static final int CANNOT_VOUCH = 4;
   private static final int STARTS = 5;
+  private static final int NO_COPY = 0;
+  private static final int COPY = 1;
+
+  /** Releases with a fixed offset expect a flag here, so they reject the message. */
+  private static final int COPY_WITH_OFFSET = 2;
+
   private static final int MAX_STARTS = 65_536;
   private static final int MAX_PEERS = 1_000;
   private static final int MAX_TEXT_BYTES = 1_024;
@@ -157,18 +164,27 @@ public final class FormCodec {
   }
 
   private static ByteWriter settings(ByteWriter out, FormedCluster.Settings settings) {
-    return out.varint(settings.historyKept())
-        .varint(settings.maxTtlMillis())
-        .optional(settings.copy(), (to, copy) -> id(to, copy.cluster()).string(copy.digest()));
+    out.varint(settings.historyKept()).varint(settings.maxTtlMillis());
+    if (settings.copy().isEmpty()) {
+      return out.u8(NO_COPY);
+    }
+    FormedCluster.Copy copy = settings.copy().get();
+    id(out.u8(copy.hasOwnOffset() ? COPY_WITH_OFFSET : COPY), copy.cluster()).string(copy.digest());
+    return copy.hasOwnOffset() ? out.varint(copy.offset()) : out;
   }
 
   private static FormedCluster.Settings readSettings(ByteReader in) {
-    return new FormedCluster.Settings(
-        in.varint(0, Integer.MAX_VALUE), in.varint(), in.optional(FormCodec::readCopy));
+    return new FormedCluster.Settings(in.varint(0, Integer.MAX_VALUE), in.varint(), readCopy(in));
   }
 
-  private static FormedCluster.Copy readCopy(ByteReader in) {
-    return new FormedCluster.Copy(readId(in), in.string(MAX_TEXT_BYTES));
+  private static Optional<FormedCluster.Copy> readCopy(ByteReader in) {
+    return switch (in.u8()) {
+      case NO_COPY -> Optional.empty();
+      case COPY -> Optional.of(new FormedCluster.Copy(readId(in), in.string(MAX_TEXT_BYTES)));
+      case COPY_WITH_OFFSET ->
+          Optional.of(new FormedCluster.Copy(readId(in), in.string(MAX_TEXT_BYTES), in.varint()));
+      default -> throw new IllegalArgumentException("unknown form of a backup");
+    };
   }
 
   public static ByteWriter member(ByteWriter out, FormedCluster.Member member) {

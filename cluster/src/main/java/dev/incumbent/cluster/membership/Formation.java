@@ -8,11 +8,13 @@ import dev.incumbent.cluster.membership.PeerAsking.RoundPauses;
 import dev.incumbent.error.Failure;
 import dev.incumbent.time.RandomSource;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.Stream;
 
 /**
  * How nodes with empty folders and one peer list become a cluster, once.
@@ -36,7 +38,8 @@ import java.util.TreeSet;
  *
  * <p>A cluster that is formed from a backup keeps that cluster's id, and every node has the same
  * backup: it is one of the settings. Its formation's id is drawn anew, by which nodes of the old
- * cluster are strangers to it.
+ * cluster are strangers to it. It gets the largest offset that a node proposes, so that one slow
+ * clock does no harm (S-1).
  *
  * <p>NOT guaranteed: progress while a listed node does not answer or was given another list. If the
  * folders of all nodes that had the group are emptied, the others cannot know, and a new cluster
@@ -198,7 +201,11 @@ final class Formation {
     }
     RandomId formation = RandomId.draw(random);
     RandomId cluster = self.settings().copy().map(FormedCluster.Copy::cluster).orElse(formation);
-    return new FormedCluster(cluster, formation, self.settings(), members);
+    Optional<FormedCluster.Copy> copy =
+        Stream.concat(Stream.of(self), answers.values().stream())
+            .flatMap(it -> it.settings().copy().stream())
+            .max(Comparator.comparingLong(FormedCluster.Copy::offset));
+    return new FormedCluster(cluster, formation, self.settings().withCopy(copy), members);
   }
 
   /** What keeps the round from forming the group, empty if nothing does. */
@@ -225,7 +232,7 @@ final class Formation {
     if (!answer.peers().equals(self.peers())) {
       return "until all nodes have the same peer list: " + differ(text(self), text(answer), peer);
     }
-    if (!answer.settings().equals(self.settings())) {
+    if (!answer.settings().withoutOffset().equals(self.settings().withoutOffset())) {
       return "until all nodes have the same settings: "
           + differ(self.settings(), answer.settings(), peer);
     }

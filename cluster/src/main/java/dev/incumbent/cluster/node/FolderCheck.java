@@ -7,7 +7,6 @@ import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.cluster.folder.StartRefusals;
 import dev.incumbent.core.machine.StateConfig;
-import dev.incumbent.time.RandomSource;
 import java.io.IOException;
 import java.lang.System.Logger.Level;
 import java.nio.file.FileSystemException;
@@ -28,16 +27,16 @@ final class FolderCheck {
    *
    * @throws dev.incumbent.error.RejectedException if the node must not start on it
    */
-  static DataFolder open(NodeConfig config, RandomSource random) {
+  static DataFolder open(NodeConfig config, SystemSources sources) {
     try {
       if (!acceptsEmpty(config) && DataFolder.isEmpty(config.data())) {
         throw emptyFolder(config, "is empty");
       }
-      DataFolder folder = DataFolder.open(config.data(), random);
+      DataFolder folder = DataFolder.open(config.data(), sources.random());
       boolean fits = false;
       try {
         requireFits(config, folder.identity());
-        var unused = asked(config, folder);
+        var unused = asked(config, folder, sources.wall().epochMillis());
         fits = true;
         return folder;
       } finally {
@@ -198,9 +197,9 @@ final class FolderCheck {
   }
 
   /** What a new cluster would be formed with, the backup that it would go on from included. */
-  static FormedCluster.Settings asked(NodeConfig config, DataFolder folder) {
+  static FormedCluster.Settings asked(NodeConfig config, DataFolder folder, long nowMillis) {
     FormedCluster.Settings settings = settings(config.settings(), defaults());
-    return settings.withCopy(Restore.find(folder, NodeServices.stateConfig(settings)));
+    return settings.withCopy(Restore.find(folder, NodeServices.stateConfig(settings), nowMillis));
   }
 
   static FormedCluster.Settings defaults() {

@@ -81,7 +81,7 @@ final class NodeRuntime {
     this.config = config;
     this.sources = sources;
     this.insecure = requireAllowed(config);
-    this.folder = FolderCheck.open(config, sources.random());
+    this.folder = FolderCheck.open(config, sources);
     this.channels = new PeerChannels(security);
     this.warmUp = new NodeWarmUp(folder.path(), ProcessorLoad::leavesRoom);
     this.disk = DiskSpace.of(folder.path());
@@ -139,7 +139,7 @@ final class NodeRuntime {
     return new NodeState(
         new FormedCluster.Member(folder.identity().node(), config.listen(), config.raft()),
         members(),
-        FolderCheck.asked(config, folder),
+        FolderCheck.asked(config, folder, sources.wall().epochMillis()),
         Optional.empty());
   }
 

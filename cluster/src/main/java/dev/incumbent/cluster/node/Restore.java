@@ -33,6 +33,8 @@ import java.util.Optional;
  * step                                              where
  * verify the backup and copy it to the directory    each node, before its first start
  * check that all nodes have the same one, or none   cluster formation
+ * propose an offset by the wall clock               each node, as it starts without a cluster
+ * store the largest proposal with the cluster       cluster formation
  * build the state that precedes the first entry     each start; the same on every node
  * </pre>
  *
@@ -121,12 +123,13 @@ public final class Restore {
   }
 
   /**
-   * The backup that the folder of a node without a cluster has, if it has one.
+   * The backup that the folder of a node without a cluster has, if it has one, with the offset that
+   * this node proposes.
    *
    * @param config that of the cluster to be formed
    * @throws dev.incumbent.error.RejectedException if the hold-off would be too short for it
    */
-  static Optional<FormedCluster.Copy> find(DataFolder folder, StateConfig config) {
+  static Optional<FormedCluster.Copy> find(DataFolder folder, StateConfig config, long nowMillis) {
     Path copy = folder.copy();
     if (folder.identity().group().isPresent() || !Files.exists(copy)) {
       return Optional.empty();
@@ -134,7 +137,9 @@ public final class Restore {
     try (InputStream in = Files.newInputStream(copy)) {
       Backup backup = read(copy, in, config);
       backup.requireOutlasted();
-      return Optional.of(new FormedCluster.Copy(requireId(copy, backup), digest(copy)));
+      long offset =
+          Backup.offset(backup.state().lastToken(), backup.origin().madeAtMillis(), nowMillis);
+      return Optional.of(new FormedCluster.Copy(requireId(copy, backup), digest(copy), offset));
     } catch (IllegalArgumentException e) {
       throw StartRefusals.refusal(
           String.valueOf(e.getMessage()),
@@ -169,7 +174,7 @@ public final class Restore {
             "copy " + expected.get() + " into that directory as '" + copy.getFileName() + "'");
       }
       try (InputStream in = Files.newInputStream(copy)) {
-        return read(copy, in, config).restored();
+        return read(copy, in, config).restored(expected.get().offset());
       }
     } catch (IOException e) {
       throw unreadable(copy, e);

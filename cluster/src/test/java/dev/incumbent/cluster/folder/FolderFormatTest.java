@@ -123,7 +123,24 @@ class FolderFormatTest {
       FormedCluster group = folder.identity().group().orElseThrow();
       assertThat(group.cluster()).isEqualTo(new RandomId(3, 4));
       assertThat(group.formation()).isEqualTo(group.cluster());
-      assertThat(group.settings().copy()).isPresent();
+      assertThat(group.settings().copy().orElseThrow().offset()).isEqualTo(1L << 32);
+    }
+  }
+
+  @Test
+  void writesTheOffsetOfARestoreAsVersionFour() throws IOException {
+    FormedCluster.Copy copy = new FormedCluster.Copy(new RandomId(1, 2), "ab".repeat(32), 1L << 40);
+    try (DataFolder folder = open()) {
+      FormedCluster plain = group(folder.identity().node());
+      Settings settings = plain.settings().withCopy(Optional.of(copy));
+      folder.join(new FormedCluster(plain.cluster(), settings, plain.members()));
+    }
+
+    assertThat(text("node"))
+        .startsWith("incumbent-node 4\n")
+        .contains(copy.digest() + "\noffset 1099511627776\nmember ");
+    try (DataFolder folder = open()) {
+      assertThat(folder.identity().group().orElseThrow().settings().copy()).hasValue(copy);
     }
   }
 
@@ -153,16 +170,16 @@ class FolderFormatTest {
   }
 
   @ParameterizedTest
-  @CsvSource({"node, 3", "starts, 1", "peers, 1"})
+  @CsvSource({"node, 4", "starts, 1", "peers, 1"})
   void refusesAnUnknownFormatVersionByName(String file, int newest) throws IOException {
     try (DataFolder folder = open()) {
       folder.storeStartOf(OTHER, OTHER);
     }
-    Files.writeString(path().resolve(file), text(file).replaceFirst(" 1\n", " 4\n"));
+    Files.writeString(path().resolve(file), text(file).replaceFirst(" 1\n", " 5\n"));
     assertThatThrownBy(this::open)
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining(path().resolve(file).toString())
-        .hasMessageContaining("format version 4")
+        .hasMessageContaining("format version 5")
         .hasMessageContaining("supports version " + newest);
   }
 

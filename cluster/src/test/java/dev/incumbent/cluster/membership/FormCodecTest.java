@@ -3,14 +3,17 @@ package dev.incumbent.cluster.membership;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.folder.RandomId;
 import dev.incumbent.core.codec.CodecException;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
 class FormCodecTest {
@@ -83,6 +86,25 @@ class FormCodecTest {
     assertThat(hex(FormCodec.encode(new FormReply.Vouched()))).isEqualTo("0202");
     assertThat(hex(FormCodec.encode(new FormReply.CannotVouch(false, "no"))))
         .isEqualTo("020400026e6f");
+  }
+
+  /** Earlier releases read the byte after the maximum TTL as a flag, and reject a 2. */
+  @ParameterizedTest
+  @CsvSource({"4294967296, 01, ''", "4294967297, 02, 8180808010"})
+  void writesAnOffsetOtherThanTheFixedOneInAFormOfItsOwn(long offset, String form, String tail) {
+    FormedCluster.Copy copy = new FormedCluster.Copy(ID, "a".repeat(64), offset);
+    NodeState plain = Nodes.empty(0, 1);
+    FormReply reply =
+        new FormReply.Self(
+            new NodeState(
+                plain.member(),
+                plain.peers(),
+                plain.settings().withCopy(Optional.of(copy)),
+                Optional.empty()));
+
+    assertThat(hex(FormCodec.encode(reply)))
+        .contains("10e0d403" + form + ID + "40" + "61".repeat(64) + tail + "010e");
+    assertThat(FormCodec.decodeReply(FormCodec.encode(reply))).isEqualTo(reply);
   }
 
   private static String hex(byte[] bytes) {

@@ -155,6 +155,24 @@ class FormationTest {
     assertThat(group.settings()).isEqualTo(restored);
   }
 
+  @Test
+  void s1_formsARestoredClusterWithTheLargestOffsetThatANodeProposes() {
+    Formation decider = formation(with(empty(0, 3), proposing(1L << 33)));
+    decider.start();
+    decider.answered(front(1), with(empty(1, 3), proposing(1L << 35)));
+    FormedCluster group =
+        written(decider.answered(front(2), with(empty(2, 3), proposing(1L << 34)))).orElseThrow();
+
+    assertThat(group.settings()).isEqualTo(proposing(1L << 35));
+    Formation other = formation(with(empty(2, 3), proposing(1L << 34)));
+    assertThat(written(other.heard(empty(0, 3).in(group)))).contains(group);
+  }
+
+  private static FormedCluster.Settings proposing(long offset) {
+    return Nodes.SETTINGS.withCopy(
+        Optional.of(new FormedCluster.Copy(new RandomId(3, 4), "ab".repeat(32), offset)));
+  }
+
   private static NodeState with(NodeState state, FormedCluster.Settings settings) {
     return new NodeState(state.member(), state.peers(), settings, Optional.empty());
   }

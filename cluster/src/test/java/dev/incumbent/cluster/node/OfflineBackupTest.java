@@ -57,8 +57,8 @@ class OfflineBackupTest {
       restored.stop(0);
 
       CoordinatorState again = state(readOnceReleased(restored.folder(0)));
-      assertThat(again.lastToken()).isEqualTo(1 + Backup.RAISE);
-      assertThat(again.index()).isGreaterThan(Backup.RAISE);
+      assertThat(again.lastToken()).isGreaterThan(1 + Backup.MIN_OFFSET);
+      assertThat(again.index()).isGreaterThan(Backup.MIN_OFFSET);
       assertThat(again.value("k")).isPresent();
     }
   }

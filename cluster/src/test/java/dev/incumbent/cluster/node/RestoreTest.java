@@ -3,6 +3,8 @@ package dev.incumbent.cluster.node;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.cluster.folder.DataFolder;
+import dev.incumbent.cluster.folder.NodeIdentity;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
@@ -24,6 +26,7 @@ import dev.incumbent.spi.ClientConfig;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
@@ -88,10 +91,39 @@ class RestoreTest {
         coordinator.elections().operate(ORDERS, new OperatorAct.Pause()).get();
       }
       restartAll(restored);
+      assertThat(List.of(offset(restored, 1), offset(restored, 2)))
+          .containsOnly(offset(restored, 0));
       try (Coordinator coordinator = restored.node(1).connect(CLIENT)) {
         ElectionView after = view(coordinator);
         assertThat(after.conditions().heldOff()).as("the hold-off is over for good").isFalse();
         assertThat(after.conditions().paused()).isTrue();
+      }
+    }
+  }
+
+  private static long offset(TestCluster nodes, int number) throws Exception {
+    NodeIdentity identity = DataFolder.findIdentity(nodes.folder(number)).orElseThrow();
+    return identity.group().orElseThrow().settings().copy().orElseThrow().offset();
+  }
+
+  @Test
+  void s1_aSecondRestoreOfOneBackupStartsAboveTheTokensOfTheFirst() throws Exception {
+    long first = firstTokenAfterARestore("first");
+
+    assertThat(firstTokenAfterARestore("second")).isGreaterThan(first);
+  }
+
+  private long firstTokenAfterARestore(String name) throws Exception {
+    try (TestCluster restored = new TestCluster(directory.resolve(name), 1)) {
+      Restore.prepare(backup, restored.folder(0));
+      assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();
+      long offset = offset(restored, 0);
+      restored.stop(0);
+      assertThat(start(restored, 0).awaitReady(TestCluster.BOUND)).isTrue();
+      try (Coordinator coordinator = restored.node(0).connect(CLIENT)) {
+        long token = lead(coordinator, "carl", ORDERS).token().value();
+        assertThat(token).as("a restart keeps the offset").isBetween(offset + 2, offset + 100);
+        return token;
       }
     }
   }

@@ -17,14 +17,23 @@ import java.util.Optional;
  * @param state the state at the time of the backup
  */
 public record Backup(Origin origin, CoordinatorState state) {
-  /** How far a restore raises each counter: more than was counted since the copy was made. */
-  public static final long RAISE = 1L << 32;
+  /** The least offset, and that of every cluster whose formation records none. */
+  public static final long MIN_OFFSET = 1L << 32;
+
+  /** The largest offset: an eighth of all tokens, which a correct clock reaches in 2168. */
+  public static final long MAX_OFFSET = 1L << 50;
+
+  /** How fast the offset grows with the wall clock: faster than a cluster advances any counter. */
+  private static final long OFFSET_PER_MILLI = 250;
+
+  /** 2026-01-01T00:00:00Z. */
+  private static final long EPOCH_MILLIS = 1_767_225_600_000L;
 
   /**
    * Where a backup is from.
    *
    * @param cluster the id of the cluster, which is part of the token space that its fences know
-   * @param madeAtMillis the wall clock of the node that wrote it, for people only
+   * @param madeAtMillis the wall clock of the node that wrote it
    */
   public record Origin(String cluster, long madeAtMillis) {}
 
@@ -45,48 +54,71 @@ public record Backup(Origin origin, CoordinatorState state) {
   }
 
   /**
-   * The state from which a restored cluster goes on (S-1). Every counter is raised by {@link
-   * #RAISE}, so that nothing that was counted after the copy was made is counted again: tokens,
+   * Returns how far a restore at {@code nowMillis} raises each counter (S-1).
+   *
+   * <p>A restore knows nothing of earlier ones, so only the wall clock can order them. The offset
+   * grows with the backup's age, which puts it above earlier restores of the same backup. It also
+   * lifts the last token to a floor that depends on the time alone, which puts it above earlier
+   * restores of other backups.
+   *
+   * @param lastToken the backup's token counter
+   * @param madeAtMillis when the backup was taken
+   */
+  public static long offset(long lastToken, long madeAtMillis, long nowMillis) {
+    long byAge = MIN_OFFSET + growth(madeAtMillis, nowMillis);
+    long toFloor = growth(EPOCH_MILLIS, nowMillis) - lastToken;
+    return Math.min(Math.max(byAge, toFloor), MAX_OFFSET);
+  }
+
+  private static long growth(long fromMillis, long toMillis) {
+    long millis = Math.max(0, toMillis) - Math.max(0, fromMillis);
+    return Math.min(Math.max(0, millis), MAX_OFFSET) * OFFSET_PER_MILLI;
+  }
+
+  /**
+   * The state from which a restored cluster goes on (S-1). Every counter is raised by {@code
+   * offset}, so that nothing that was counted after the copy was made is counted again: tokens,
    * campaigns, versions of keys, log indexes. Every session is gone, and with it every candidacy.
    * Each leadership that was open in the copy has ended as {@code RESTORED} and is among the
    * predecessors: the next leader claims its fences. Nothing is granted before the hold-off has
    * passed, one maximum TTL of <em>this</em> configuration.
    *
-   * <p>The same copy and configuration give the same state, on every node.
+   * <p>The same copy, offset and configuration give the same state, on every node.
    *
+   * @param offset the {@link #offset} that the cluster was formed with
    * @throws IllegalArgumentException if a session in the copy had a longer time to live than the
    *     configured maximum: the hold-off would not outlast it
    */
-  public CoordinatorState restored() {
+  public CoordinatorState restored(long offset) {
     StateConfig config = state.config();
     requireOutlasted();
     StateTables tables = StateTables.empty();
     for (ElectionRecord election : state.tables().elections().values()) {
-      tables = tables.with(restored(election, config.historyKept()));
+      tables = tables.with(restored(election, config.historyKept(), offset));
     }
     for (PersistentMap.Entry<String, Answer.Stored> key : state.tables().keys()) {
       Answer.Stored stored = key.value();
       Answer.Stored raised =
           new Answer.Stored(
-              stored.value(), raised(stored.version()), stored.election(), stored.token());
+              stored.value(), raised(stored.version(), offset), stored.election(), stored.token());
       tables = tables.withKey(key.key(), raised);
     }
     StateTables.Totals totals = state.totals();
-    long lastToken = Math.min(raised(totals.lastToken()), FencingToken.MAX_VALUE);
+    long lastToken = Math.min(raised(totals.lastToken(), offset), FencingToken.MAX_VALUE);
     return new CoordinatorState(
         config,
         0,
-        raised(state.index()),
+        raised(state.index(), offset),
         new StateTables.Totals(
             lastToken,
-            raised(totals.lastOrder()),
+            raised(totals.lastOrder(), offset),
             totals.storedBytes(),
             true,
-            totals.removedVersion() == 0 ? 0 : raised(totals.removedVersion())),
+            totals.removedVersion() == 0 ? 0 : raised(totals.removedVersion(), offset)),
         tables);
   }
 
-  private ElectionRecord restored(ElectionRecord election, int historyKept) {
+  private ElectionRecord restored(ElectionRecord election, int historyKept, long offset) {
     Optional<Grant> open = election.holder();
     ElectionRecord ended =
         open.isEmpty()
@@ -98,7 +130,7 @@ public record Backup(Origin origin, CoordinatorState state) {
                 historyKept);
     return ended
         .withQueue(PersistentMap.empty())
-        .withDeletedVersion(raised(election.deletedVersion()));
+        .withDeletedVersion(raised(election.deletedVersion(), offset));
   }
 
   /**
@@ -121,7 +153,7 @@ public record Backup(Origin origin, CoordinatorState state) {
     }
   }
 
-  private static long raised(long counter) {
-    return Math.min(counter, Long.MAX_VALUE - RAISE) + RAISE;
+  private static long raised(long counter, long offset) {
+    return Math.min(counter, Long.MAX_VALUE - offset) + offset;
   }
 }

@@ -31,10 +31,14 @@ import java.io.IOException;
 import java.time.Duration;
 import java.util.Arrays;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** S-1, restore: what a cluster goes on from when it is put back from a copy. */
 final class BackupTest {
   private static final long RAISE = 1L << 32;
+  private static final long NOW = 1_800_000_000_000L;
+  private static final long DAY = 86_400_000;
   private static final Backup.Origin ORIGIN = new Backup.Origin("c1", 77_000);
   private static final StateConfig CONFIG = StateConfig.defaults();
 
@@ -57,6 +61,36 @@ final class BackupTest {
         .isGreaterThan(old.machine.state().lastToken());
   }
 
+  @ParameterizedTest
+  @ValueSource(longs = {0, 5, 1L << 44, 1L << 52})
+  void s1_aLaterRestoreOfOneBackupStartsAboveAnEarlierOne(long lastToken) {
+    for (long now : new long[] {NOW, NOW + DAY, NOW + 36_500 * DAY}) {
+      long earlier = Backup.offset(lastToken, NOW, now);
+
+      assertThat(earlier).isBetween(RAISE, FencingToken.MAX_VALUE / 8);
+      assertThat(Backup.offset(lastToken, NOW, now + 1_000)).isEqualTo(earlier + 250_000);
+    }
+  }
+
+  @Test
+  void s1_aLaterRestoreOfAnotherBackupStartsAboveAnEarlierOne() {
+    long ofOld = 5 + Backup.offset(5, NOW - 30 * DAY, NOW);
+    long ofRecent = 900 + Backup.offset(900, NOW - DAY, NOW + 1_000);
+    long ofRestored = ofRecent + Backup.offset(ofRecent, NOW + DAY, NOW + 2 * DAY);
+    long ofOldAgain = 5 + Backup.offset(5, NOW - 30 * DAY, NOW + 2 * DAY + 1_000);
+
+    assertThat(ofRecent).isEqualTo(ofOld + 250_000);
+    assertThat(ofRestored).isEqualTo(ofOld + 250 * 2 * DAY);
+    assertThat(ofOldAgain).isEqualTo(ofRestored + 250_000);
+  }
+
+  @Test
+  void s1_aWrongClockNeitherLowersTheOffsetBelowItsMinimumNorUsesUpTheTokens() {
+    assertThat(Backup.offset(5, NOW, 0)).isEqualTo(RAISE);
+    assertThat(Backup.offset(5, Long.MAX_VALUE, Long.MIN_VALUE)).isEqualTo(RAISE);
+    assertThat(Backup.offset(5, Long.MIN_VALUE, Long.MAX_VALUE)).isEqualTo(1L << 50);
+  }
+
   @Test
   void s1_raisesEveryCounter() throws IOException {
     Rig old = held();
@@ -67,7 +101,7 @@ final class BackupTest {
     old.ask(S1, delete(ORDERS, token, grant, "gone"));
     CoordinatorState before = old.machine.state();
 
-    CoordinatorState after = Backup.read(stream(backup(old)), CONFIG).restored();
+    CoordinatorState after = Backup.read(stream(backup(old)), CONFIG).restored(RAISE);
 
     assertThat(after.totals().lastToken()).isEqualTo(before.totals().lastToken() + RAISE);
     assertThat(after.totals().lastOrder()).isEqualTo(before.totals().lastOrder() + RAISE);
@@ -132,7 +166,7 @@ final class BackupTest {
 
   @Test
   void s1_keepsTheHoldOffInSnapshotsOfTheRestoredCluster() throws IOException {
-    CoordinatorState state = Backup.read(stream(backup(held())), CONFIG).restored();
+    CoordinatorState state = Backup.read(stream(backup(held())), CONFIG).restored(RAISE);
     ByteArrayOutputStream snapshot = new ByteArrayOutputStream();
     state.writeSnapshot(snapshot);
 
@@ -147,7 +181,7 @@ final class BackupTest {
     old.apply(new Command.OpenSession(S1, 120_000, "slow"));
     Backup backup = Backup.read(stream(backup(old)), CONFIG);
 
-    assertThatThrownBy(backup::restored)
+    assertThatThrownBy(() -> backup.restored(RAISE))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("120000 ms")
         .hasMessageContaining("maximum of 60000 ms")
@@ -171,8 +205,8 @@ final class BackupTest {
   void givesTheSameStateOnEveryNode() throws IOException {
     byte[] copy = backup(held());
 
-    assertThat(snapshot(Backup.read(stream(copy), CONFIG).restored()))
-        .isEqualTo(snapshot(Backup.read(stream(copy), CONFIG).restored()));
+    assertThat(snapshot(Backup.read(stream(copy), CONFIG).restored(RAISE)))
+        .isEqualTo(snapshot(Backup.read(stream(copy), CONFIG).restored(RAISE)));
   }
 
   @Test
@@ -230,7 +264,7 @@ final class BackupTest {
 
   private static Rig restored(byte[] copy, StateConfig config) throws IOException {
     Rig rig = new Rig(config);
-    rig.goOnFrom(Backup.read(stream(copy), config).restored());
+    rig.goOnFrom(Backup.read(stream(copy), config).restored(RAISE));
     return rig;
   }
 }

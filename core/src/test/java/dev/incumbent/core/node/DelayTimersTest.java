@@ -117,7 +117,7 @@ final class DelayTimersTest {
     node.machine().state().writeBackup(new Backup.Origin("c1", 1), copy);
     CoordinatorState state =
         Backup.read(new ByteArrayInputStream(copy.toByteArray()), StateConfig.defaults())
-            .restored();
+            .restored(Backup.MIN_OFFSET);
     node.install(state);
   }
 

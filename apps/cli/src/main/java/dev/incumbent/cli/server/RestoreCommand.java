@@ -7,6 +7,7 @@ import dev.incumbent.cluster.node.Restore;
 import dev.incumbent.core.machine.Backup;
 import dev.incumbent.fencing.FencingToken;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.time.Instant;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
@@ -19,12 +20,16 @@ import picocli.CommandLine.Parameters;
       "Restores a backup into the data directory of a new node.",
       "Restore the same file on every node, then start all nodes with 'server --bootstrap'.",
       "The new cluster has the backup's cluster id and no sessions, and raises every "
-          + "counter by 2^32.",
+          + "counter by at least 2^32.",
+      "The offset grows with the nodes' wall clocks, so that a later restore starts above an "
+          + "earlier one. Check the clocks first.",
       "It grants no leadership until the maximum TTL has passed. An existing cluster is "
           + "never overwritten."
     },
     footer = "Before you restore, make sure that every node of the old cluster has stopped.")
 public final class RestoreCommand implements Runnable {
+  private static final Duration CLOCK_TOLERANCE = Duration.ofMinutes(1);
+
   @Parameters(
       index = "0",
       paramLabel = "FILE",
@@ -50,15 +55,27 @@ public final class RestoreCommand implements Runnable {
   public void run() {
     Path source = file.toString().equals("-") ? Path.of("/dev/stdin") : file;
     Restore.Summary summary = Restore.prepare(source, data);
-    options.output().answer(() -> text(summary), () -> object(summary));
-    if (tokensLeft(summary) < FencingToken.FEW) {
-      options.output().warn("in the restored cluster, " + TokensLeft.warning(tokensLeft(summary)));
+    long now = System.currentTimeMillis();
+    long tokensLeft = tokensLeft(summary, now);
+    options.output().answer(() -> text(summary), () -> object(summary, tokensLeft));
+    if (now < summary.madeAtMillis() - CLOCK_TOLERANCE.toMillis()) {
+      options
+          .output()
+          .warn(
+              "the backup was taken later than this machine's clock, which shows "
+                  + Instant.ofEpochMilli(now)
+                  + ". If the clock is wrong, set it before you start the node: otherwise the"
+                  + " tokens of an earlier restore can be granted again");
+    }
+    if (tokensLeft < FencingToken.FEW) {
+      options.output().warn("in the restored cluster, " + TokensLeft.warning(tokensLeft));
     }
   }
 
-  /** The number of tokens left after the counter is raised. */
-  private static long tokensLeft(Restore.Summary summary) {
-    return Math.max(0, FencingToken.left(summary.lastToken()) - Backup.RAISE);
+  /** The number of tokens left if the cluster is formed now. */
+  private static long tokensLeft(Restore.Summary summary, long nowMillis) {
+    long offset = Backup.offset(summary.lastToken(), summary.madeAtMillis(), nowMillis);
+    return Math.max(0, FencingToken.left(summary.lastToken()) - offset);
   }
 
   private String text(Restore.Summary summary) {
@@ -76,7 +93,7 @@ public final class RestoreCommand implements Runnable {
         + ")";
   }
 
-  private JsonObject object(Restore.Summary summary) {
+  private JsonObject object(Restore.Summary summary, long tokensLeft) {
     JsonObject object = new JsonObject();
     object.addProperty("data", data.toString());
     object.addProperty("cluster", summary.cluster());
@@ -85,7 +102,7 @@ public final class RestoreCommand implements Runnable {
     object.addProperty("elections", summary.elections());
     object.addProperty("sessions", summary.sessions());
     object.addProperty("lastToken", summary.lastToken());
-    object.addProperty("tokensLeft", tokensLeft(summary));
+    object.addProperty("tokensLeft", tokensLeft);
     return object;
   }
 }

@@ -5,6 +5,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonElement;
 import com.google.gson.JsonPrimitive;
 import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cluster.folder.DataFolder;
+import dev.incumbent.cluster.folder.FormedCluster;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.election.Coordinator;
@@ -23,7 +25,7 @@ import org.junit.jupiter.params.provider.EnumSource;
 /** S-1, S-8: data folders and backups of an earlier version come back whole. */
 @Timeout(180)
 final class ReleasedClusterTest {
-  /** How much a restore raises each counter. */
+  /** How much a restore by an earlier version raised each counter. */
   private static final long RAISE = 1L << 32;
 
   @TempDir Path directory;
@@ -71,18 +73,20 @@ final class ReleasedClusterTest {
             .build();
     try (Node node = Node.start(config)) {
       assertThat(node.awaitReady(Duration.ofSeconds(60))).isTrue();
+      FormedCluster formed = DataFolder.findIdentity(data).orElseThrow().group().orElseThrow();
+      long offset = formed.settings().copy().orElseThrow().offset();
       // Until that is granted everything is held off, which the answers would show.
-      assertNextTokenIsAbove(lastTokenOfNode(release) + RAISE, node.uri());
+      assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
       for (EarlierAnswer answer : answersOfNode(release)) {
-        answer.assertStillGivenBy(node.uri(), raised(answer));
+        answer.assertStillGivenBy(node.uri(), raised(answer, offset));
       }
     }
   }
 
-  private static Map<String, JsonElement> raised(EarlierAnswer answer) {
+  private static Map<String, JsonElement> raised(EarlierAnswer answer, long offset) {
     Map<String, JsonElement> raised = new TreeMap<>();
     if (answer.said().has("version")) {
-      raised.put("version", new JsonPrimitive(answer.said().get("version").getAsLong() + RAISE));
+      raised.put("version", new JsonPrimitive(answer.said().get("version").getAsLong() + offset));
     }
     return raised;
   }
@@ -95,7 +99,7 @@ final class ReleasedClusterTest {
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + RAISE, node.uri());
       for (EarlierAnswer answer : answersOfNode(release)) {
-        answer.assertStillGivenBy(node.uri(), raised(answer));
+        answer.assertStillGivenBy(node.uri(), raised(answer, RAISE));
       }
     }
   }

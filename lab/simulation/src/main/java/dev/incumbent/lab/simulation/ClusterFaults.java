@@ -1,7 +1,9 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.node.HostEvent;
 import java.util.List;
+import org.jspecify.annotations.Nullable;
 
 /** What happens to nodes, to their streams and to their log. */
 final class ClusterFaults implements SimCoordinator.Faults {
@@ -10,6 +12,9 @@ final class ClusterFaults implements SimCoordinator.Faults {
   private final Injector injector;
   private final Combinations combinations;
   private final CopiedFolder copiedFolder;
+
+  /** The backup that was restored last, which a later restore may use again. */
+  private @Nullable CoordinatorState backup;
 
   ClusterFaults(SimWorld world, RaftGroup group, Injector injector) {
     this.world = world;
@@ -93,7 +98,10 @@ final class ClusterFaults implements SimCoordinator.Faults {
       }
     }
     copiedFolder.heal();
-    group.restore(group.log().length() * (fault.detail() + 1) / 64);
+    if (backup == null || fault.detail() % 2 == 0) {
+      backup = group.log().stateAt(group.log().length() * (fault.detail() + 1) / 64);
+    }
+    group.restore(backup);
     world.judge.restored(group.log().state());
     world.agenda.after(100 * Agenda.MILLI, () -> group.members().forEach(this::restart));
   }

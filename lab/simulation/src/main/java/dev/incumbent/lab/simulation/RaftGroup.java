@@ -1,6 +1,7 @@
 package dev.incumbent.lab.simulation;
 
 import dev.incumbent.core.machine.ApplyResult;
+import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.machine.StateConfig;
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.LogEntry;
@@ -291,11 +292,11 @@ final class RaftGroup {
   }
 
   /** Every node is gone for good; new ones go on from a copy of an earlier state. */
-  void restore(long position) {
+  void restore(CoordinatorState copy) {
     pending = new ArrayDeque<>();
     leader = null;
     term = 0;
-    log.restore(position, 0);
+    log.restore(copy, world.agenda.now() / Agenda.MILLI);
     for (SimMember member : members) {
       member.match = 0;
     }

@@ -66,10 +66,11 @@ final class RaftLog {
     entries.subList((int) position, entries.size()).clear();
   }
 
-  /** Everything is new nodes, and goes on from a copy of what was there at that position. */
-  void restore(long position, long madeAtMillis) {
-    Backup.Origin origin = new Backup.Origin(SimWorld.CLUSTER, madeAtMillis);
-    initial = new Backup(origin, stateAt(position)).restored();
+  /** Everything is new nodes, and goes on from a copy of that state. */
+  void restore(CoordinatorState copy, long nowMillis) {
+    // Backups count as taken when the world began, at which its wall clock showed 0.
+    Backup backup = new Backup(new Backup.Origin(SimWorld.CLUSTER, 0), copy);
+    initial = backup.restored(Backup.offset(copy.lastToken(), 0, nowMillis));
     machine.restore(initial);
     before = initial.index();
     entries.clear();

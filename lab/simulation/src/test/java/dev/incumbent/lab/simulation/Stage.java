@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.core.machine.CoordinatorState;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.fencing.FencingToken;
@@ -28,7 +29,7 @@ public final class Stage {
   private final RaftGroup group;
   private final Transcript transcript;
   private final List<Awaited> awaited = new ArrayList<>();
-  private long backup;
+  private Optional<CoordinatorState> backup = Optional.empty();
 
   /**
    * @param suspected a bit for each process whose candidate is {@code ON_SUSPICION}
@@ -221,14 +222,14 @@ public final class Stage {
   /** A backup is made. */
   public void backUp() {
     says("a backup is made");
-    backup = group.log().length();
+    backup = Optional.of(group.log().state());
   }
 
   /** Every node is lost, and new ones begin with the backup. */
   public void restore() {
     says("every node is lost");
     group.members().forEach(member -> group.crash(member, true));
-    group.restore(backup);
+    group.restore(backup.orElseThrow());
     world.judge.restored(group.log().state());
     world.agenda.after(500 * Agenda.MILLI, this::startNodes);
   }

@@ -149,12 +149,27 @@ enum Scene {
       A restore: every node is lost, and new ones begin with a backup in which token 1 still leads; token 2 has led since.
       To notice: every session has ended and so has that leadership, as "restored", which is not clean; nothing is
       granted for the longest time to live (here 7.5 s), so that leases granted by the lost nodes run out; the next
-      token is larger than any that they can have granted, by 2^32 (S-1), so the fence takes the claim.""") {
+      token is larger than any that they can have granted, by over 2^32 (S-1), so the fence takes the claim.""") {
     @Override
     void direct(Stage stage) {
       stage.at(2_000, stage::backUp);
       stage.at(3_000, () -> stage.handOver("p2", "c2"));
       stage.at(6_000, stage::restore);
+    }
+  },
+
+  ONE_BACKUP_RESTORED_TWICE(
+      3,
+      26_000,
+      """
+      A restored cluster grants a token and is lost before its first backup, so the same backup is restored again.
+      To notice: the second restore knows nothing of the first, but its offset has grown with the wall clock (S-1).
+      Its first token is above those of the first restore, and the fence takes the claim without a raise of the floor.""") {
+    @Override
+    void direct(Stage stage) {
+      stage.at(2_000, stage::backUp);
+      stage.at(3_000, stage::restore);
+      stage.at(14_000, stage::restore);
     }
   },
 
