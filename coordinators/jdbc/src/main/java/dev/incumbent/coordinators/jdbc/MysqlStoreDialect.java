@@ -68,12 +68,14 @@ final class MysqlStoreDialect implements StoreDialect {
           + " CAST(UNIX_TIMESTAMP() - (SELECT VARIABLE_VALUE FROM %s.global_status WHERE"
           + " VARIABLE_NAME = 'UPTIME') AS SIGNED))";
 
-  private static final String READ =
-      StoreStatements.read(
-          "IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), @incumbent_server, NULL)");
+  /** NULL if the server has become read-only, or is not the one that the session began on. */
+  static final String SERVER =
+      "IF(CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF'), @incumbent_server, NULL)";
+
+  private static final String READ = StoreStatements.read(SERVER);
 
   /** Takes the server that must answer, or empty for any. */
-  private static final String THERE = "? IN ('', @incumbent_server)";
+  static final String THERE = "? IN ('', @incumbent_server)";
 
   private static final String INSERT =
       "INSERT INTO incumbent_election (election, version, token, holder, body)"
@@ -100,10 +102,11 @@ final class MysqlStoreDialect implements StoreDialect {
   /**
    * Refusals and rollbacks to which both give the state of no class, or a lost connection's:
    * changed meanwhile, disk or table full, lock not had in time, packet too large, interrupted (a
-   * statement is not interrupted any more once it commits), wrong binary log format, out of time.
+   * statement is not interrupted any more once it commits), wrong binary log format, out of time, a
+   * violated check constraint.
    */
   private static final Set<Integer> NOT_DONE =
-      Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969);
+      Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969, 3819);
 
   /**
    * A rejected login or host, no such database, a missing privilege, read-only transactions, an
@@ -270,6 +273,11 @@ final class MysqlStoreDialect implements StoreDialect {
   @Override
   public String read() {
     return READ;
+  }
+
+  @Override
+  public Optional<BatchStatements> batches() {
+    return Optional.of(MysqlBatches.INSTANCE);
   }
 
   @Override

@@ -12,12 +12,14 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.Predicate;
 import javax.sql.DataSource;
 
 /** A data source for a real database that records its prepared statements, and can hold one up. */
 final class TappedDatabase {
   /** Holds up one statement before it is sent. */
-  record Hold(CountDownLatch reached, CountDownLatch released) implements AutoCloseable {
+  record Hold(Predicate<String> statement, CountDownLatch reached, CountDownLatch released)
+      implements AutoCloseable {
     @Override
     public void close() {
       released.countDown();
@@ -41,11 +43,17 @@ final class TappedDatabase {
 
   /** Makes a call, and returns once its first statement is held up. */
   Hold hold(Runnable call) throws InterruptedException {
-    Hold hold = new Hold(new CountDownLatch(1), new CountDownLatch(1));
     statements.clear();
-    next.set(hold);
+    Hold hold = holdNext(sql -> true);
     call.run();
     Await.until(hold.reached());
+    return hold;
+  }
+
+  /** Holds up the next statement that matches. */
+  Hold holdNext(Predicate<String> statement) {
+    Hold hold = new Hold(statement, new CountDownLatch(1), new CountDownLatch(1));
+    next.set(hold);
     return hold;
   }
 
@@ -75,8 +83,8 @@ final class TappedDatabase {
 
   private void preparing(String sql) throws InterruptedException {
     statements.add(sql);
-    Hold hold = next.getAndSet(null);
-    if (hold != null) {
+    Hold hold = next.get();
+    if (hold != null && hold.statement().test(sql) && next.compareAndSet(hold, null)) {
       hold.reached().countDown();
       Await.until(hold.released());
     }
