@@ -43,8 +43,13 @@ record JobCursor(long position, List<ClosedRange> closed) {
     if (rangeOf(position).filter(it -> it.from() <= second + TOLERANCE_SECONDS).isPresent()) {
       return Optional.of(Instant.ofEpochSecond(position));
     }
+    return endOfLastRange(now);
+  }
+
+  /** Where the job continues after the clock has returned from a jump in either direction. */
+  Optional<Instant> endOfLastRange(Instant now) {
     return closed.stream()
-        .filter(it -> it.from() <= second)
+        .filter(it -> it.from() <= now.getEpochSecond())
         .reduce((earlier, later) -> later)
         .map(it -> Instant.ofEpochSecond(it.to()));
   }

@@ -61,12 +61,10 @@ record JobPlan(JobDefinition job) {
     JobRow row = rewound(stored, now).orElse(stored);
     JobTimeline old = row.changes().timeline(row.parseSchedule(), now);
     boolean isBehind = firstOpen(old, row, now).filter(it -> isDue(it, now)).isPresent();
-    // Earlier versions read only the cursor.
-    boolean advances = !isBehind && row.cursor().position() < now.getEpochSecond();
     return Optional.of(
         row.withSchedule(
             schedule,
-            advances ? row.cursor().close(now, now) : row.cursor(),
+            isBehind ? row.cursor() : row.cursor().close(now, now),
             row.changes().deployed(isBehind ? row.schedule() : "", now)));
   }
 
@@ -78,7 +76,7 @@ record JobPlan(JobDefinition job) {
     JobCursor cursor = row.cursor();
     ScheduleChanges changes = row.changes().settled(now);
     if (cursor.positionAt(now).isEmpty()) {
-      changes = changes.rewound(cursor.position(), now);
+      changes = changes.rewound(cursor.closed().get(0).from(), now);
       cursor = cursor.close(now, now);
     }
     return Optional.of(row.withSchedule(row.schedule(), cursor, changes))
@@ -113,7 +111,10 @@ record JobPlan(JobDefinition job) {
       return Optional.empty();
     }
     // A retry that was planned while the clock was ahead must not wait for that time.
-    return now.isBefore(run.startedAt()) ? Optional.of(now) : run.retryAt();
+    Instant planned = run.finishedAt().orElse(now).minusSeconds(JobCursor.TOLERANCE_SECONDS);
+    return now.isBefore(run.startedAt()) || now.isBefore(planned)
+        ? Optional.of(now)
+        : run.retryAt();
   }
 
   /** The oldest scheduled instant that has not started; empty while the job is paused. */
@@ -164,7 +165,7 @@ record JobPlan(JobDefinition job) {
   private Step scheduled(JobRow row, Instant now, Leader leader) {
     JobTimeline timeline = timeline(job.schedule(), row, now);
     JobCursor cursor = row.cursor();
-    Instant position = cursor.positionAt(now).orElseThrow();
+    Instant position = row.positionAt(now).orElseThrow();
     Instant first = cursor.next(timeline, position).orElseThrow();
     Optional<Instant> chosen = choose(timeline, cursor, position, now);
     List<RunRecord> runs = new ArrayList<>();
@@ -308,7 +309,7 @@ record JobPlan(JobDefinition job) {
   }
 
   private static Optional<Instant> firstOpen(JobTimeline timeline, JobRow row, Instant now) {
-    return row.cursor().positionAt(now).flatMap(after -> row.cursor().next(timeline, after));
+    return row.positionAt(now).flatMap(after -> row.cursor().next(timeline, after));
   }
 
   private static boolean isDue(Instant instant, Instant now) {

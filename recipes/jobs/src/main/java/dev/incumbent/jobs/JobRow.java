@@ -58,6 +58,14 @@ record JobRow(
     }
   }
 
+  /** {@link JobCursor#positionAt}, unless the cursor was left behind by a clock that went back. */
+  Optional<Instant> positionAt(Instant now) {
+    return cursor
+        .positionAt(now)
+        .flatMap(
+            it -> changes.hasOvertaken(it, now) ? cursor.endOfLastRange(now) : Optional.of(it));
+  }
+
   Optional<Instant> lastSuccess() {
     return latest
         .filter(it -> it.state() == RunState.SUCCEEDED)

@@ -42,6 +42,10 @@ record ScheduleChanges(List<Change> changes) {
           : this;
     }
 
+    boolean isContinuedBy(Change later) {
+      return before.equals(later.before) && at == provisional && later.at == later.provisional;
+    }
+
     Change merge(Change later) {
       return new Change(
           Math.max(at, later.at),
@@ -57,10 +61,10 @@ record ScheduleChanges(List<Change> changes) {
     return compact(all);
   }
 
-  /** Notes that nothing is owed up to {@code position} once the clock has returned there. */
-  ScheduleChanges rewound(long position, Instant now) {
+  /** Notes that nothing is owed up to {@code firstDeployment} once the clock has returned. */
+  ScheduleChanges rewound(long firstDeployment, Instant now) {
     List<Change> all = new ArrayList<>(changes);
-    all.add(0, new Change(position, now.getEpochSecond(), ""));
+    all.add(0, new Change(firstDeployment, now.getEpochSecond(), ""));
     return compact(all);
   }
 
@@ -82,7 +86,7 @@ record ScheduleChanges(List<Change> changes) {
     List<Change> kept = new ArrayList<>();
     for (Change change : changes) {
       int last = kept.size() - 1;
-      if (last >= 0 && kept.get(last).before.equals(change.before)) {
+      if (last >= 0 && kept.get(last).isContinuedBy(change)) {
         kept.set(last, kept.get(last).merge(change));
       } else {
         kept.add(change);
@@ -93,6 +97,13 @@ record ScheduleChanges(List<Change> changes) {
       kept.set(0, oldest.merge(kept.get(0)));
     }
     return new ScheduleChanges(List.copyOf(kept));
+  }
+
+  /** Whether the clock has reached a later change, up to which nothing is owed. */
+  boolean hasOvertaken(Instant position, Instant now) {
+    return changes.stream()
+        .takeWhile(it -> it.before.isEmpty())
+        .anyMatch(it -> position.getEpochSecond() < it.at && it.at <= now.getEpochSecond());
   }
 
   /** The instants of the earlier schedules, followed by those of {@code current}. */

@@ -199,6 +199,14 @@ class JobPlanTest {
   }
 
   @Test
+  void aTakeoverDuringAJumpDoesNotBlockTheJob() {
+    now = hour(1);
+    row = row.withLatest(plan.interrupted(start().orElseThrow(), now.plus(YEAR), "crash"));
+
+    assertThat(runAt(hour(2))).containsExactly(hour(1), hour(2));
+  }
+
+  @Test
   void aSmallStepBackDoesNotRunWhatWasMissed() {
     runAt(hour(5));
 
@@ -400,6 +408,16 @@ class JobPlanTest {
 
     assertThat(runAt(hour(8))).isEmpty();
     assertThat(runAt(hour(13))).isEmpty();
+  }
+
+  @Test
+  void aClockThatGoesBackAndReturnsNeitherReopensNorDropsInstants() {
+    runAt(hour(3));
+    runAt(hour(3).plus(YEAR));
+    deploy(HOURLY.catchUp(9));
+
+    assertThat(runAt(START.minus(YEAR))).isEmpty();
+    assertThat(runAt(hour(5))).containsExactly(hour(4), hour(5));
   }
 
   @Test

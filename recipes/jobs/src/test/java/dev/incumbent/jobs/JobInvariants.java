@@ -1,0 +1,289 @@
+package dev.incumbent.jobs;
+
+import dev.incumbent.jobs.JobPlan.Step;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.MatchResult;
+import java.util.regex.Pattern;
+
+/**
+ * Checks J-1 to J-4 in a {@link JobSimulation}. It knows the true time and what was deployed when,
+ * and works out from those which instants may run and which must.
+ */
+final class JobInvariants {
+  private static final Pattern INSTANT = Pattern.compile("\\d{4}-[-\\dT:]+Z");
+  private static final int TRACE_LINES = Integer.getInteger("jobs.trace", 60);
+
+  /** Both ends are inclusive. */
+  private record Span(Instant from, Instant to) {
+    boolean contains(Instant instant) {
+      return !instant.isBefore(from) && !instant.isAfter(to);
+    }
+  }
+
+  /** Its instants may run from {@code deployed}, and must from {@code settled}. */
+  private static final class Version {
+    final Optional<CronSchedule> schedule;
+    final Instant deployed;
+
+    /** When the table and all replicas had it. */
+    Instant settled = Instant.MAX;
+
+    Instant replaced = Instant.MAX;
+
+    /** When a later version had settled. */
+    Instant gone = Instant.MAX;
+
+    Version(Optional<CronSchedule> schedule, Instant deployed) {
+      this.schedule = schedule;
+      this.deployed = deployed;
+    }
+
+    boolean has(Instant instant) {
+      return schedule.flatMap(it -> it.next(instant.minusSeconds(1))).equals(Optional.of(instant));
+    }
+  }
+
+  private final List<String> trace = new ArrayList<>();
+  private final List<Version> versions = new ArrayList<>();
+  private final Map<Instant, RunRecord> scheduledRuns = new HashMap<>();
+  private final Set<Instant> completed = new HashSet<>();
+  private final Set<Long> runsWhoseCodeRan = new HashSet<>();
+  private final List<Span> missed = new ArrayList<>();
+
+  /** What the clock showed while it was behind: these instants came due, as far as a job knows. */
+  private final List<Span> shownWhileBehind = new ArrayList<>();
+
+  /** What the limits of J-4 exempt. */
+  private final List<Span> exempt = new ArrayList<>();
+
+  private Optional<RunRecord> latest = Optional.empty();
+  private Instant endOfShortJumps = Instant.MIN;
+  private Duration skew = Duration.ZERO;
+  private boolean wasDeployedOnWrongClock;
+  private boolean isRetryRequested;
+  private int openRequests;
+
+  void note(Instant time, String event) {
+    trace.add(time + " " + event);
+  }
+
+  String trace() {
+    return String.join("\n", trace.subList(Math.max(0, trace.size() - TRACE_LINES), trace.size()));
+  }
+
+  private static void check(boolean holds, String otherwise) {
+    if (!holds) {
+      throw new AssertionError(otherwise);
+    }
+  }
+
+  private Version newest() {
+    return versions.get(versions.size() - 1);
+  }
+
+  void deploying(JobDefinition job, Instant time) {
+    note(time, "deploying " + job.schedule() + " with catchUp " + job.catchUp());
+    if (!versions.isEmpty()) {
+      newest().replaced = time;
+    }
+    versions.add(new Version(job.schedule(), time));
+    // A schedule that is deployed in the wake of a short jump can lose what the jump has covered.
+    exempt.add(new Span(time, endOfShortJumps));
+    wasDeployedOnWrongClock |= !skew.isZero();
+  }
+
+  boolean isSettled() {
+    return newest().settled.isBefore(Instant.MAX);
+  }
+
+  void settled(Instant time) {
+    if (!isSettled()) {
+      note(time, "the deployment has settled");
+      newest().settled = time;
+      versions.stream()
+          .filter(it -> it != newest() && it.gone.equals(Instant.MAX))
+          .forEach(it -> it.gone = time);
+    }
+  }
+
+  void clockStepped(Instant time, Duration newSkew) {
+    note(time, "the clock is off by " + newSkew);
+    if (skew.isNegative()) {
+      Span open = shownWhileBehind.remove(shownWhileBehind.size() - 1);
+      shownWhileBehind.add(new Span(open.from(), time.plus(skew)));
+    }
+    skew = newSkew;
+    if (skew.isNegative()) {
+      shownWhileBehind.add(new Span(time.plus(skew), Instant.MAX));
+    }
+    wasDeployedOnWrongClock |= !skew.isZero() && !isSettled();
+  }
+
+  void requested(Instant time, Optional<Instant> instant) {
+    note(time, "requested " + instant);
+    if (instant.isEmpty() && latest.filter(it -> it.state() == RunState.RETRYING).isPresent()) {
+      isRetryRequested = true;
+    } else {
+      openRequests++;
+    }
+  }
+
+  void wrote(Instant time, Duration skewAtRead, JobRow before, Step step) {
+    for (RunRecord run : step.runs()) {
+      if (run.state() == RunState.RUNNING) {
+        started(time, before, run);
+      } else if (run.state() == RunState.MISSED) {
+        missed(time, skewAtRead, run);
+      } else {
+        ended(time, run);
+      }
+    }
+    JobCursor cursor = step.row().cursor();
+    if (cursor.equals(before.cursor())) {
+      return;
+    }
+    note(time, "cursor " + cursor.format() + ", changes " + step.row().changes().format());
+    Instant position = Instant.ofEpochSecond(cursor.position());
+    if (position.isAfter(time)) {
+      if (skewAtRead.toDays() == 0 && position.isAfter(endOfShortJumps)) {
+        endOfShortJumps = position;
+      }
+      // Time that was worked off during a jump is used up, also for a later schedule.
+      cursor.closed().stream()
+          .filter(it -> it.contains(cursor.position()))
+          .map(it -> Instant.ofEpochSecond(Math.max(it.from(), time.getEpochSecond())))
+          .forEach(from -> exempt.add(new Span(from, position)));
+    }
+    if (position.isBefore(newest().settled) && wasShownWhileBehind(position)) {
+      // The job has run on a clock that is before the deployment, and takes that one for right.
+      exempt.add(new Span(position, newest().settled));
+    }
+  }
+
+  private boolean wasShownWhileBehind(Instant instant) {
+    return shownWhileBehind.stream().anyMatch(it -> it.contains(instant));
+  }
+
+  private void started(Instant time, JobRow before, RunRecord run) {
+    note(time, "started " + describe(run));
+    boolean isRetry = run.attempts() > 1;
+    check(
+        latest
+            .filter(RunRecord::isOpen)
+            .map(RunRecord::number)
+            .equals(Optional.of(run.number()).filter(it -> isRetry)),
+        "J-2: a run started while another was open, or an ended run started again");
+    check(
+        run.attempts() - run.failures() <= JobPlan.MAX_INTERRUPTIONS,
+        "J-3: a run was repeated more than nine times");
+    check(
+        !before.paused() || run.isManual() || (isRetry && isRetryRequested),
+        "Pause: an attempt started that no operator requested");
+    if (isRetry) {
+      isRetryRequested = false;
+      check(latest.orElseThrow().scheduledFor().equals(run.scheduledFor()), "J-3: another instant");
+    } else if (run.isManual()) {
+      check(--openRequests >= 0, "Request: a run started that was not requested");
+    } else {
+      checkNewInstant(run);
+    }
+    remember(run);
+  }
+
+  private void checkNewInstant(RunRecord run) {
+    Instant instant = run.scheduledFor();
+    check(!scheduledRuns.containsKey(instant), "J-1: " + instant + " started as two runs");
+    check(!instant.isAfter(run.startedAt()), "J-4: " + instant + " started early");
+    boolean wasScheduled =
+        versions.stream()
+            .anyMatch(it -> it.has(instant) && new Span(it.deployed, it.gone).contains(instant));
+    check(
+        wasScheduled || wasShownWhileBehind(instant) || wasDeployedOnWrongClock,
+        "J-4: " + instant + " ran, but no schedule that was deployed then has it");
+  }
+
+  private void missed(Instant time, Duration skewAtRead, RunRecord run) {
+    note(time, run.detail());
+    List<Instant> ends =
+        INSTANT
+            .matcher(run.detail())
+            .results()
+            .map(MatchResult::group)
+            .map(Instant::parse)
+            .toList();
+    // What a long jump records as missed is owed again when the clock returns.
+    Instant last = ends.get(ends.size() - 1);
+    missed.add(new Span(ends.get(0), skewAtRead.toDays() > 0 ? time : last));
+  }
+
+  void codeRuns(Instant time, RunRecord run, UnknownOutcome policy) {
+    note(time, "the code runs for " + describe(run));
+    check(
+        runsWhoseCodeRan.add(run.number()) || policy == UnknownOutcome.RUN_AGAIN,
+        "J-3: a job that skips unknown outcomes ran twice");
+  }
+
+  void ended(Instant time, RunRecord run) {
+    note(time, "recorded " + describe(run));
+    check(
+        latest
+            .filter(it -> it.state() == RunState.RUNNING && it.token() == run.token())
+            .isPresent(),
+        "J-2: a result was accepted from an attempt that had been replaced");
+    if (run.state() == RunState.SUCCEEDED && !run.isManual()) {
+      check(completed.add(run.scheduledFor()), "J-1: an instant completed twice");
+    }
+    remember(run);
+  }
+
+  private void remember(RunRecord run) {
+    latest = Optional.of(run);
+    if (!run.isManual()) {
+      scheduledRuns.put(run.scheduledFor(), run);
+    }
+  }
+
+  private static String describe(RunRecord run) {
+    return "run %d for %s, attempt %d, token %d: %s"
+        .formatted(run.number(), run.scheduledFor(), run.attempts(), run.token(), run.state());
+  }
+
+  /** From {@code calm} on, no fault has an effect any more, so every instant must succeed. */
+  void finish(JobRow row, Instant calm, Instant end) {
+    check(openRequests == 0 && row.request().isEmpty(), "Request: a requested run never started");
+    Instant limit = end.minus(Duration.ofMinutes(3));
+    for (Version version : versions) {
+      Instant from = version == newest() && calm.isBefore(version.settled) ? calm : version.settled;
+      Instant to = version.replaced.isBefore(limit) ? version.replaced : limit;
+      Optional<CronSchedule> schedule = version.schedule.filter(it -> from.isBefore(to));
+      for (Optional<Instant> due = schedule.flatMap(it -> it.next(from));
+          due.isPresent() && due.get().isBefore(to);
+          due = schedule.orElseThrow().next(due.get())) {
+        checkAccountedFor(due.get(), calm);
+      }
+    }
+  }
+
+  private void checkAccountedFor(Instant instant, Instant calm) {
+    RunRecord run = scheduledRuns.get(instant);
+    if (instant.isAfter(calm)) {
+      check(completed.contains(instant), "J-4: " + instant + " did not succeed without faults");
+    } else if (run != null) {
+      check(!run.isOpen(), "J-4: the run for " + instant + " never ended");
+    } else {
+      check(
+          wasDeployedOnWrongClock
+              || missed.stream().anyMatch(it -> it.contains(instant))
+              || exempt.stream().anyMatch(it -> it.contains(instant)),
+          "J-4: " + instant + " was due, and was neither run nor recorded");
+    }
+  }
+}

@@ -1,0 +1,138 @@
+package dev.incumbent.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.params.provider.Arguments.arguments;
+
+import java.io.File;
+import java.lang.reflect.Method;
+import java.net.URL;
+import java.net.URLClassLoader;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.sql.SQLException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import javax.tools.ToolProvider;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.Arguments;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Runs {@link JobSimulation}, on the real code and on code with one defect. */
+class JobSimulationTest {
+  private static final Path SOURCES = Path.of("src/main/java/dev/incumbent/jobs");
+  private static final int SEEDS_PER_DEFECT = 100;
+
+  @Test
+  void aFewSeedsKeepTheRules() throws SQLException {
+    Long only = Long.getLong("jobs.seed");
+    simulate(only == null ? 1 : only, only == null ? 5 : only);
+  }
+
+  @Test
+  @Tag("simulation")
+  void manySeedsKeepTheRules() throws SQLException {
+    simulate(1, Long.getLong("jobs.seeds", 300));
+  }
+
+  private static void simulate(long first, long last) throws SQLException {
+    for (long seed = first; seed <= last; seed++) {
+      assertThat(JobSimulation.violation(seed)).isEmpty();
+    }
+  }
+
+  static Stream<Arguments> defects() {
+    String neverDeployed = "no schedule that was deployed then has it";
+    return Stream.of(
+        arguments(
+            "a new schedule inherits the position of a job that is behind",
+            "JobPlan",
+            "row.changes().deployed(isBehind ? row.schedule() : \"\", now)",
+            "isBehind ? row.changes() : row.changes().deployed(\"\", now)",
+            "J-4"),
+        arguments(
+            "a deployment drops the old schedule's due instants",
+            "JobPlan",
+            "isBehind ? row.schedule() : \"\"",
+            "\"\"",
+            "neither run nor recorded"),
+        arguments(
+            "a clock that returns reopens the time before the first deployment",
+            "JobPlan",
+            "changes = changes.rewound(cursor.closed().get(0).from(), now);",
+            "",
+            neverDeployed),
+        arguments(
+            "any request starts a paused job's retry",
+            "JobPlan",
+            "row.paused() && !run.isManual()",
+            "row.paused() && !run.isManual() && row.request().isEmpty()",
+            "Pause"),
+        arguments(
+            "a retry consumes a request",
+            "JobPlan",
+            "awaitsRetry ? scheduledFor :",
+            "true ? scheduledFor :",
+            "Pause|Request"),
+        arguments(
+            "the cursor ignores closed ranges",
+            "JobCursor",
+            "next = timeline.next(Instant.ofEpochSecond(range.to()));",
+            "",
+            "J-1|J-4|Unique index"),
+        arguments(
+            "a result is accepted from any attempt",
+            "JobTable",
+            "%1$stoken = ?\"\n          + \" AND %1$sattempts = ?",
+            "0 < ? AND 0 < ?",
+            "J-2"),
+        arguments(
+            "an unknown outcome is never skipped",
+            "JobPlan",
+            "if (job.onUnknownOutcome() == UnknownOutcome.SKIP) {",
+            "if (false) {",
+            "J-3"));
+  }
+
+  @ParameterizedTest(name = "{0}")
+  @MethodSource("defects")
+  @Tag("simulation")
+  void detects(
+      String defect, String type, String sound, String broken, String rule, @TempDir Path directory)
+      throws Exception {
+    String source = Files.readString(SOURCES.resolve(type + ".java"));
+    assertThat(source).containsOnlyOnce(sound);
+    Path file = Files.writeString(directory.resolve(type + ".java"), source.replace(sound, broken));
+
+    Optional<?> violation = Optional.empty();
+    try (URLClassLoader loader = compile(file, directory)) {
+      Method run =
+          loader
+              .loadClass(JobSimulation.class.getName())
+              .getDeclaredMethod("violation", long.class);
+      run.setAccessible(true);
+      for (long seed = 1; seed <= SEEDS_PER_DEFECT && violation.isEmpty(); seed++) {
+        violation = (Optional<?>) run.invoke(null, seed);
+      }
+    }
+
+    assertThat(violation).as(defect).isPresent();
+    assertThat(violation.get().toString().lines().findFirst().orElseThrow()).containsPattern(rule);
+  }
+
+  /** Returns a loader that has the compiled class in place of the real one. */
+  private static URLClassLoader compile(Path file, Path directory) throws Exception {
+    String classPath = System.getProperty("java.class.path");
+    String[] arguments = {"-proc:none", "-cp", classPath, "-d", "" + directory, "" + file};
+    assertThat(ToolProvider.getSystemJavaCompiler().run(null, null, null, arguments)).isZero();
+    List<URL> urls = new ArrayList<>(List.of(directory.toUri().toURL()));
+    for (String entry : classPath.split(File.pathSeparator, -1)) {
+      urls.add(Path.of(entry).toUri().toURL());
+    }
+    return new URLClassLoader(urls.toArray(URL[]::new), ClassLoader.getPlatformClassLoader());
+  }
+}
