@@ -17,6 +17,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
@@ -277,8 +278,17 @@ final class JobRunner {
     for (int depth = 0; root != null && root.getCause() != null && depth < 100; depth++) {
       root = root.getCause();
     }
-    String text = String.valueOf(error);
-    String cause = String.valueOf(root);
+    String text = textOf(error);
+    String cause = textOf(root);
     return Secrets.mask(text.contains(cause) ? text : text + "; caused by " + cause);
+  }
+
+  /** A message that is computed can fail, and the failure must still be recorded. */
+  private static String textOf(@Nullable Throwable error) {
+    try {
+      return "" + error;
+    } catch (RuntimeException e) {
+      return Objects.requireNonNull(error).getClass().getName();
+    }
   }
 }

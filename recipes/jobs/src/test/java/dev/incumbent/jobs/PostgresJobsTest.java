@@ -273,6 +273,25 @@ class PostgresJobsTest extends JobsContract {
   }
 
   @Test
+  void aFailureIsRecordedIfItsMessageCannotBeRead() {
+    Jobs jobs = replica("a");
+    jobs.schedule(
+        JobDefinition.onRequest("payout"),
+        run -> {
+          throw new IllegalStateException() {
+            @Override
+            public String getMessage() {
+              throw new UnsupportedOperationException();
+            }
+          };
+        });
+
+    jobs.runNow("payout", day(1));
+
+    assertThat(awaitRun(jobs, "payout", day(1), RunState.FAILED).attempts()).isOne();
+  }
+
+  @Test
   void aShutdownWaitsForTheRun() throws Exception {
     Jobs jobs = replica("a", database(), it -> it.shutdownTimeout(Duration.ofMinutes(2)));
     jobs.scheduleTransactional(
