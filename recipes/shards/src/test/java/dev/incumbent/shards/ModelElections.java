@@ -147,7 +147,7 @@ final class ModelElections {
               ""));
       history.subList(Math.min(HISTORY, history.size()), history.size()).clear();
       holder = null;
-      former.process.receive(() -> former.ended(ended));
+      former.process.notifyOfEnd(() -> former.ended(ended));
       grant(successor);
       changed();
     }

@@ -44,6 +44,7 @@ final class ModelProcess implements ShardHost {
   private final List<Observer> observers = new ArrayList<>();
   private final Map<String, Long> watchedSince = new HashMap<>();
   private final Set<ModelProcess> seenAlive = new HashSet<>();
+  private final List<Runnable> unnoticedEnds = new ArrayList<>();
   private Runnable step = () -> {};
   private boolean stepIsDue;
   private boolean stopped;
@@ -133,7 +134,11 @@ final class ModelProcess implements ShardHost {
     long sentNanos = nanos();
     checkDeadlines();
     call(
-        () -> renewedNanos = time.now(),
+        () -> {
+          unnoticedEnds.forEach(this::receive);
+          unnoticedEnds.clear();
+          return renewedNanos = time.now();
+        },
         it -> {
           checkDeadlines();
           acknowledgedNanos = sentNanos;
@@ -222,6 +227,15 @@ final class ModelProcess implements ShardHost {
           T result = request.get();
           receive(() -> reply.accept(result));
         });
+  }
+
+  /** On a store, a leader may learn of its end only from its next renewal. */
+  void notifyOfEnd(Runnable end) {
+    if (isStore()) {
+      unnoticedEnds.add(end);
+    } else {
+      receive(end);
+    }
   }
 
   void notifyObservers(String election) {

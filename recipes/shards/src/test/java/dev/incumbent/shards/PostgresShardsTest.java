@@ -4,7 +4,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.LeadOptions;
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.kit.store.TcpProxy;
@@ -112,6 +115,36 @@ class PostgresShardsTest {
   }
 
   @Test
+  void fastFailoverRepairsACrashWithoutWaitingForALease() throws Exception {
+    for (int i = 0; i < 3; i++) {
+      members.add(
+          new Member("m" + i, Duration.ofMinutes(1), LeadOptions.defaults().fastFailover()));
+    }
+    Balance.await(shards(0, 1, 2));
+    var elections = members.get(0).incumbent.coordinator().elections();
+    Await.until(
+        "each member waits in the other slots",
+        () ->
+            Await.answer(elections.list("tenants/member/", "", 10, Freshness.LINEARIZABLE))
+                .value()
+                .elections()
+                .stream()
+                .allMatch(it -> it.view().queue().size() == 2));
+
+    members.get(1).proxy.cut();
+    Balance.await(shards(0, 2));
+    assertThat(
+            Await.answer(elections.list("tenants/", "", 100, Freshness.LINEARIZABLE))
+                .value()
+                .elections())
+        .flatMap(it -> it.view().history())
+        .extracting(it -> it.reason())
+        .contains(EndReason.CRASHED)
+        .doesNotContain(EndReason.EXPIRED);
+    assertThat(query(WRITES_OUTSIDE_THEIR_CLAIM)).isZero();
+  }
+
+  @Test
   void recoversFromADatabaseOutageThatOutlastsTheLease() throws Exception {
     members.add(new Member("m0"));
     members.add(new Member("m1"));
@@ -165,14 +198,17 @@ class PostgresShardsTest {
     final Shards shards;
 
     Member(String name) throws Exception {
+      this(name, Duration.ofSeconds(10), LeadOptions.defaults());
+    }
+
+    Member(String name, Duration ttl, LeadOptions options) throws Exception {
       this.name = name;
-      incumbent =
-          Incumbent.connect(
-              server.url(proxy.port()), ClientConfig.of(name).withTtl(Duration.ofSeconds(10)));
+      incumbent = Incumbent.connect(server.url(proxy.port()), ClientConfig.of(name).withTtl(ttl));
       shards =
           Shards.of(incumbent, "tenants")
               .count(COUNT)
               .member(name)
+              .options(options)
               .fencedBy(database.fence())
               .start(
                   shard -> {

@@ -156,11 +156,12 @@ final class ShardSimulation {
       time.pass(time.upTo(ttl));
     }
     for (ModelProcess process : old) {
-      switch (time.random.nextInt(6)) {
+      switch (time.random.nextInt(7)) {
         case 0 -> apply("crash", process, ModelProcess::crash);
         case 1 -> apply("reset the connection of", process, it -> it.cut(time.upTo(3 * ttl)));
         case 2 -> slotsOf(process).forEach(this::revoke);
         case 3 -> apply("pause", process, it -> it.pause(time.upTo(4 * ttl)));
+        case 4 -> releaseSlotFirst(process);
         default -> apply("drain", process, ModelProcess::drainAndExit);
       }
     }
@@ -169,6 +170,17 @@ final class ShardSimulation {
       start();
     }
     time.pass(time.upTo(2 * ttl));
+  }
+
+  /** The slot ends cleanly, while the shards' work takes its time to return. */
+  void releaseSlotFirst(ModelProcess process) {
+    note("release the slot of", process);
+    process.maxReturnNanos = 15 * SECOND;
+    for (Election slot : slotsOf(process)) {
+      slot.pause(true);
+      process.receive(slot.holder::stepDown);
+      time.later(3 * ttl, () -> slot.pause(false));
+    }
   }
 
   private List<Election> slotsOf(ModelProcess process) {
@@ -281,7 +293,7 @@ final class ShardSimulation {
     live().forEach(it -> it.log.clear());
     shard.pause(true);
     revoke(shard);
-    time.pass(3 * ttl + ttl / 5 + 3 * SECOND);
+    time.pass(3 * ttl + 2 * ttl / 5 + 3 * SECOND);
     for (ModelProcess process : live()) {
       assertThat(process.log).as("H-4: the log").anyMatch(it -> it.contains("have had no owner"));
       assertThat(process.member.status().longestUnowned().toNanos()).isGreaterThan(3 * ttl);

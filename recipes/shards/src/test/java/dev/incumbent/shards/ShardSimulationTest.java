@@ -4,6 +4,7 @@ import static dev.incumbent.shards.VirtualTime.SECOND;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.EndReason;
 import dev.incumbent.shards.ModelElections.Kind;
 import java.util.List;
 import java.util.stream.LongStream;
@@ -56,6 +57,38 @@ class ShardSimulationTest {
     simulation.await("the new count", 10 * TTL, () -> next.working.size() == 3);
 
     assertThat(next.log).anyMatch(it -> it.contains("may still work with another shard count"));
+  }
+
+  @Test
+  void h3_aNewCountWaitsForShardsThatOutliveACleanlyEndedSlot() {
+    for (boolean crashLater : List.of(false, true)) {
+      ShardSimulation simulation = new ShardSimulation(Kind.FENCED_CLUSTER, 30, 3 * TTL);
+      ModelProcess old = settle(simulation, 1).get(0);
+      simulation.change(3, 3 * TTL);
+      ModelProcess next = simulation.start();
+      simulation.releaseSlotFirst(old);
+      simulation.time.pass(SECOND / 2);
+      if (crashLater) {
+        old.cut(100 * TTL);
+      }
+      simulation.await("the new count", 10 * TTL, () -> next.working.size() == 3);
+    }
+  }
+
+  @Test
+  void h3_aNewCountWaitsWhileAMemberWithoutShardsCanStillTrustItsSlot() {
+    ShardSimulation simulation = new ShardSimulation(Kind.STORE, 1, 12 * TTL);
+    ModelElections.Election shard = simulation.elections.election("g/shard/0");
+    shard.pause(true);
+    simulation.start();
+    simulation.time.pass(TTL);
+
+    simulation.elections.election("g/member/0").end(EndReason.REVOKED, "");
+    simulation.change(2, 12 * TTL);
+    ModelProcess next = simulation.start();
+    simulation.time.pass(TTL);
+    shard.pause(false);
+    simulation.await("the new count", 20 * TTL, () -> next.working.size() == 2);
   }
 
   @Test
