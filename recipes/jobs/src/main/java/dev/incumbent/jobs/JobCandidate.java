@@ -4,6 +4,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -19,6 +20,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: safe for use by any thread.
  */
 final class JobCandidate {
+  /**
+   * Rides out a 10 s stall of the coordinator, which would otherwise restart the run. It applies
+   * unless the application chose a TTL, or the job cannot wait that long after a crash.
+   */
+  private static final Duration TTL = Duration.ofSeconds(15);
+
   enum Kind {
     /** For an instant that is seconds away, if the election is vacant. */
     AHEAD,
@@ -60,7 +67,10 @@ final class JobCandidate {
     this.kind = kind;
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
-    candidacy = settings.coordinator().campaign(config, this::lead);
+    candidacy =
+        runner.plan().job().skipAfter().filter(it -> it.compareTo(TTL) < 0).isPresent()
+            ? settings.coordinator().campaign(config, this::lead)
+            : settings.coordinator().campaign(config, this::lead, TTL);
     finished =
         candidacy
             .finished()

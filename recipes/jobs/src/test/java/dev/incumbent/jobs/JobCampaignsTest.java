@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.spi.ClientConfig;
@@ -68,7 +69,8 @@ class JobCampaignsTest {
 
   @BeforeEach
   void createSchema() throws SQLException {
-    execute("CREATE SCHEMA " + schema + "; CREATE TABLE test_clock AS SELECT 0::bigint AS millis");
+    execute("CREATE SCHEMA " + schema + "; CREATE TABLE test_clock (millis bigint, speed int)");
+    execute("INSERT INTO test_clock VALUES (0, 0)");
     stopClockAt(day(0).plusSeconds(60));
   }
 
@@ -100,7 +102,7 @@ class JobCampaignsTest {
 
   @Test
   void onlyTheDatabasesClockStartsARunAndEachInstantHasOneCampaignAhead() throws Exception {
-    Jobs jobs = replica("a", JobCampaignsTest::stoppedClock);
+    Jobs jobs = replica("a", JobCampaignsTest::testClock);
     jobs.schedule(DAILY, run -> {});
     jobs.schedule(daily("urgent").skipAfter(Duration.ofSeconds(30)), run -> {});
 
@@ -118,7 +120,7 @@ class JobCampaignsTest {
 
   @Test
   void aReplicaIsElectedAheadForNoMoreJobsThanItsLimit() throws Exception {
-    Jobs jobs = replica("a", it -> stoppedClock(it).maxElectedAhead(2));
+    Jobs jobs = replica("a", it -> testClock(it).maxElectedAhead(2));
     for (int i = 0; i < 6; i++) {
       jobs.schedule(daily("job" + i), run -> {});
     }
@@ -142,8 +144,8 @@ class JobCampaignsTest {
           running.incrementAndGet();
           resumes.await();
         };
-    Jobs first = replica("a", it -> stoppedClock(it).maxConcurrentRuns(1));
-    Jobs second = replica("b", JobCampaignsTest::stoppedClock);
+    Jobs first = replica("a", it -> testClock(it).maxConcurrentRuns(1));
+    Jobs second = replica("b", JobCampaignsTest::testClock);
     List<JobDefinition> both = List.of(daily("one"), daily("two"));
     both.forEach(job -> first.schedule(job, task));
 
@@ -163,7 +165,7 @@ class JobCampaignsTest {
     CountDownLatch done = new CountDownLatch(count);
     List<Jobs> replicas = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
-      Jobs jobs = replica(name, it -> stoppedClock(it).maxConcurrentRuns(4));
+      Jobs jobs = replica(name, it -> testClock(it).maxConcurrentRuns(4));
       for (int i = 0; i < count; i++) {
         jobs.scheduleTransactional(daily("job" + i), (run, tx) -> done.countDown());
       }
@@ -171,7 +173,7 @@ class JobCampaignsTest {
     }
 
     latencyMillis = 30;
-    stopClockAt(day(1).plusSeconds(1));
+    startClockAt(day(1));
     Await.until(done);
     Await.until(() -> leaders() == 0);
 
@@ -179,16 +181,47 @@ class JobCampaignsTest {
     assertThat(claims.size()).isBetween(count, count * 5 / 4);
   }
 
+  @Test
+  void aStallThatOutlastsTheDefaultTtlRestartsOnlyAJobThatCannotWait() throws Exception {
+    CountDownLatch started = new CountDownLatch(2);
+    CountDownLatch resumes = new CountDownLatch(1);
+    Jobs jobs = replica(ClientConfig.of("a"), JobCampaignsTest::testClock);
+    for (JobDefinition job : List.of(DAILY, daily("urgent").skipAfter(Duration.ofSeconds(14)))) {
+      jobs.scheduleTransactional(
+          job,
+          (run, tx) -> {
+            started.countDown();
+            resumes.await();
+          });
+    }
+    startClockAt(day(1));
+    Await.until(started);
+
+    execute("BEGIN; LOCK TABLE incumbent_election; SELECT pg_sleep(7); COMMIT");
+    resumes.countDown();
+
+    assertThat(awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED).attempts()).isOne();
+    assertThat(awaitRun(jobs, "urgent", day(1), RunState.SUCCEEDED).attempts()).isGreaterThan(1);
+  }
+
   private static JobDefinition daily(String name) {
     return JobDefinition.of(name, "@daily", ZoneOffset.UTC);
   }
 
-  private static Jobs.Builder stoppedClock(Jobs.Builder builder) {
-    return builder.clock("(SELECT millis FROM test_clock)");
+  private static Jobs.Builder testClock(Jobs.Builder builder) {
+    return builder.clock(
+        "(SELECT millis + speed * "
+            + JobTable.clockOf(SqlDialect.POSTGRESQL)
+            + " FROM test_clock)");
   }
 
   private void stopClockAt(Instant time) throws SQLException {
-    execute("UPDATE test_clock SET millis = " + time.toEpochMilli());
+    execute("UPDATE test_clock SET speed = 0, millis = " + time.toEpochMilli());
+  }
+
+  private void startClockAt(Instant time) throws SQLException {
+    long shift = Duration.between(Instant.now(), time).toMillis();
+    execute("UPDATE test_clock SET speed = 1, millis = " + shift);
   }
 
   private Jobs replica(String name, UnaryOperator<Jobs.Builder> options) {

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Revocation;
@@ -257,6 +258,19 @@ class ClusterJobTest {
 
       outside.execute("BEGIN; SET lock_timeout = '30s'; LOCK TABLE entry; COMMIT");
       assertThat(entries()).isEmpty();
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({Replica.DEFAULT_TTL + ", true", "incumbent.ttl=5s, false"})
+  void aJobHasALongerLeaseUnlessTheTtlIsSet(String setting, boolean isLonger) {
+    try (Replica replica = Replica.start(List.of(Billing.class, Jdbc.class), "a", url, setting)) {
+      run(
+          replica,
+          "plain",
+          () ->
+              assertThat(CurrentLeadership.find().orElseThrow().remaining().toMillis() > 5_000)
+                  .isEqualTo(isLonger));
     }
   }
 

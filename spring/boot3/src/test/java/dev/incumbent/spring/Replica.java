@@ -24,6 +24,9 @@ import org.springframework.transaction.annotation.Transactional;
 
 /** One replica of an application whose scheduled job writes who ran it. */
 final class Replica implements AutoCloseable {
+  /** Instead of a property: leaves {@code incumbent.ttl} unset. */
+  static final String DEFAULT_TTL = "default TTL";
+
   private static final long PATIENCE_NANOS = 60_000_000_000L;
 
   private final String name;
@@ -44,7 +47,9 @@ final class Replica implements AutoCloseable {
   static Replica start(List<Class<?>> beans, String name, String url, String... properties) {
     List<String> settings = new ArrayList<>(List.of(properties));
     addUnlessSet(settings, "incumbent.coordinator", "datasource");
-    addUnlessSet(settings, "incumbent.ttl", "20s");
+    if (!settings.remove(DEFAULT_TTL)) {
+      addUnlessSet(settings, "incumbent.ttl", "20s");
+    }
     settings.add("incumbent.candidate=" + name);
     settings.add("spring.datasource.url=" + url);
     addUnlessSet(settings, "spring.datasource.username", "sa");

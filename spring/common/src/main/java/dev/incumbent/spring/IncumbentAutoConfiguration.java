@@ -3,6 +3,7 @@ package dev.incumbent.spring;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Counters;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -131,10 +132,13 @@ public class IncumbentAutoConfiguration {
   @ConditionalOnProperty("incumbent.coordinator")
   @DependsOnDatabaseInitialization
   Incumbent incumbent(
-      IncumbentProperties properties, ApplicationDatabase database, DatabaseSetup setup)
+      IncumbentProperties properties,
+      ApplicationDatabase database,
+      DatabaseSetup setup,
+      Environment environment)
       throws SQLException {
     Optional<FencedDataSource> fenced = database.findFence();
-    Incumbent incumbent = connect(properties, database, fenced);
+    Incumbent incumbent = connect(properties, properties.client(environment), database, fenced);
     if (properties.createTables() && fenced.isPresent()) {
       try {
         createTable(fenced.get());
@@ -164,19 +168,20 @@ public class IncumbentAutoConfiguration {
 
   private static Incumbent connect(
       IncumbentProperties properties,
+      ClientConfig client,
       ApplicationDatabase database,
       Optional<FencedDataSource> fenced)
       throws SQLException {
     String coordinator = properties.coordinator();
     if (coordinator != null && !properties.isInDataSource()) {
-      return Incumbent.connect(coordinator, properties.client());
+      return Incumbent.connect(coordinator, client);
     }
     DataSource pool =
         EvictingDataSource.around(fenced.map(FencedDataSource::unfenced).orElseGet(database::get));
     String schema = properties.schema();
     return schema == null || !isPostgres(pool)
-        ? Incumbent.connect(pool, properties.client())
-        : Incumbent.connect(pool, properties.client(), schema);
+        ? Incumbent.connect(pool, client)
+        : Incumbent.connect(pool, client, schema);
   }
 
   /** Elsewhere the election tables are in the database that the URL names. */

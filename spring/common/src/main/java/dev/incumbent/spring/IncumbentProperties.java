@@ -8,8 +8,10 @@ import java.time.Duration;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 import org.springframework.boot.context.properties.ConfigurationProperties;
+import org.springframework.boot.context.properties.bind.Binder;
 import org.springframework.boot.context.properties.bind.ConstructorBinding;
 import org.springframework.boot.context.properties.bind.DefaultValue;
+import org.springframework.core.env.Environment;
 
 /**
  * The configuration properties with the prefix {@code incumbent}.
@@ -138,9 +140,13 @@ public record IncumbentProperties(
     return DATA_SOURCE.equals(coordinator);
   }
 
-  ClientConfig client() {
+  /** Jobs get a longer lease unless the TTL was set, which {@link #ttl} does not show. */
+  ClientConfig client(Environment environment) {
     ClientConfig defaults =
         candidate == null ? ClientConfig.ofThisProcess() : ClientConfig.of(candidate);
-    return defaults.withTtl(ttl);
+    boolean isChosen =
+        !ttl.equals(defaultTtl(coordinator))
+            || Binder.get(environment).bind("incumbent.ttl", String.class).isBound();
+    return isChosen ? defaults.withTtl(ttl) : defaults.withDefaultTtl(ttl);
   }
 }
