@@ -6,6 +6,7 @@ import dev.incumbent.coordinators.jdbc.BatchStatements.RowOutcome;
 import dev.incumbent.coordinators.jdbc.BatchStatements.RowWrite;
 import dev.incumbent.coordinators.jdbc.CallQueue.Call;
 import dev.incumbent.coordinators.jdbc.CallQueue.Limits;
+import dev.incumbent.coordinators.jdbc.JdbcLeaseStore.Work;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -101,7 +102,7 @@ final class GroupCommit {
   private void sendReads(List<Call<RowRead, Sighting>> calls) {
     List<ElectionName> names = calls.stream().map(it -> it.request().election()).toList();
     Map<ElectionName, Sighting> found =
-        store.reading(session -> readAll(session.connection(), names), describe(names));
+        store.reading(guarded(session -> readAll(session.connection(), names)), describe(names));
     List<Call<RowRead, Sighting>> large = new ArrayList<>();
     for (Call<RowRead, Sighting> call : calls) {
       Sighting sighting = found.get(call.request().election());
@@ -151,7 +152,8 @@ final class GroupCommit {
     String what = describe(calls.stream().map(it -> it.request().election()).toList());
     List<RowOutcome> outcomes;
     try {
-      outcomes = store.writing(session -> batch.send(session.connection()), what, !batch.isNew);
+      outcomes =
+          store.writing(guarded(session -> batch.send(session.connection())), what, !batch.isNew);
     } catch (RuntimeException | Error e) {
       if (!batch.sent || !(e instanceof UnavailableException)) {
         batch.calls.forEach(call -> call.result().completeExceptionally(e));
@@ -185,10 +187,30 @@ final class GroupCommit {
     RowWrite write = calls.get(0).request();
     boolean changed =
         store.writing(
-            session -> !singles.dropExpired(calls).isEmpty() && store.change(session, write),
+            guarded(
+                session -> !singles.dropExpired(calls).isEmpty() && store.change(session, write)),
             describe(List.of(write.election())),
             false);
     calls.get(0).result().complete(changed);
+  }
+
+  /**
+   * Aborts the connection if the work takes twice the call timeout. No driver timeout covers
+   * sending, which blocks if a large statement meets a silent network.
+   */
+  private <T> Work<T> guarded(Work<T> work) {
+    return session -> {
+      Future<?> abort =
+          watchdog.schedule(
+              () -> threads.execute(() -> ConnectionPool.endUsed(session.connection(), true)),
+              2 * timeouts.call().toNanos(),
+              TimeUnit.NANOSECONDS);
+      try {
+        return work.with(session);
+      } finally {
+        abort.cancel(false);
+      }
+    };
   }
 
   private static String describe(List<ElectionName> names) {
@@ -226,27 +248,17 @@ final class GroupCommit {
 
     /** Returns the outcomes of the calls that remain in the batch. */
     List<RowOutcome> send(Connection connection) throws SQLException {
-      // No driver timeout covers sending, which blocks if a large batch meets a silent network.
-      Future<?> abort =
-          watchdog.schedule(
-              () -> threads.execute(() -> ConnectionPool.endUsed(connection, true)),
-              2 * timeouts.call().toNanos(),
-              TimeUnit.NANOSECONDS);
-      try {
-        BatchContext context =
-            new BatchContext(connection, timeouts, store.clusterId(), store::requireSame);
-        if (!isNew) {
-          screen(context);
-        }
-        calls = updates.dropExpired(calls);
-        if (calls.isEmpty()) {
-          return List.of();
-        }
-        sent = true;
-        return isNew ? statements.insert(context, writes()) : statements.update(context, writes());
-      } finally {
-        abort.cancel(false);
+      BatchContext context =
+          new BatchContext(connection, timeouts, store.clusterId(), store::requireSame);
+      if (!isNew) {
+        screen(context);
       }
+      calls = (isNew ? inserts : updates).dropExpired(calls);
+      if (calls.isEmpty()) {
+        return List.of();
+      }
+      sent = true;
+      return isNew ? statements.insert(context, writes()) : statements.update(context, writes());
     }
 
     private void screen(BatchContext context) throws SQLException {

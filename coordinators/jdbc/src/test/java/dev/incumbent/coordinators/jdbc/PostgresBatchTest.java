@@ -3,10 +3,16 @@ package dev.incumbent.coordinators.jdbc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.kit.store.TcpProxy;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
 import dev.incumbent.store.StoredRecord;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PgBouncer;
@@ -17,8 +23,10 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -83,6 +91,29 @@ final class PostgresBatchTest extends BatchContract {
     Stores.execute(url, "DROP TABLE incumbent_election, incumbent_coordinator");
     connect(url + "&incumbentSchema=own&preferQueryMode=simple", PATIENT);
     renewInOneTransaction("own.incumbent_election");
+  }
+
+  @Test
+  void renewalsOfAClientsElectionsShareTransactions() throws Exception {
+    int elections = 50;
+    ClientConfig config = ClientConfig.of("test").withTtl(Duration.ofSeconds(20));
+    try (Coordinator coordinator = Coordinators.connect(url, config)) {
+      for (int row = 0; row < elections; row++) {
+        Candidacy unused =
+            coordinator.campaign(
+                CampaignConfig.of(name(row), new CandidateName("a")).build(),
+                leadership -> leadership.stopSignal().await());
+      }
+      String held = "SELECT xmin::text FROM incumbent_election WHERE holder = 'a'";
+      Await.until("all are led", () -> Stores.query(url, held).size() == elections);
+      List<String> granted = Stores.query(url, held);
+      Await.until(
+          "all were renewed in at most five transactions",
+          () -> {
+            Set<String> latest = Set.copyOf(Stores.query(url, held));
+            return latest.size() <= 5 && Collections.disjoint(latest, granted);
+          });
+    }
   }
 
   @Test
