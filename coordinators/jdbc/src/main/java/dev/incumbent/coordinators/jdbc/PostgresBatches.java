@@ -1,6 +1,5 @@
 package dev.incumbent.coordinators.jdbc;
 
-import java.sql.Array;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -35,9 +34,9 @@ final class PostgresBatches implements BatchStatements {
           + " holder = f.holder, body = f.body FROM free f"
           + " WHERE e.election = f.name AND e.version = f.expected"
           + (PostgresStoreDialect.DURABLY_AND_TOLD + ", f.n)")
-          + " SELECT ARRAY(SELECT n::int FROM done), ARRAY(SELECT n::int FROM w"
+          + " SELECT ARRAY(SELECT n FROM done)::text, ARRAY(SELECT n FROM w"
           + " WHERE n NOT IN (SELECT n FROM done) AND expected ="
-          + " (SELECT version FROM incumbent_election e WHERE e.election = w.name)),"
+          + " (SELECT version FROM incumbent_election e WHERE e.election = w.name))::text,"
           + (" (" + StoreStatements.FIND_CLUSTER + ")");
 
   /**
@@ -51,8 +50,8 @@ final class PostgresBatches implements BatchStatements {
           + " WHERE (SELECT 1 FROM incumbent_election e WHERE e.election = w.name) IS NULL"
           + " ORDER BY n ON CONFLICT (election) DO NOTHING"
           + (PostgresStoreDialect.DURABLY_AND_TOLD + ", election)")
-          + " SELECT ARRAY(SELECT n::int FROM w WHERE name IN (SELECT election FROM done)),"
-          + (" '{}'::int[], (" + StoreStatements.FIND_CLUSTER + "),")
+          + " SELECT ARRAY(SELECT n FROM w WHERE name IN (SELECT election FROM done))::text,"
+          + (" '{}'::text, (" + StoreStatements.FIND_CLUSTER + "),")
           + " (SELECT set_config('lock_timeout', ?, true) || count(*) FROM done)";
 
   private static final int INSERT_LOCK_DIVISOR = 4;
@@ -107,18 +106,23 @@ final class PostgresBatches implements BatchStatements {
         new ArrayList<>(Collections.nCopies(writes.size(), RowOutcome.CONFLICT));
     try (ResultSet rows = statement.executeQuery()) {
       rows.next();
-      mark(outcomes, rows.getArray(1), RowOutcome.CHANGED);
-      mark(outcomes, rows.getArray(2), RowOutcome.SKIPPED);
+      mark(outcomes, rows.getString(1), RowOutcome.CHANGED);
+      mark(outcomes, rows.getString(2), RowOutcome.SKIPPED);
       context.requireCluster().accept(Optional.ofNullable(rows.getString(3)));
     }
     PostgresStoreDialect.requireReplicated(statement.getWarnings());
     return outcomes;
   }
 
-  private static void mark(List<RowOutcome> outcomes, Array positions, RowOutcome outcome)
-      throws SQLException {
-    for (Integer position : (Integer[]) positions.getArray()) {
-      outcomes.set(position - 1, outcome);
+  /**
+   * The positions are text, as in <code>{1,3}</code>. To decode an array, the driver may query the
+   * catalog, and a rejection of that query would be mistaken for one of the committed write.
+   */
+  private static void mark(List<RowOutcome> outcomes, String positions, RowOutcome outcome) {
+    for (String position : positions.split("[{,}]", -1)) {
+      if (!position.isEmpty()) {
+        outcomes.set(Integer.parseInt(position) - 1, outcome);
+      }
     }
   }
 }
