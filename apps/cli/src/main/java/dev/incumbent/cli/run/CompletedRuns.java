@@ -181,10 +181,13 @@ final class CompletedRuns {
   }
 
   private Optional<Settled> findExhausted(ElectionView view) {
+    if (repetition.maxAttempts().isEmpty()) {
+      return cron.flatMap(CronCursor::findFailedBeforeStart);
+    }
     JobStatus status = scheduled(CronTimes.statusOf(view));
     return status
         .failuresAt(askedAt())
-        .filter(failed -> failed.count() >= repetition.maxAttempts().orElse(Integer.MAX_VALUE))
+        .filter(failed -> failed.count() >= repetition.maxAttempts().orElseThrow())
         .map(
             failed ->
                 ("'%s' was not run: %d of %d attempts have failed in this period (the "

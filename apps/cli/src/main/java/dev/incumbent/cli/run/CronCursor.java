@@ -4,6 +4,7 @@ import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.run.CompletedRuns.Settled;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.client.job.JobStatus;
+import dev.incumbent.client.job.PeriodicRun.Result;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;
@@ -40,6 +41,7 @@ final class CronCursor {
   private boolean stored;
   private Optional<Instant> instant = Optional.empty();
   private Optional<Instant> handled = Optional.empty();
+  private Optional<Instant> failedBeforeStart = Optional.empty();
   private Optional<FencingToken> aheadToken = Optional.empty();
   private long aheadSinceNanos;
 
@@ -109,7 +111,37 @@ final class CronCursor {
     times = new CronTimes(times.schedule(), start);
     schedule = JobSchedule.of(times, schedule.overdueAfter());
     stored = status.schedule().equals(Optional.of(schedule));
+    if (!joined) {
+      JobStatus current = status.scheduled(schedule, own);
+      failedBeforeStart = times.latest(own).filter(it -> hasFailed(current, it));
+    }
     joined = true;
+  }
+
+  /**
+   * A run that was cut short is left to {@code --on-unknown}, and one by hand is for no instant.
+   */
+  private static boolean hasFailed(JobStatus status, Instant instant) {
+    return status.lastFailure().filter(it -> it.result() != Result.CUT_SHORT).isPresent()
+        && status
+            .failuresAt(instant)
+            .filter(it -> it.first().equals(instant) || it.count() > 1)
+            .isPresent();
+  }
+
+  /**
+   * Why not to run an instant that had failed before this process started; empty for any other. A
+   * restart cannot know whether the attempt was its own host's.
+   */
+  synchronized Optional<Settled> findFailedBeforeStart() {
+    return instant
+        .filter(it -> instant.equals(failedBeforeStart))
+        .map(
+            it ->
+                ("'%s' was not run again for %s: that run had failed before this process started."
+                        + " The next run is due at %s. To retry failed runs, set --max-attempts")
+                    .formatted(election, it, times.next(it)))
+        .map(why -> new Settled(why, false));
   }
 
   /** Moves to the newest instant, because the wait may have been long. */

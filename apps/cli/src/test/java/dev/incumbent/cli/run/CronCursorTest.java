@@ -83,6 +83,62 @@ class CronCursorTest {
   }
 
   @ParameterizedTest
+  @EnumSource(names = {"FAILED", "TIMED_OUT"})
+  void aRestartDoesNotRepeatAFailedInstant(Result result) {
+    passUntil(at(1, 12), hostWhoseRuns(result));
+    passUntil(at(1, 15), hostWhoseRuns(result));
+    passUntil(at(2, 3), new Host(NIGHTLY));
+
+    assertThat(runs).containsExactly(at(1, 2), at(2, 2));
+    assertThat(warnings).filteredOn(it -> it.contains("failed before this process")).hasSize(2);
+  }
+
+  @Test
+  void aRestartRepeatsAnInstantThatWasCutShortUntilItHasFailed() {
+    passUntil(at(1, 12), hostWhoseRuns(Result.CUT_SHORT));
+    passUntil(at(1, 15), hostWhoseRuns(Result.FAILED));
+    passUntil(at(1, 18), new Host(NIGHTLY));
+
+    assertThat(runs).containsExactly(at(1, 2), at(1, 2));
+  }
+
+  @Test
+  void aRestartRetriesAFailedInstantWhileAttemptsAreLeft() {
+    passUntil(at(1, 12), hostWhoseRuns(Result.FAILED));
+    for (int restart = 0; restart < 2; restart++) {
+      Host host = hostWhoseRuns(Result.FAILED);
+      host.maxAttempts = OptionalInt.of(2);
+      host.poll();
+    }
+
+    assertThat(runs).containsExactly(at(1, 2), at(1, 2));
+  }
+
+  @Test
+  void aRestartRunsAMissedInstantThatFollowsAFailedOne() {
+    passUntil(at(1, 12), hostWhoseRuns(Result.FAILED));
+    now = at(2, 12);
+    new Host(NIGHTLY).poll();
+
+    assertThat(runs).containsExactly(at(1, 2), at(2, 2));
+  }
+
+  @Test
+  void aHostThatHadStartedTriesAnInstantThatFailedElsewhereHoweverLateItJoins() {
+    Host late = new Host(NIGHTLY);
+    passUntil(at(1, 12), hostWhoseRuns(Result.FAILED));
+    late.poll();
+
+    assertThat(runs).containsExactly(at(1, 2), at(1, 2));
+  }
+
+  private Host hostWhoseRuns(Result result) {
+    Host host = new Host(NIGHTLY);
+    host.result = result;
+    return host;
+  }
+
+  @ParameterizedTest
   @EnumSource(Result.class)
   void aClockThatJumpsAYearAheadOnceDoesNotUseUpTheFuture(Result resultOfTheJump) {
     Host host = new Host(NIGHTLY);
