@@ -42,7 +42,8 @@ final class MixedJobsTest {
         "server --bootstrap --listen " + address + " --raft-port " + raftPort + " --data data";
     Process node =
         new ProcessBuilder(
-                RunnableJar.line(ReleasedJar.path(), List.of(), List.of(words.split(" ", -1))))
+                RunnableJar.line(
+                    ReleasedJar.SECOND.path(), List.of(), List.of(words.split(" ", -1))))
             .directory(folder.toFile())
             .redirectErrorStream(true)
             .redirectOutput(folder.resolve("node.log").toFile())
@@ -68,7 +69,7 @@ final class MixedJobsTest {
   }
 
   private void shareAJob() throws Exception {
-    Path old = ReleasedJar.path();
+    Path old = ReleasedJar.SECOND.path();
     command(RunnableJar.JAR, 1, "run job --as new-1 --at 02:00 --zone UTC -- false");
     command(old, 0, "run job --as old-1 --every 24h -- true");
     assertThat(command(RunnableJar.JAR, 0, "show job"))

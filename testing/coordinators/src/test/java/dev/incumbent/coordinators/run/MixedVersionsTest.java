@@ -10,22 +10,21 @@ import java.util.List;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
-/** Replicas of the released version and of this one share an election in a store. */
+/** Replicas of a released version and of this one share an election in a store. */
 @Tag("postgresql")
 final class MixedVersionsTest {
   @TempDir Path folder;
 
   private final List<Replica> replicas = new ArrayList<>();
-  private Path released;
   private PostgresServer server;
   private JobLog jobs;
 
   @BeforeEach
   void start() throws Exception {
-    released = ReleasedJar.path();
     server = PostgresServer.begin();
     jobs = new JobLog(folder);
   }
@@ -53,7 +52,8 @@ final class MixedVersionsTest {
 
   /** Runs a command that must succeed; returns what it printed. */
   private String command(Path jar, String... words) {
-    List<String> arguments = new ArrayList<>(List.of("--coordinator", server.url(server.port())));
+    List<String> arguments =
+        new ArrayList<>(List.of("--timeout", "60s", "--coordinator", server.url(server.port())));
     arguments.addAll(List.of(words));
     try {
       RunnableJar.Answer answer = RunnableJar.run(jar, folder, List.of(), arguments);
@@ -64,11 +64,17 @@ final class MixedVersionsTest {
     }
   }
 
-  @Test
-  void electOneLeaderAmongThemThroughCrashesAndHandOvers() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void electOneLeaderAmongThemThroughCrashesAndHandOvers(ReleasedJar release) throws Exception {
+    Path released = release.path();
     Replica first = start(released, "old-1");
     jobs.awaitLeader(replicas);
-    assertThat(command(RunnableJar.JAR, "list")).contains("led by old-1", "last renewal unknown");
+    String list = command(RunnableJar.JAR, "list");
+    assertThat(list).contains("led by old-1");
+    assertThat(list.contains("last renewal unknown"))
+        .as(list)
+        .isEqualTo(release == ReleasedJar.SECOND);
 
     Replica second = standby(RunnableJar.JAR, "new-1");
     first.signal("KILL");
@@ -96,8 +102,11 @@ final class MixedVersionsTest {
     jobs.assertOneAtATime();
   }
 
-  @Test
-  void oldClientJoinsAnElectionThatNewClientsWroteWhileItWasAway() throws Exception {
+  @ParameterizedTest
+  @EnumSource
+  void oldClientJoinsAnElectionThatNewClientsWroteWhileItWasAway(ReleasedJar release)
+      throws Exception {
+    Path released = release.path();
     command(released, "run", "nightly", "--", "true");
     command(RunnableJar.JAR, "run", "nightly", "--every", "1h", "--", "true");
     Replica holder = start(RunnableJar.JAR, "new-1");

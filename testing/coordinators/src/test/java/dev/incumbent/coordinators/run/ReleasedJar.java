@@ -10,42 +10,58 @@ import java.util.concurrent.TimeUnit;
 
 /**
  * The runnable jar of a released commit, built from the git history and cached under {@code
- * target/}. {@value #VARIABLE} names a ready jar instead.
+ * target/}. A variable such as {@code INCUMBENT_JAR_d789940a} names a ready jar instead.
  */
-final class ReleasedJar {
-  private static final String COMMIT = "7e80856c";
-  private static final String VARIABLE = "INCUMBENT_RELEASED_JAR";
+enum ReleasedJar {
+  SECOND("7e80856c"),
+  THIRD("d789940a");
+
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
-  private static final Path CACHE = Path.of("target", "released-" + COMMIT).toAbsolutePath();
   private static final long BUILD_MINUTES = 15;
 
-  private ReleasedJar() {}
+  private final String commit;
 
-  static synchronized Path path() throws IOException, InterruptedException {
-    String ready = System.getenv().getOrDefault(VARIABLE, "");
+  ReleasedJar(String commit) {
+    this.commit = commit;
+  }
+
+  @Override
+  public String toString() {
+    return commit;
+  }
+
+  private String variable() {
+    return "INCUMBENT_JAR_" + commit;
+  }
+
+  private Path cache() {
+    return Path.of("target", "released-" + commit).toAbsolutePath();
+  }
+
+  synchronized Path path() throws IOException, InterruptedException {
+    String ready = System.getenv().getOrDefault(variable(), "");
     if (!ready.isEmpty()) {
       Path given = ROOT.resolve(ready);
-      assertThat(given).as(VARIABLE).isRegularFile();
+      assertThat(given).as(variable()).isRegularFile();
       return given;
     }
-    Path jar = CACHE.resolve("incumbent.jar");
+    Path jar = cache().resolve("incumbent.jar");
     if (!Files.exists(jar)) {
-      Path source = Files.createDirectories(CACHE.resolve("source"));
-      String archive = CACHE.resolve("source.tar").toString();
-      run(ROOT, "git", "archive", "--output", archive, COMMIT);
+      Path source = Files.createDirectories(cache().resolve("source"));
+      String archive = cache().resolve("source.tar").toString();
+      run(ROOT, "git", "archive", "--output", archive, commit);
       run(source, "tar", "-xf", archive);
       run(source, "mvn", "-B", "-q", "-Pjar", "-pl", "apps/cli", "-am", "package");
       Files.move(
           source.resolve("apps/cli/target/incumbent.jar"), jar, StandardCopyOption.ATOMIC_MOVE);
       // The gates must not take the old sources for the project's.
-      run(CACHE, "rm", "-r", "source", "source.tar");
+      run(cache(), "rm", "-r", "source", "source.tar");
     }
     return jar;
   }
 
-  private static void run(Path directory, String... command)
-      throws IOException, InterruptedException {
-    Path log = CACHE.resolve("build.log");
+  private void run(Path directory, String... command) throws IOException, InterruptedException {
+    Path log = cache().resolve("build.log");
     Process process =
         new ProcessBuilder(command)
             .directory(directory.toFile())
@@ -58,7 +74,7 @@ final class ReleasedJar {
       assertThat(succeeded)
           .withFailMessage(
               "Cannot build %s: '%s' failed. Fetch the full git history, or set %s to its jar.%n%s",
-              COMMIT, String.join(" ", command), VARIABLE, Files.readString(log))
+              commit, String.join(" ", command), variable(), Files.readString(log))
           .isTrue();
     } finally {
       process.destroyForcibly();

@@ -67,7 +67,7 @@ final class RollingUpgradeTest {
   @Test
   @Timeout(1_500)
   void losesNoAcknowledgedWriteAndNoLeadership() throws Exception {
-    Path released = ReleasedJar.path();
+    Path released = ReleasedJar.SECOND.path();
     for (int node = 0; node < NODES; node++) {
       startNode(released, node, "--bootstrap");
     }
@@ -100,7 +100,7 @@ final class RollingUpgradeTest {
   @Test
   @Timeout(600)
   void membersChangeOnlyOnceEveryNodeIsUpgradedAndThenNoneRollsBack() throws Exception {
-    Path released = ReleasedJar.path();
+    Path released = ReleasedJar.SECOND.path();
     startNode(released, 0, "--bootstrap");
     startNode(RunnableJar.JAR, 1, "--bootstrap");
     startNode(RunnableJar.JAR, 2, "--bootstrap");
