@@ -6,15 +6,21 @@ import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.output.Output;
+import dev.incumbent.lab.bench.jobs.BurstBenchmark;
+import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.jobs.BurstReport;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsReport;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.Callable;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
@@ -29,9 +35,12 @@ import picocli.CommandLine.Parameters;
           + "database, using temporary schemas.",
       "'bench jobs' runs scheduled jobs under faults beside ShedLock and db-scheduler, on a "
           + "PostgreSQL that it starts.",
+      "'bench jobs-burst' measures jobs that are due together, beside db-scheduler.",
       "Exits with 1 if a guarantee is violated. Run it on an otherwise idle machine."
     })
 public final class BenchCommand implements Callable<Integer> {
+  private static final int MAX_BURST_RUNS = 50;
+
   @Parameters(
       paramLabel = "NAME",
       description = "The benchmark: ${COMPLETION-CANDIDATES}.",
@@ -52,7 +61,7 @@ public final class BenchCommand implements Callable<Integer> {
           "Also measure these systems for comparison: etcd, zookeeper, or etcd-best, "
               + "zookeeper-best for only their tuned settings. Requires a source "
               + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
-              + "default: all.")
+              + "default: all. For jobs-burst: db-scheduler (the default) or none.")
   private List<String> against = List.of();
 
   @Option(names = "--tls", description = "Also measure the built-in cluster with mutual TLS.")
@@ -64,6 +73,8 @@ public final class BenchCommand implements Callable<Integer> {
       converter = DurationConverter.class,
       description = "How long 'bench jobs' injects faults. Range: 1m to 1h. Default: 5m.")
   private @Nullable Duration duration;
+
+  @Mixin private final ScaleOptions scale = new ScaleOptions();
 
   private final GlobalOptions options;
 
@@ -82,12 +93,11 @@ public final class BenchCommand implements Callable<Integer> {
   /** Only the option selects a database: the environment may name one that is in production. */
   private Benchmark benchmark() {
     Benchmark named = Benchmark.of(name);
+    scale.requireFitting(false, named.workload() instanceof ShardsBenchmark);
     if (named.workload() instanceof ShardsBenchmark shards) {
-      return options
-          .givenCoordinatorUri()
-          .filter(uri -> !uri.startsWith("incumbent:"))
-          .map(uri -> shards.at(name, uri))
-          .orElse(named);
+      Optional<String> url =
+          options.givenCoordinatorUri().filter(it -> !it.startsWith("incumbent:"));
+      return scale.applyTo(shards, url).named(name);
     }
     return options
         .givenCoordinatorUri()
@@ -103,6 +113,9 @@ public final class BenchCommand implements Callable<Integer> {
     }
     if (duration != null) {
       throw CommandFailedException.badInput("--duration is only for 'bench jobs'. Use --runs");
+    }
+    if (name.equals(BurstBenchmark.NAME)) {
+      return measureBursts();
     }
     Benchmark benchmark = benchmark();
     int times = benchmark.requireRuns(runs == null ? benchmark.runs().usual() : runs);
@@ -124,7 +137,36 @@ public final class BenchCommand implements Callable<Integer> {
     }
   }
 
+  private int measureBursts() throws InterruptedException {
+    scale.requireFitting(true, false);
+    if (tls) {
+      throw CommandFailedException.badInput(
+          "--tls is not for 'bench jobs-burst', which uses a database");
+    }
+    int times = runs == null ? 1 : runs;
+    if (times < 1 || times > MAX_BURST_RUNS) {
+      throw CommandFailedException.badInput(
+          "--runs '" + times + "' is refused: allowed 1 to " + MAX_BURST_RUNS);
+    }
+    List<Burst> bursts =
+        scale.bursts().stream().flatMap(it -> Collections.nCopies(times, it).stream()).toList();
+    Output output = options.output();
+    try (BurstBenchmark benchmark =
+        new BurstBenchmark(scale.limit(), against, PeerSystems.jar(), output::note)) {
+      Thread closer = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(closer);
+      MachineDescription machine = MachineDescription.now(benchmark.directory());
+      BurstReport report = benchmark.run(bursts);
+      Runtime.getRuntime().removeShutdownHook(closer);
+      JsonObject json = report.json();
+      json.add("machine", machine.toJson());
+      output.answer(() -> report.text(machine.toString()), () -> json);
+      return report.violations().isEmpty() ? ExitCode.DONE : ExitCode.NO;
+    }
+  }
+
   private int measureJobs() throws InterruptedException {
+    scale.requireFitting(false, false);
     if (tls) {
       throw CommandFailedException.badInput("--tls is not for 'bench jobs', which uses a database");
     }

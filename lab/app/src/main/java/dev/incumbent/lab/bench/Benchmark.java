@@ -1,9 +1,9 @@
 package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import java.util.List;
-import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
@@ -197,9 +197,9 @@ record Benchmark(
           STARTUP,
           RESTART,
           FENCE_COST,
-          ShardsBenchmark.of("shards", 64, Optional.empty()),
-          ShardsBenchmark.of("shards-512", 512, Optional.empty()),
-          ShardsBenchmark.of("shards-10000", 10_000, Optional.empty()),
+          ShardsBenchmark.of("shards", 64),
+          ShardsBenchmark.of("shards-512", 512),
+          ShardsBenchmark.of("shards-10000", 10_000),
           SOAK,
           RENEWALS,
           MASS_ACQUIRE,
@@ -244,7 +244,9 @@ record Benchmark(
 
   /** Includes {@code jobs}, which has a driver of its own. */
   static List<String> names() {
-    return Stream.concat(ALL.stream().map(Benchmark::word), Stream.of(JobsBenchmark.NAME)).toList();
+    return Stream.concat(
+            ALL.stream().map(Benchmark::word), Stream.of(JobsBenchmark.NAME, BurstBenchmark.NAME))
+        .toList();
   }
 
   static String words() {

@@ -1,11 +1,13 @@
 package dev.incumbent.lab.bench;
 
-import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.election.Coordinator;
-import dev.incumbent.election.Revocation;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.jobs.BenchDatabase;
+import dev.incumbent.lab.bench.jobs.DatabaseLoad;
+import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import java.io.IOException;
@@ -28,50 +30,68 @@ import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
  * Five member processes divide shards, idle, lose one by a drain, get it back, and lose one by a
  * crash.
  *
- * @param database the user's PostgreSQL, with the JDBC fence; else the built-in cluster, unfenced
+ * <p>On PostgreSQL the shards have the JDBC fence. On the built-in cluster they have none.
+ *
+ * @param database the user's PostgreSQL
+ * @param startsDatabase whether to start a PostgreSQL instead, which also counts statements
+ * @param limit how long the shards may take to balance
  */
-record ShardsBenchmark(int count, Optional<String> database) implements BenchmarkProcedure {
+record ShardsBenchmark(
+    int count,
+    Duration ttl,
+    Optional<String> database,
+    boolean startsDatabase,
+    boolean fastFailover,
+    boolean settleOnly,
+    Duration limit)
+    implements BenchmarkProcedure {
   private static final int MEMBERS = 5;
-  private static final long IDLE_SECONDS = 6;
+  private static final Duration MIN_IDLE = Duration.ofSeconds(6);
   private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final String OWN_DATABASE = "shards";
 
-  static Benchmark of(String word, int count, Optional<String> database) {
+  /** Where the members hold their elections, and its counters. Those that it lacks are zero. */
+  private record Store(String uri, Supplier<DatabaseLoad> load) {}
+
+  static Benchmark of(String word, int count) {
+    Duration ttl = LeaseTimings.defaults().ttl();
+    return new ShardsBenchmark(
+            count, ttl, Optional.empty(), false, false, false, ScaleOptions.DEFAULT_LIMIT)
+        .named(word);
+  }
+
+  Benchmark named(String word) {
     return new Benchmark(
         word,
         "five members start together, to all know that %,d shards are balanced".formatted(count),
         MeasuredUnit.MILLIS,
         new Benchmark.Runs(3, 50, 0),
-        new ShardsBenchmark(count, database),
+        this,
         Benchmark.PeerSettings.NONE);
   }
 
-  /**
-   * The same benchmark in that database.
-   *
-   * @throws CommandFailedException if it is not PostgreSQL, as bad input
-   */
-  Benchmark at(String word, String url) {
-    if (!url.startsWith("jdbc:postgresql:")) {
-      throw CommandFailedException.badInput(
-          "bench shards --coordinator needs PostgreSQL. Give a jdbc:postgresql: URL, or leave the"
-              + " option out to measure the built-in cluster.");
-    }
-    return of(word, count, Optional.of(url));
+  private boolean inDatabase() {
+    return startsDatabase || database.isPresent();
   }
 
   @Override
   public ComparedSystem ours() {
-    return new Settings(database.isPresent());
+    if (startsDatabase) {
+      BenchDatabase.requireInstalled();
+    }
+    return new Settings(inDatabase(), ttl, fastFailover);
   }
 
   @Override
   public List<String> take(BenchmarkRun benchmarkRun) throws InterruptedException {
+    List<String> failures = new ArrayList<>();
     for (int run = 0; run < benchmarkRun.runs(); run++) {
       Path directory = createDirectory(benchmarkRun.folder().resolve("run-" + run));
       String schema = "incumbent_bench_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
@@ -85,18 +105,21 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
           };
       benchmarkRun.opened().accept(cleanUp);
       try {
-        String uri = database.isPresent() ? database.get() : startCluster(children, directory);
+        Store store = open(children, directory, schema);
         List<Member> members = new ArrayList<>();
         for (int i = 0; i < MEMBERS; i++) {
-          members.add(new Member(children, "m" + i, arguments(schema), uri));
+          members.add(new Member(children, "m" + i, arguments(schema), store.uri()));
         }
-        await("the members started", () -> members.stream().allMatch(it -> it.has("status")));
-        measure(members, uri, benchmarkRun.figure());
+        require("the members started", () -> members.stream().allMatch(it -> it.has("status")));
+        if (!measure(members, store, benchmarkRun.figure())) {
+          failures.add("the shards were not balanced within " + JobSchedule.text(limit));
+        }
+        benchmarkRun.figure().beside("lost in all", "leaderships").add(lost(members));
       } finally {
         cleanUp.run();
       }
     }
-    return List.of();
+    return failures;
   }
 
   private static Path createDirectory(Path path) {
@@ -109,57 +132,94 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
 
   private List<String> arguments(String schema) {
     return Stream.concat(
-            Stream.of(ShardsBenchMember.class.getName(), Integer.toString(count)),
-            database.map(it -> schema).stream())
+            Stream.of(ShardsBenchMember.class.getName(), Integer.toString(count), ttl.toString()),
+            inDatabase() ? Stream.of(schema, Boolean.toString(fastFailover)) : Stream.empty())
         .toList();
   }
 
-  private static String startCluster(ChildProcesses children, Path directory)
+  private Store open(ChildProcesses children, Path directory, String schema)
       throws InterruptedException {
+    if (database.isPresent()) {
+      String url = database.get();
+      return new Store(
+          url,
+          () ->
+              new DatabaseLoad(
+                  0,
+                  (double) query(url, DatabaseLoad.COMMITS),
+                  (double) query(url, DatabaseLoad.WAL_BYTES)));
+    }
+    if (startsDatabase) {
+      BenchDatabase server = new BenchDatabase(children, directory.resolve("postgres"));
+      server.create(OWN_DATABASE, "CREATE SCHEMA " + schema);
+      return new Store(server.url(OWN_DATABASE), () -> server.load(OWN_DATABASE));
+    }
     SystemServers servers = new OurSystem().servers(children, directory);
     servers.start();
-    return servers.endpoints();
+    String uri = servers.endpoints();
+    return new Store(uri, () -> new DatabaseLoad(0, (double) logEntries(uri), 0));
   }
 
-  private void measure(List<Member> all, String uri, Figure figure) throws InterruptedException {
+  /** Returns false at the first change after which the shards do not balance. */
+  private boolean measure(List<Member> all, Store store, Figure figure)
+      throws InterruptedException {
     Thread.sleep(Workload.SETTLE_MILLIS);
-    figure.addNanos(balance(all, () -> all.forEach(it -> it.process.say("join"))));
-    measureIdle(all, uri, figure);
+    DatabaseLoad before = store.load().get();
+    boolean settled = balance(all, () -> all.forEach(it -> it.process.say("join")), figure);
+    addLoad(figure, "settling", "a shard", store.load().get().since(before, count));
+    figure.beside("lost while settling", "leaderships").add(lost(all));
+    if (!settled) {
+      return false;
+    }
+    measureIdle(all, store, figure);
     List<Member> rest = all.subList(1, MEMBERS);
     ChildProcess first = all.get(0).process;
-    figure.beside("one drains", "ms").addNanos(balance(rest, () -> first.say("drain")));
-    figure.beside("one joins", "ms").addNanos(balance(all, () -> first.say("join")));
-    figure.beside("one is killed", "ms").addNanos(balance(rest, first::crash));
+    return settleOnly
+        || (balance(rest, () -> first.say("drain"), figure.beside("one drains", "ms"))
+            && balance(all, () -> first.say("join"), figure.beside("one joins", "ms"))
+            && balance(rest, first::crash, figure.beside("one is killed", "ms")));
   }
 
-  private void measureIdle(List<Member> members, String uri, Figure figure)
+  private static double lost(List<Member> members) {
+    return members.stream().mapToDouble(it -> (double) it.get("status", 3)).sum();
+  }
+
+  private void addLoad(Figure figure, String phase, String per, DatabaseLoad load) {
+    figure.beside(phase + (inDatabase() ? " commits" : " writes"), per).add(load.commits());
+    if (inDatabase()) {
+      figure.beside(phase + " WAL", "KiB " + per).add(load.walBytes() / 1024);
+    }
+    if (startsDatabase) {
+      figure.beside(phase + " statements", per).add(load.statements());
+    }
+  }
+
+  /** Over whole renewal intervals, because a member renews all of its shards together. */
+  private void measureIdle(List<Member> members, Store store, Figure figure)
       throws InterruptedException {
-    long writes = writes(uri);
+    long renewalMillis = LeaseTimings.ofTtl(ttl).renewal().toMillis();
+    DatabaseLoad before = store.load().get();
     long startNanos = System.nanoTime();
-    Thread.sleep(IDLE_SECONDS * 1_000);
-    figure
-        .beside("idle writes", "a second")
-        .add((writes(uri) - writes) * 1e9 / (System.nanoTime() - startNanos));
+    Thread.sleep((MIN_IDLE.toMillis() + renewalMillis - 1) / renewalMillis * renewalMillis);
+    DatabaseLoad after = store.load().get();
+    addLoad(
+        figure, "idle", "a second", after.since(before, (System.nanoTime() - startNanos) / 1e9));
     members.forEach(it -> it.process.say("cost"));
-    await("the members answered", () -> members.stream().allMatch(it -> it.has("cost")));
+    require("the members answered", () -> members.stream().allMatch(it -> it.has("cost")));
     for (Member member : members) {
       figure.beside("per member", "threads").add((double) member.get("cost", 0));
       figure.beside("heap per member", "MiB").add(member.get("cost", 1) / (1024.0 * 1024));
     }
-    if (database.isPresent()) {
+    if (inDatabase()) {
       long others =
           query(
-              uri,
+              store.uri(),
               "SELECT count(*) - 1 FROM pg_stat_activity WHERE backend_type = 'client backend'");
       figure.beside("all members", "connections").add((double) others);
     }
   }
 
-  /** Write transactions of the database, or entries of the cluster's log. */
-  private long writes(String uri) {
-    if (database.isPresent()) {
-      return query(uri, "SELECT txid_snapshot_xmax(txid_current_snapshot())");
-    }
+  private static long logEntries(String uri) {
     try (Coordinator coordinator = Coordinators.connect(uri, ClientConfig.ofThisProcess())) {
       return coordinator.nodes().stream()
           .flatMap(it -> it.view().stream())
@@ -179,32 +239,44 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
     }
   }
 
-  /** The time from the change until these members own all shards, and all of them know it. */
-  private long balance(List<Member> members, Runnable change) throws InterruptedException {
+  /** Adds the time from the change until these members own all shards, and all of them know it. */
+  private boolean balance(List<Member> members, Runnable change, Figure figure)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     change.run();
-    await(
-        "the shards were balanced",
-        () -> {
-          LongSummaryStatistics owned =
-              members.stream().mapToLong(it -> it.get("status", 1)).summaryStatistics();
-          return owned.getSum() == count
-              && owned.getMax() - owned.getMin() <= 1
-              && members.stream()
-                  .allMatch(
-                      it -> it.get("status", 0) == members.size() && it.get("status", 2) == 0);
-        });
-    return System.nanoTime() - startNanos;
+    if (!await(limit, () -> isBalanced(members))) {
+      figure.addNever();
+      return false;
+    }
+    figure.addNanos(System.nanoTime() - startNanos);
+    return true;
   }
 
-  private static void await(String what, BooleanSupplier condition) throws InterruptedException {
+  private boolean isBalanced(List<Member> members) {
+    LongSummaryStatistics owned =
+        members.stream().mapToLong(it -> it.get("status", 1)).summaryStatistics();
+    return owned.getSum() == count
+        && owned.getMax() - owned.getMin() <= 1
+        && members.stream()
+            .allMatch(it -> it.get("status", 0) == members.size() && it.get("status", 2) == 0);
+  }
+
+  private static void require(String what, BooleanSupplier condition) throws InterruptedException {
+    if (!await(PATIENCE, condition)) {
+      throw new IllegalStateException(PATIENCE.toSeconds() + " s passed before " + what);
+    }
+  }
+
+  private static boolean await(Duration atMost, BooleanSupplier condition)
+      throws InterruptedException {
     long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNanos > PATIENCE.toNanos()) {
-        throw new IllegalStateException(PATIENCE.toSeconds() + " s passed before " + what);
+      if (System.nanoTime() - startNanos > atMost.toNanos()) {
+        return false;
       }
       Thread.sleep(10);
     }
+    return true;
   }
 
   /** A process, and the last line of each kind that it printed. */
@@ -235,7 +307,8 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
   }
 
   /** The benchmark starts its own processes. */
-  private record Settings(boolean inDatabase) implements ComparedSystem {
+  private record Settings(boolean inDatabase, Duration ttl, boolean fastFailover)
+      implements ComparedSystem {
     @Override
     public String name() {
       return "incumbent";
@@ -247,7 +320,7 @@ record ShardsBenchmark(int count, Optional<String> database) implements Benchmar
       settings.put("members", MEMBERS + " JVMs, " + String.join(" ", OurSystem.CANDIDATE_VM));
       settings.put(
           "session",
-          OurSystem.session(inDatabase ? Revocation.ON_SUSPICION : Revocation.AFTER_LEASE));
+          "time to live " + JobSchedule.text(ttl) + (fastFailover ? ", fast failover" : ""));
       settings.put(
           "fence",
           inDatabase ? "the JDBC fence, on a pool of " + ShardsBenchMember.FENCE_POOL : "none");

@@ -15,6 +15,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 @Tag("lab")
@@ -70,6 +71,33 @@ class BenchCommandTest {
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.UNREACHABLE);
     assertThat(run.err()).contains("refused").doesNotContain("not-to-be-shown");
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      textBlock =
+          """
+          shards --count 0 | allowed 1 to 16384
+          shards --ttl 2h | is out of range: allowed 1s to 1m
+          shards --fast-failover | requires PostgreSQL
+          shards --postgresql --coordinator jdbc:postgresql:x | Leave out --coordinator
+          shards --coordinator mem:bench | needs PostgreSQL
+          shards --latency 30ms | only for 'bench jobs-burst'
+          jobs-burst --count 10001 | allowed 1 to 10000
+          jobs-burst --latency 2s | is out of range
+          jobs-burst --ttl 5s | only for 'bench shards'
+          jobs-burst --runs 0 | allowed 1 to 50
+          jobs-burst --against shedlock | allowed db-scheduler, none
+          jobs-burst | db-scheduler is not built
+          jobs --count 5 | are only for
+          handover --limit 5s | are only for
+          """)
+  void refusesAnOptionThatDoesNotFitTheBenchmark(String arguments, String message) {
+    CommandLineRun run = CommandLineRun.of(("bench " + arguments).split(" ", -1));
+
+    assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains(message);
   }
 
   @Test

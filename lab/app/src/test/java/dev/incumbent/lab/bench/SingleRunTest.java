@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.parallel.Isolated;
@@ -41,8 +42,21 @@ class SingleRunTest {
     assertThat(beside(object, "old one believes after SIGCONT").get("n").getAsInt()).isEqualTo(1);
   }
 
+  @Test
+  void measuresShardsAndTheirCostOnPostgres() {
+    JsonObject object = bench("shards --count 10 --ttl 10s --postgresql --fast-failover");
+
+    for (String name :
+        List.of(
+            "idle commits", "idle statements", "idle WAL", "heap per member", "one is killed")) {
+      assertThat(beside(object, name).get("median").getAsDouble()).as(name).isPositive();
+    }
+    assertThat(beside(object, "lost in all").get("n").getAsInt()).isEqualTo(1);
+  }
+
   private static JsonObject bench(String benchmark) {
-    CommandLineRun run = CommandLineRun.of("bench", benchmark, "--runs", "1", "--json");
+    CommandLineRun run =
+        CommandLineRun.of(("bench " + benchmark + " --runs 1 --json").split(" ", -1));
 
     assertThat(run.exitCode()).as(run.err() + run.out()).isEqualTo(ExitCode.DONE);
     JsonObject object = JsonParser.parseString(run.out()).getAsJsonObject();

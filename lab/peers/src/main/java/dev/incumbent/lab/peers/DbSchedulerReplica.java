@@ -21,7 +21,7 @@ public final class DbSchedulerReplica {
 
   public static void main(String[] arguments) throws Exception {
     JobWorkload workload = JobWorkload.of(arguments);
-    DataSource pool = PeerPool.of(workload);
+    DataSource pool = PeerPool.of(workload.url());
     SchedulerBuilder builder =
         Scheduler.create(pool)
             .startTasks(workload.jobs().stream().map(job -> task(pool, job)).toList());

@@ -8,9 +8,9 @@ import javax.sql.DataSource;
 final class PeerPool {
   private PeerPool() {}
 
-  static DataSource of(JobWorkload workload) {
+  static DataSource of(String url) {
     HikariDataSource pool = new HikariDataSource();
-    pool.setJdbcUrl(workload.url());
+    pool.setJdbcUrl(url);
     pool.setMaximumPoolSize(JobWorkload.POOL_SIZE);
     return pool;
   }

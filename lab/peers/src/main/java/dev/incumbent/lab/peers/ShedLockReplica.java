@@ -27,7 +27,7 @@ public final class ShedLockReplica {
 
   public static void main(String[] arguments) throws Exception {
     JobWorkload workload = JobWorkload.of(arguments);
-    DataSource pool = PeerPool.of(workload);
+    DataSource pool = PeerPool.of(workload.url());
     LockingTaskExecutor locks =
         new DefaultLockingTaskExecutor(
             new JdbcTemplateLockProvider(

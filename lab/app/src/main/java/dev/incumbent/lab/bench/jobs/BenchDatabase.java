@@ -1,5 +1,6 @@
 package dev.incumbent.lab.bench.jobs;
 
+import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
@@ -15,7 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 
 /** A PostgreSQL server on the loopback address that counts its statements. */
-final class BenchDatabase {
+public final class BenchDatabase {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String NAME = "postgres";
 
@@ -24,7 +25,7 @@ final class BenchDatabase {
   private final List<String> command;
   private ChildProcess server;
 
-  BenchDatabase(ChildProcesses children, Path directory) throws InterruptedException {
+  public BenchDatabase(ChildProcesses children, Path directory) throws InterruptedException {
     this.children = children;
     command = new ArrayList<>(Postgres.make(directory));
     command.addAll(Postgres.listeningOn("127.0.0.1", port));
@@ -58,11 +59,36 @@ final class BenchDatabase {
     server = start();
   }
 
-  String url(String database) {
+  /** Rejects the command as bad input unless PostgreSQL is installed. */
+  public static void requireInstalled() {
+    Postgres.missing()
+        .ifPresent(
+            why -> {
+              throw CommandFailedException.badInput(why);
+            });
+  }
+
+  int port() {
+    return port;
+  }
+
+  public String url(String database) {
+    return url(database, port);
+  }
+
+  static String url(String database, int port) {
     return "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=" + Postgres.USER;
   }
 
-  void create(String database, String tables) {
+  /** The statements of this database so far, and the commits and WAL of the whole server. */
+  public DatabaseLoad load(String database) {
+    return new DatabaseLoad(
+        count(database).statements(),
+        number(NAME, DatabaseLoad.COMMITS),
+        number(NAME, DatabaseLoad.WAL_BYTES));
+  }
+
+  public void create(String database, String tables) {
     execute(NAME, "CREATE DATABASE " + database);
     execute(database, tables);
   }

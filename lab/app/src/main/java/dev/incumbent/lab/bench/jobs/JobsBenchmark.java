@@ -6,7 +6,6 @@ import dev.incumbent.cli.dev.TemporaryFolder;
 import dev.incumbent.client.job.JobSchedule;
 import dev.incumbent.lab.bench.jobs.BenchDatabase.StatementCount;
 import dev.incumbent.lab.bench.jobs.JobsReport.FaultResult;
-import dev.incumbent.lab.faults.machine.Postgres;
 import dev.incumbent.lab.harness.JobWorkload;
 import java.io.IOException;
 import java.nio.file.DirectoryStream;
@@ -82,11 +81,7 @@ public final class JobsBenchmark implements AutoCloseable {
       throw CommandFailedException.badInput(
           "the other schedulers are not built. Run ./incumbent bench jobs in a checkout, or add --against none");
     }
-    Postgres.missing()
-        .ifPresent(
-            why -> {
-              throw CommandFailedException.badInput(why);
-            });
+    BenchDatabase.requireInstalled();
     this.duration = duration.truncatedTo(ChronoUnit.SECONDS);
     this.peers = peers;
     this.progress = progress;

@@ -25,8 +25,8 @@ final class SchedulerReplicas {
   /** Longer than every side's lease, except that of db-scheduler at its defaults. */
   static final Duration PAUSE = Duration.ofSeconds(25);
 
-  private static final int COUNT = 3;
-  private static final List<String> VM = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1");
+  static final int COUNT = 3;
+  static final List<String> VM = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1");
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final Duration INTO_RUN = Duration.ofMillis(500);
 

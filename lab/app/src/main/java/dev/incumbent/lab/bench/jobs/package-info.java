@@ -1,4 +1,4 @@
-/** {@code bench jobs}: scheduled jobs under faults, with Incumbent and with other schedulers. */
+/** Scheduled jobs under faults and in bursts, with Incumbent and with other schedulers. */
 @NullMarked
 package dev.incumbent.lab.bench.jobs;
 

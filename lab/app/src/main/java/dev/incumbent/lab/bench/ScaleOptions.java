@@ -1,0 +1,146 @@
+package dev.incumbent.lab.bench;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.DurationConverter;
+import dev.incumbent.client.job.JobSchedule;
+import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.shards.Shards;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+import picocli.CommandLine.Option;
+
+/** The options of {@code bench jobs-burst} and {@code bench shards}. */
+final class ScaleOptions {
+  private static final List<Integer> BURSTS = List.of(200, 1_000);
+  private static final List<Duration> LATENCIES = List.of(Duration.ZERO, Duration.ofMillis(30));
+  private static final int SPREAD_JOBS = 21;
+  private static final int MAX_JOBS = 10_000;
+  private static final Duration SECOND = Duration.ofSeconds(1);
+  static final Duration DEFAULT_LIMIT = Duration.ofSeconds(90);
+
+  @Option(
+      names = "--count",
+      paramLabel = "N",
+      description = "The number of shards or jobs. Default: 64 shards; 200 and 1000 jobs.")
+  private @Nullable Integer count;
+
+  @Option(
+      names = "--limit",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description = "How long to wait for a burst to end, or for shards to balance. Default: 90s.")
+  private @Nullable Duration limit;
+
+  @Option(
+      names = "--latency",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description =
+          "For jobs-burst: add D to each round trip to the database. Default: 0ms and 30ms.")
+  private @Nullable Duration latency;
+
+  @Option(
+      names = "--spread",
+      description =
+          "For jobs-burst: one job per second, 21 by default, to measure a single job's lateness.")
+  private boolean spread;
+
+  @Option(
+      names = "--ttl",
+      paramLabel = "D",
+      converter = DurationConverter.class,
+      description = "For shards: the members' TTL. Range: 1s to 1m. Default: 5s.")
+  private @Nullable Duration ttl;
+
+  @Option(
+      names = "--postgresql",
+      description = "For shards: start a PostgreSQL, and count its statements too.")
+  private boolean postgresql;
+
+  @Option(names = "--fast-failover", description = "For shards on PostgreSQL: use fast failover.")
+  private boolean fastFailover;
+
+  @Option(
+      names = "--settle-only",
+      description = "For shards: skip the drain, the join and the crash.")
+  private boolean settleOnly;
+
+  /** Rejects the options that the benchmark would ignore. */
+  void requireFitting(boolean isBurst, boolean isShards) {
+    reject(
+        !isBurst && !isShards && (count != null || limit != null),
+        "--count and --limit are only for 'bench jobs-burst' and 'bench shards'");
+    reject(
+        !isBurst && (latency != null || spread),
+        "--latency and --spread are only for 'bench jobs-burst'");
+    reject(
+        !isShards && (ttl != null || postgresql || fastFailover || settleOnly),
+        "--ttl, --postgresql, --fast-failover and --settle-only are only for 'bench shards'");
+  }
+
+  Duration limit() {
+    return require(
+        "--limit", Objects.requireNonNullElse(limit, DEFAULT_LIMIT), SECOND, Duration.ofHours(1));
+  }
+
+  /** Each combination of a count and a latency. */
+  List<Burst> bursts() {
+    List<Integer> usual = spread ? List.of(SPREAD_JOBS) : BURSTS;
+    List<Burst> bursts = new ArrayList<>();
+    for (int jobs : count == null ? usual : List.of(requireCount(count, MAX_JOBS))) {
+      for (Duration added : latency == null ? LATENCIES : List.of(latency)) {
+        bursts.add(new Burst(jobs, require("--latency", added, Duration.ZERO, SECOND), spread));
+      }
+    }
+    return bursts;
+  }
+
+  /**
+   * @param url the user's database, if there is one
+   */
+  ShardsBenchmark applyTo(ShardsBenchmark named, Optional<String> url) {
+    reject(
+        url.filter(it -> !it.startsWith("jdbc:postgresql:")).isPresent(),
+        "bench shards --coordinator needs PostgreSQL. Give a jdbc:postgresql: URL, or leave the"
+            + " option out to measure the built-in cluster.");
+    reject(
+        postgresql && url.isPresent(),
+        "--postgresql starts a database of its own. Leave out --coordinator");
+    reject(
+        fastFailover && !postgresql && url.isEmpty(),
+        "--fast-failover requires PostgreSQL. Add --postgresql or --coordinator");
+    return new ShardsBenchmark(
+        count == null ? named.count() : requireCount(count, Shards.MAX_COUNT),
+        ttl == null ? named.ttl() : require("--ttl", ttl, SECOND, Duration.ofMinutes(1)),
+        url,
+        postgresql,
+        fastFailover,
+        settleOnly,
+        limit());
+  }
+
+  private static int requireCount(int value, int max) {
+    reject(
+        value < 1 || value > max, "--count '" + value + "' is out of range: allowed 1 to " + max);
+    return value;
+  }
+
+  private static Duration require(String option, Duration value, Duration min, Duration max) {
+    reject(
+        value.compareTo(min) < 0 || value.compareTo(max) > 0,
+        "%s '%s' is out of range: allowed %s to %s"
+            .formatted(
+                option, JobSchedule.text(value), JobSchedule.text(min), JobSchedule.text(max)));
+    return value;
+  }
+
+  private static void reject(boolean isWrong, String message) {
+    if (isWrong) {
+      throw CommandFailedException.badInput(message);
+    }
+  }
+}

@@ -1,0 +1,54 @@
+package dev.incumbent.lab.bench.jobs;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.jobs.BurstReport.BurstResult;
+import java.time.Duration;
+import java.util.List;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+class BurstBenchmarkTest {
+  @Test
+  @Tag("bench")
+  @Timeout(600)
+  void measuresABurstBehindAddedLatency() {
+    String words = "bench jobs-burst --count 5 --latency 100ms --against none --json";
+    CommandLineRun run = CommandLineRun.of(words.split(" ", -1));
+
+    assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
+    JsonObject ours =
+        JsonParser.parseString(run.out())
+            .getAsJsonObject()
+            .getAsJsonArray("results")
+            .get(0)
+            .getAsJsonObject();
+    JsonObject lateness = ours.getAsJsonObject("lateness");
+    assertThat(lateness.get("n").getAsInt()).isEqualTo(5);
+    assertThat(lateness.get("min").getAsDouble()).as("after a round trip").isGreaterThan(100);
+    for (String cost : List.of("statementsPerRun", "commitsPerRun", "walBytesPerRun")) {
+      assertThat(ours.get(cost).getAsDouble()).as(cost).isGreaterThan(1);
+    }
+  }
+
+  @Test
+  void onlyIncumbentsMissedAndDoubledRunsAreViolations() {
+    Burst burst = new Burst(3, Duration.ZERO, false);
+    DatabaseLoad load = new DatabaseLoad(1, 1, 1);
+    BurstReport report =
+        new BurstReport(
+            List.of(
+                new BurstResult(ComparedScheduler.INCUMBENT, burst, Figure.millis(1), 1, load),
+                new BurstResult(ComparedScheduler.DB_SCHEDULER, burst, Figure.millis(), 0, load)));
+
+    assertThat(report.violations()).containsExactly(burst + ": 2 missed, 1 doubled");
+    assertThat(report.text("a machine")).contains("FAILED", "db-scheduler");
+    assertThat(report.json().getAsJsonArray("results")).hasSize(2);
+  }
+}
