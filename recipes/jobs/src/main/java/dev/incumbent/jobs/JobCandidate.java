@@ -21,10 +21,10 @@ import org.jspecify.annotations.Nullable;
  */
 final class JobCandidate {
   /**
-   * Rides out a 10 s stall of the coordinator, which would otherwise restart the run. It applies
+   * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
    * unless the application chose a TTL, or the job cannot wait that long after a crash.
    */
-  private static final Duration TTL = Duration.ofSeconds(15);
+  private static final Duration TTL = Duration.ofSeconds(20);
 
   enum Kind {
     /** For an instant that is seconds away, if the election is vacant. */
