@@ -127,9 +127,7 @@ public final class RecordState {
 
   /** What one entry makes of it. A preference waits while the election is paused. */
   public RecordWrite apply(RecordEntry entry) {
-    boolean paused =
-        state.tables().election(name).filter(it -> it.conditions().paused()).isPresent();
-    return RecordMachine.apply(this, paused ? entry.withoutTakeovers() : entry);
+    return RecordMachine.apply(this, isPaused() ? entry.withoutTakeovers() : entry);
   }
 
   public ElectionName name() {

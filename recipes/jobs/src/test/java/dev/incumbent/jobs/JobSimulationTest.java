@@ -45,7 +45,7 @@ class JobSimulationTest {
     }
   }
 
-  static Stream<Arguments> defects() {
+  static Stream<Arguments> scheduleDefects() {
     String neverDeployed = "no schedule that was deployed then has it";
     return Stream.of(
         arguments(
@@ -65,7 +65,11 @@ class JobSimulationTest {
             "JobPlan",
             "changes = changes.rewound(cursor.closed().get(0).from(), now);",
             "",
-            neverDeployed),
+            neverDeployed));
+  }
+
+  static Stream<Arguments> runDefects() {
+    return Stream.of(
         arguments(
             "any request starts a paused job's retry",
             "JobPlan",
@@ -99,7 +103,7 @@ class JobSimulationTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource("defects")
+  @MethodSource({"scheduleDefects", "runDefects"})
   @Tag("simulation")
   void detects(
       String defect, String type, String sound, String broken, String rule, @TempDir Path directory)
