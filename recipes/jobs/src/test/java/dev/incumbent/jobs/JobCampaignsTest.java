@@ -160,25 +160,37 @@ class JobCampaignsTest {
   }
 
   @Test
-  void aSlowDatabaseDoesNotMultiplyLeaderships() throws Exception {
-    int count = 24;
+  void aSlowDatabaseDoesNotMultiplyElectionWrites() throws Exception {
+    int count = 6;
     CountDownLatch done = new CountDownLatch(count);
     List<Jobs> replicas = new ArrayList<>();
     for (String name : List.of("a", "b", "c")) {
-      Jobs jobs = replica(name, it -> testClock(it).maxConcurrentRuns(4));
+      Jobs jobs = replica(name, JobCampaignsTest::testClock);
       for (int i = 0; i < count; i++) {
         jobs.scheduleTransactional(daily("job" + i), (run, tx) -> done.countDown());
       }
       replicas.add(jobs);
     }
 
-    latencyMillis = 30;
+    execute(
+        """
+        CREATE TABLE written (id serial);
+        CREATE FUNCTION note() RETURNS trigger LANGUAGE plpgsql AS $$ BEGIN
+          INSERT INTO written DEFAULT VALUES; RETURN NULL; END $$;
+        CREATE TRIGGER note AFTER INSERT OR UPDATE ON incumbent_election
+          FOR EACH ROW EXECUTE FUNCTION note()
+        """);
+    latencyMillis = 100;
+    // Several polls, which measure the latency.
+    Thread.sleep(1_500);
     startClockAt(day(1));
     Await.until(done);
     Await.until(() -> leaders() == 0);
 
     assertThat(replicas.get(0).list()).allMatch(it -> it.lastSuccess().isPresent());
-    assertThat(claims.size()).isBetween(count, count * 5 / 4);
+    assertThat(count("written"))
+        .as("a grant and a release per run; a standby adds two")
+        .isBetween(2 * count, 4 * count);
   }
 
   @Test
@@ -268,10 +280,13 @@ class JobCampaignsTest {
   }
 
   private int leaders() throws SQLException {
+    return count("incumbent_election WHERE holder <> ''");
+  }
+
+  private int count(String from) throws SQLException {
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement();
-        ResultSet rows =
-            statement.executeQuery("SELECT count(*) FROM incumbent_election WHERE holder <> ''")) {
+        ResultSet rows = statement.executeQuery("SELECT count(*) FROM " + from)) {
       rows.next();
       return rows.getInt(1);
     }
