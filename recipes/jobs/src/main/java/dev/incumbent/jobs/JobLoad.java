@@ -43,7 +43,7 @@ final class JobLoad {
 
   /** The shortest pause between two polls. */
   Duration pollGap() {
-    return roundTrips(2, MIN_POLL_GAP);
+    return roundTrips(4, MIN_POLL_GAP);
   }
 
   /** A run that is younger than this gets no standby, which would cost more than the run. */
