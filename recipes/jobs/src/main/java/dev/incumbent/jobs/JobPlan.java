@@ -124,6 +124,17 @@ record JobPlan(JobDefinition job) {
         : firstOpen(timeline(job.schedule(), row, now), row, now);
   }
 
+  /** Whether the run for {@code instant} still starts if it is late by less than {@code delay}. */
+  boolean toleratesDelay(Instant instant, Duration delay) {
+    Instant limit = instant.plus(delay);
+    Optional<Instant> displacing = Optional.of(instant);
+    for (int i = 0; i < job.catchUp() && displacing.isPresent(); i++) {
+      Instant previous = displacing.get();
+      displacing = job.schedule().flatMap(it -> it.next(previous)).filter(limit::isAfter);
+    }
+    return displacing.isEmpty() && job.skipAfter().filter(it -> it.compareTo(delay) < 0).isEmpty();
+  }
+
   /** A replica that has schedules turned off also leaves the earlier ones to the others. */
   private static JobTimeline timeline(Optional<CronSchedule> own, JobRow row, Instant now) {
     boolean isOff = own.isEmpty() && !row.schedule().isEmpty();

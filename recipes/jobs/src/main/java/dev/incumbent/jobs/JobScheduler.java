@@ -47,8 +47,8 @@ final class JobScheduler {
   /** More campaigns at a time would only queue for the connections of the claims. */
   private static final int MAX_CAMPAIGNS_AHEAD = 8;
 
-  /** A job that tolerates less delay could miss its run if a replica crashed while it waited. */
-  private static final Duration MIN_SKIP_AFTER_AHEAD = Duration.ofMinutes(1);
+  /** How late a run can be if its replica crashes while it waits for the instant. */
+  private static final Duration CRASH_DELAY = Duration.ofMinutes(1);
 
   /** After so many tries the leader is probably dead, and only a standby is sure to replace it. */
   private static final int MAX_OCCUPIED = 3;
@@ -339,13 +339,7 @@ final class JobScheduler {
     } else if (at.isBefore(now.plus(MAX_LEAD).plus(settings.pollInterval()))
         && row.openRun().isEmpty()
         && !at.equals(entry.campaignedAheadFor)
-        && entry
-            .runner
-            .plan()
-            .job()
-            .skipAfter()
-            .filter(it -> it.compareTo(MIN_SKIP_AFTER_AHEAD) < 0)
-            .isEmpty()) {
+        && entry.runner.plan().toleratesDelay(at, CRASH_DELAY)) {
       double idleShare = (double) load.freeSlots() / settings.maxConcurrentRuns();
       long spreadNanos = (long) (MAX_LEAD.minus(MIN_LEAD).toNanos() * entry.leadShare * idleShare);
       long dueNanos = poll.nanosAt(at);

@@ -31,6 +31,19 @@ class JobPlanTest {
     return Instant.parse("2027-01-01T00:00:00Z").plus(Duration.ofHours(hour));
   }
 
+  @Test
+  void aRunToleratesADelayUnlessThatWouldMakeItMissed() {
+    assertThat(toleratesAMinute(HOURLY)).isTrue();
+    assertThat(toleratesAMinute(HOURLY.skipAfter(Duration.ofSeconds(59)))).isFalse();
+    assertThat(toleratesAMinute(cron("0 * * * * *"))).isTrue();
+    assertThat(toleratesAMinute(cron("*/20 * * * * *").catchUp(2))).isFalse();
+    assertThat(toleratesAMinute(cron("*/20 * * * * *").catchUp(3))).isTrue();
+  }
+
+  private static boolean toleratesAMinute(JobDefinition job) {
+    return new JobPlan(job).toleratesDelay(hour(1), Duration.ofMinutes(1));
+  }
+
   private void deploy(JobDefinition job) {
     plan = new JobPlan(job);
     row = plan.deployed(row, now).orElse(row);
