@@ -53,6 +53,11 @@ record ShardsBenchmark(
     Duration limit)
     implements BenchmarkProcedure {
   private static final int MEMBERS = 5;
+
+  /** On two cores, the optimizing compilers of five new JVMs would take much of the time. */
+  private static final List<String> MEMBER_VM =
+      List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
+
   private static final Duration MIN_IDLE = Duration.ofSeconds(6);
   private static final Duration PATIENCE = Duration.ofSeconds(90);
   private static final String OWN_DATABASE = "shards";
@@ -288,7 +293,7 @@ record ShardsBenchmark(
       process =
           children.java(
               name,
-              OurSystem.CANDIDATE_VM,
+              MEMBER_VM,
               call,
               line -> {
                 String[] words = line.split(" ", -1);
@@ -317,7 +322,7 @@ record ShardsBenchmark(
     @Override
     public SortedMap<String, String> settings() {
       SortedMap<String, String> settings = new TreeMap<>();
-      settings.put("members", MEMBERS + " JVMs, " + String.join(" ", OurSystem.CANDIDATE_VM));
+      settings.put("members", MEMBERS + " JVMs, " + String.join(" ", MEMBER_VM));
       settings.put(
           "session",
           "time to live " + JobSchedule.text(ttl) + (fastFailover ? ", fast failover" : ""));
