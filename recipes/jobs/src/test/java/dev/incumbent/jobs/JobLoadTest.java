@@ -17,7 +17,7 @@ class JobLoadTest {
 
     poll(50, 60, 70);
 
-    assertThat(load.pollGap()).hasMillis(100);
+    assertThat(load.pollGap()).hasMillis(200);
     assertThat(load.shortRun()).hasSeconds(1);
     assertThat(load.patience()).hasMillis(2_800);
   }
