@@ -5,6 +5,7 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
@@ -68,7 +69,7 @@ final class JobCandidate {
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
     candidacy =
-        runner.plan().job().skipAfter().filter(it -> it.compareTo(TTL) < 0).isPresent()
+        runner.plan().needsShorterLease(Instant.now(), TTL)
             ? settings.coordinator().campaign(config, this::lead)
             : settings.coordinator().campaign(config, this::lead, TTL);
     finished =

@@ -23,6 +23,9 @@ record JobPlan(JobDefinition job) {
 
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
+  /** How long other replicas can take, beyond the lease, to replace a dead leader. */
+  private static final Duration TAKEOVER = Duration.ofSeconds(10);
+
   /** Who writes a step. */
   record Leader(String name, long token) {}
 
@@ -126,13 +129,31 @@ record JobPlan(JobDefinition job) {
 
   /** Whether the run for {@code instant} still starts if it is late by less than {@code delay}. */
   boolean toleratesDelay(Instant instant, Duration delay) {
+    return !isDisplaced(instant, delay) && !isSkipped(delay);
+  }
+
+  /** Whether a dead or paused leader with that lease would make the next run missed. */
+  boolean needsShorterLease(Instant now, Duration lease) {
+    return isSkipped(lease)
+        || job.schedule()
+            .flatMap(it -> it.next(now))
+            .filter(it -> isDisplaced(it, lease.plus(TAKEOVER)))
+            .isPresent();
+  }
+
+  private boolean isSkipped(Duration delay) {
+    return job.skipAfter().filter(it -> it.compareTo(delay) < 0).isPresent();
+  }
+
+  /** Whether later instants use up the job's {@code catchUp} within {@code delay}. */
+  private boolean isDisplaced(Instant instant, Duration delay) {
     Instant limit = instant.plus(delay);
     Optional<Instant> displacing = Optional.of(instant);
     for (int i = 0; i < job.catchUp() && displacing.isPresent(); i++) {
       Instant previous = displacing.get();
       displacing = job.schedule().flatMap(it -> it.next(previous)).filter(limit::isAfter);
     }
-    return displacing.isEmpty() && job.skipAfter().filter(it -> it.compareTo(delay) < 0).isEmpty();
+    return displacing.isPresent();
   }
 
   /** A replica that has schedules turned off also leaves the earlier ones to the others. */

@@ -40,6 +40,20 @@ class JobPlanTest {
     assertThat(toleratesAMinute(cron("*/20 * * * * *").catchUp(3))).isTrue();
   }
 
+  @Test
+  void aJobThatALongLeaseCouldCostARunNeedsAShorterOne() {
+    assertThat(needsLessThanTwentySeconds(HOURLY)).isFalse();
+    assertThat(needsLessThanTwentySeconds(JobDefinition.onRequest("job"))).isFalse();
+    assertThat(needsLessThanTwentySeconds(HOURLY.skipAfter(Duration.ofSeconds(19)))).isTrue();
+    assertThat(needsLessThanTwentySeconds(cron("*/30 * * * * *"))).isFalse();
+    assertThat(needsLessThanTwentySeconds(cron("*/20 * * * * *"))).isTrue();
+    assertThat(needsLessThanTwentySeconds(cron("*/20 * * * * *").catchUp(2))).isFalse();
+  }
+
+  private static boolean needsLessThanTwentySeconds(JobDefinition job) {
+    return new JobPlan(job).needsShorterLease(START, Duration.ofSeconds(20));
+  }
+
   private static boolean toleratesAMinute(JobDefinition job) {
     return new JobPlan(job).toleratesDelay(hour(1), Duration.ofMinutes(1));
   }
