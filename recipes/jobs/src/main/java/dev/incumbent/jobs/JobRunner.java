@@ -5,10 +5,12 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobAttempt.Ending;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobTable.Reading;
+import dev.incumbent.jobs.internal.RemoteTask;
 import dev.incumbent.spi.Secrets;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
@@ -170,6 +172,18 @@ final class JobRunner {
   }
 
   void lead(Leadership leadership) throws SQLException, InterruptedException {
+    if (!(task instanceof RemoteTask remote)) {
+      runIfDue(leadership);
+    } else if (remote.reserve(leadership)) {
+      try {
+        runIfDue(leadership);
+      } finally {
+        remote.release();
+      }
+    }
+  }
+
+  private void runIfDue(Leadership leadership) throws SQLException, InterruptedException {
     for (int i = 0; i < MAX_STEPS && !shuttingDown && !retired; i++) {
       Optional<List<RunRecord>> written =
           settings
@@ -213,7 +227,16 @@ final class JobRunner {
     if (cancelled) {
       attempt.stop();
     }
+    if (task instanceof RemoteTask remote) {
+      JobTable table = new JobTable(SqlDialect.POSTGRESQL, settings.database().schema(), Optional.empty());
+      String completion = table.completionSql(run.record(), run.leadership().grant());
+      remote.start(run, Optional.of(completion).filter(it -> transactional));
+    }
     Ending ending = attempt.run(plan.job().timeout());
+    if (task instanceof RemoteTask remote) {
+      // This has no effect on a worker that has reported its end.
+      remote.cancel(ending == Ending.TIMED_OUT);
+    }
     current = Optional.empty();
     if (attempt.isAlive()) {
       hung.add(attempt);
@@ -244,7 +267,10 @@ final class JobRunner {
           transactional
               ? plan.failed(started, now, "The job returned, but its transaction did not commit.")
               : started.succeeded(now);
-      case THREW -> plan.failed(started, now, describe(error));
+      case THREW ->
+          error instanceof RemoteTask.WorkerException worker && worker.isInterruption()
+              ? plan.interrupted(started, now, describe(error))
+              : plan.failed(started, now, describe(error));
       case TIMED_OUT -> plan.timedOut(started, now);
       case STOPPED -> {
         String cause = shuttingDown ? "a shutdown" : "the end of its leadership";
@@ -353,7 +379,7 @@ final class JobRunner {
   /** A message that is computed can fail, and the failure must still be recorded. */
   private static String textOf(@Nullable Throwable error) {
     try {
-      return "" + error;
+      return "" + (error instanceof RemoteTask.WorkerException ? error.getMessage() : error);
     } catch (RuntimeException e) {
       return Objects.requireNonNull(error).getClass().getName();
     }

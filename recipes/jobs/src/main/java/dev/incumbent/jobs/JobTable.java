@@ -2,6 +2,8 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobRow.Request;
 import java.sql.Connection;
@@ -391,6 +393,32 @@ final class JobTable {
       deleteRun(connection, before.job(), before.number());
     }
     return existed.contains(true);
+  }
+
+  /**
+   * {@link #complete} on PostgreSQL, as one statement for another process. It raises an error unless
+   * the transaction is fenced and the attempt is still running (J-5).
+   */
+  String completionSql(RunRecord run, GrantId grant) {
+    return sql("""
+        DO $incumbent$ DECLARE completed text; BEGIN
+          IF current_setting('{setting}', true) IS DISTINCT FROM '{grant}' THEN
+            RAISE 'This transaction is not fenced. Call fence before complete.' USING ERRCODE = '25P01';
+          END IF;
+          INSERT INTO {table} AS r (run, job) VALUES ({run}, '{job}') ON CONFLICT (run, job) DO UPDATE
+            SET state = 'succeeded', finished_at = GREATEST(r.started_at, {now}), retry_at = NULL
+            WHERE r.state = 'running' AND r.token = {token} AND r.attempts = {attempt}
+            RETURNING state INTO completed;
+          IF completed IS NULL THEN
+            RAISE 'Attempt {attempt} of job {job} was cancelled or has ended.' USING ERRCODE = 'IN002';
+          END IF;
+        END $incumbent$""")
+        .replace("{setting}", SqlFence.SETTING)
+        .replace("{grant}", grant.toString())
+        .replace("{run}", Long.toString(run.number()))
+        .replace("{token}", Long.toString(run.token()))
+        .replace("{attempt}", Integer.toString(run.attempts()))
+        .replace("{job}", JobDefinition.requireName(run.job()));
   }
 
   private static @Nullable Object[] runValues(RunRecord before, RunRecord after) {

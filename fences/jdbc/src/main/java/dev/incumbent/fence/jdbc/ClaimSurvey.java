@@ -105,12 +105,16 @@ final class ClaimSurvey {
     if (!dialect.limitsIdling() || config.keepIdleTimeout()) {
       return EvictionReach.NO_SESSION;
     }
-    EvictionReach known = reach;
-    if (known == null && config.claims() == config.writes()) {
+    if (reach == null && config.claims() == config.writes()) {
       // Another instance has claimed, and this connection is as good as one of a claim.
-      known = dialect.evictionReach(writes);
-      reach = known;
+      reach = dialect.evictionReach(writes);
     }
+    return evictableCondition();
+  }
+
+  /** The SQL condition under which claims are known to be able to end the session that tests it. */
+  String evictableCondition() {
+    EvictionReach known = reach;
     return known == null ? EvictionReach.NO_SESSION : known.condition();
   }
 

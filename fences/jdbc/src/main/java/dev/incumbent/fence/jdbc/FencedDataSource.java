@@ -1,13 +1,16 @@
 package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.election.CurrentLeadership;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.spi.Counters;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.logging.Logger;
@@ -216,7 +219,13 @@ public final class FencedDataSource implements DataSource {
   }
 
   /** What a new leader claims: the rows of its election. */
-  private record ClaimedRows(String name, JdbcFence table, ElectionRows rows) implements Fence {
+  private record ClaimedRows(String name, JdbcFence table, ElectionRows rows)
+      implements Fence, SqlFence {
+    @Override
+    public Optional<Check> findCheck(Leadership leadership, Duration idleLimit) {
+      return table.findCheck(leadership.space().election().value(), leadership, idleLimit);
+    }
+
     @Override
     public void claim(Claim claim) throws InterruptedException {
       rows.claim(claim);

@@ -6,6 +6,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.internal.SqlFence;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -344,6 +345,10 @@ public final class JdbcFence implements Fence {
   /** What a claim, or a connection, has found out; empty before. */
   Optional<FenceDialect> knownDialect() {
     return dialects.known();
+  }
+
+  Optional<SqlFence.Check> findCheck(String scope, Leadership leadership, Duration idleLimit) {
+    return FenceStatements.find(database, scope, leadership, idleLimit);
   }
 
   /** The transactions of a writer under another row of the same table. */

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -7,6 +8,7 @@ import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.fencing.TokenSpace;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceProvider;
 import dev.incumbent.spi.FenceSettings;
@@ -49,7 +51,12 @@ public final class JdbcFenceProvider implements FenceProvider {
   }
 
   private record ManagedRow(JdbcFence fence, String scope, CoordinatorUri uri)
-      implements ManagedFence {
+      implements ManagedFence, SqlFence {
+    @Override
+    public Optional<Check> findCheck(Leadership leadership, Duration idleLimit) {
+      return fence.findCheck(scope, leadership, idleLimit);
+    }
+
     @Override
     public String name() {
       return fence.name();

@@ -107,7 +107,7 @@ final class MysqlFenceDialect implements FenceDialect {
   private static final String NOW = "DATE_FORMAT(UTC_TIMESTAMP(6), '%Y-%m-%dT%H:%i:%s.%fZ')";
 
   /** Some managed replicas set only {@code innodb_read_only}. */
-  private static final String IS_WRITABLE =
+  static final String IS_WRITABLE =
       "CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF')"
           + " AND CAST(@@GLOBAL.innodb_read_only AS CHAR) IN ('0', 'OFF')";
 
@@ -190,6 +190,10 @@ final class MysqlFenceDialect implements FenceDialect {
         isMariadb
             ? "GRANT PROCESS, CONNECTION ADMIN ON *.*"
             : "GRANT SELECT ON performance_schema.* and CONNECTION_ADMIN";
+  }
+
+  boolean isMariadb() {
+    return isMariadb;
   }
 
   @Override

@@ -1,0 +1,28 @@
+package dev.incumbent.fencing.internal;
+
+import dev.incumbent.election.Leadership;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+
+/** A fence whose check another process can run on its own database connection. */
+public interface SqlFence {
+  /** On PostgreSQL, this setting holds the grant id for as long as the check's locks are held. */
+  String SETTING = "incumbent.fenced";
+
+  /**
+   * The check, as statements without parameters or results. A rejection is a SQL error.
+   *
+   * @param dialect the database product, in lower case
+   * @param statements to be sent one by one, which is how they detect autocommit
+   */
+  record Check(String dialect, List<String> statements) {}
+
+  /**
+   * Returns the check for a leadership that has claimed this fence, if its database has one. Does
+   * not block.
+   *
+   * @param idleLimit ends an idle transaction whose session a claim could not terminate
+   */
+  Optional<Check> findCheck(Leadership leadership, Duration idleLimit);
+}

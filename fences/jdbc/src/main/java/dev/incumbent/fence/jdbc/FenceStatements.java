@@ -1,0 +1,93 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.fencing.internal.SqlFence;
+import java.nio.charset.StandardCharsets;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.HexFormat;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+
+/**
+ * The locks of {@link FenceDialect#hold}, as SQL for drivers in other languages. It has no
+ * character that a driver could take for a placeholder, so the scope is written in hexadecimal.
+ */
+final class FenceStatements {
+  private static final List<String> POSTGRES =
+      List.of(
+          """
+          DO $incumbent$ DECLARE wanted text = convert_from(decode('{scope}', 'hex'), 'UTF8'); BEGIN
+            PERFORM {queue},
+                set_config('incumbent.grant_id', grant_id, true),
+                set_config('incumbent.scope', scope, true), set_config('{setting}', grant_id, true)
+              FROM {table} WHERE scope = wanted AND token = {token} AND grant_id = '{grant}' FOR SHARE;
+            IF NOT FOUND THEN
+              RAISE 'The grant with token {token} is stale. Stop the work.' USING ERRCODE = 'IN002';
+            ELSIF NOT ({evictable}) THEN
+              PERFORM set_config('idle_in_transaction_session_timeout', CAST(LEAST({idle}, NULLIF(CAST(
+                1000 * EXTRACT(EPOCH FROM CAST(current_setting('idle_in_transaction_session_timeout')
+                AS interval)) AS bigint), 0)) AS text), true);
+            END IF;
+          END $incumbent$""",
+          """
+          DO $incumbent$ BEGIN
+            IF current_setting('{setting}', true) IS DISTINCT FROM '{grant}' THEN
+              RAISE 'The fence cannot hold in autocommit mode. Start a transaction first.'
+                USING ERRCODE = '25P01';
+            END IF;
+          END $incumbent$""");
+
+  /** MySQL has no conditional SIGNAL outside a routine, so an invalid setting raises the error. */
+  private static final List<String> MYSQL =
+      List.of(
+          "SAVEPOINT incumbent_fence_requires_a_transaction",
+          "SELECT COUNT(*) INTO @incumbent_fenced FROM {table} WHERE scope = X'{scope}'"
+              + " AND token = {token} AND grant_id = '{grant}' LOCK IN SHARE MODE",
+          "RELEASE SAVEPOINT incumbent_fence_requires_a_transaction",
+          "SET SESSION sql_mode = IF(@incumbent_fenced = 1 AND "
+              + MysqlFenceDialect.IS_WRITABLE
+              + ", @@SESSION.sql_mode,"
+              + " 'The grant with token {token} is stale or the server is read-only. Roll back.')");
+
+  /** Inserts nothing, but gives the transaction the id by which a claim finds its session. */
+  private static final String MARIADB_GET_ID =
+      "INSERT IGNORE INTO {table} SELECT * FROM {table} WHERE scope = X'{scope}'";
+
+  private FenceStatements() {}
+
+  static Optional<SqlFence.Check> find(
+      FenceDatabase database, String scope, Leadership leadership, Duration idleLimit) {
+    FenceDialect dialect = database.dialects().known().orElse(null);
+    SqlFence.Check template;
+    if (dialect instanceof PostgresFenceDialect) {
+      template = new SqlFence.Check("postgresql", POSTGRES);
+    } else if (dialect instanceof MysqlFenceDialect mysql) {
+      template =
+          mysql.isMariadb()
+              ? new SqlFence.Check(
+                  "mariadb", Stream.concat(Stream.of(MARIADB_GET_ID), MYSQL.stream()).toList())
+              : new SqlFence.Check("mysql", MYSQL);
+    } else {
+      return Optional.empty();
+    }
+    String evictable =
+        database.survey().evictableCondition().replaceAll("(\\d+)::oid", "CAST($1 AS oid)");
+    List<String> statements = new ArrayList<>();
+    for (String statement : template.statements()) {
+      statements.add(
+          dialect
+              .table()
+              .sql(statement)
+              .replace("{queue}", "pg_advisory_xact_lock_shared(hashtextextended(scope, tableoid::bigint))".replace("tableoid::bigint", "CAST(tableoid AS bigint)"))
+              .replace("{setting}", SqlFence.SETTING)
+              .replace("{scope}", HexFormat.of().formatHex(scope.getBytes(StandardCharsets.UTF_8)))
+              .replace("{token}", Long.toString(leadership.token().value()))
+              .replace("{grant}", leadership.grant().toString())
+              .replace("{evictable}", evictable)
+              .replace("{idle}", Long.toString(idleLimit.toMillis())));
+    }
+    return Optional.of(new SqlFence.Check(template.dialect(), List.copyOf(statements)));
+  }
+}
