@@ -12,6 +12,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.Optional;
 
@@ -68,7 +69,7 @@ final class AccessCheck implements ClientMessage.Cases<Optional<ServerMessage>> 
   }
 
   /**
-   * A leader may hand its own leadership over. A session whose credential was reissued with fewer
+   * A leader may hand over or revoke its own leadership. A session whose credential was reissued with fewer
    * permissions still gets its stored replies (S-9) and may leave its elections, which it would
    * otherwise block. Only the Raft leader knows these facts; any other node redirects the client.
    */
@@ -77,6 +78,9 @@ final class AccessCheck implements ClientMessage.Cases<Optional<ServerMessage>> 
     SessionId session = request.session();
     if (operation instanceof Operation.RequestHandover && principal.mayLead(operation.election())) {
       return !state.leads() || holds(session, operation.election());
+    }
+    if (operation instanceof Operation.Revoke revoke && principal.mayLead(revoke.election())) {
+      return !state.leads() || findToken(session, revoke.election()).equals(Optional.of(revoke.token())) || isAnswered(request);
     }
     if (operation instanceof Operation.Release
         || operation instanceof Operation.Cancel
@@ -94,12 +98,16 @@ final class AccessCheck implements ClientMessage.Cases<Optional<ServerMessage>> 
   }
 
   private boolean holds(SessionId session, ElectionName election) {
+    return findToken(session, election).isPresent();
+  }
+
+  private Optional<FencingToken> findToken(SessionId session, ElectionName election) {
     return state
         .state()
         .election(election)
         .flatMap(ElectionView::holder)
         .filter(holder -> holder.session().equals(session))
-        .isPresent();
+        .map(holder -> holder.token());
   }
 
   private boolean waits(SessionId session, ElectionName election) {

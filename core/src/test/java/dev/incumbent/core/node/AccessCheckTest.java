@@ -16,6 +16,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import java.util.List;
 import java.util.OptionalLong;
@@ -123,6 +124,16 @@ class AccessCheckTest {
 
     assertThat(open(ANNA).isDenied(handover)).isTrue();
     assertThat(leader.isDenied(handover)).isFalse();
+  }
+
+  @Test
+  void aLeaderRevokesOnlyItsOwnTokenWithoutTheOperatePermission() {
+    Client leader = open(ANNA);
+    FencingToken token = leader.lead(ORDERS).token();
+
+    assertThat(open(ANNA).isDenied(new Operation.Revoke(ORDERS, token))).isTrue();
+    assertThat(leader.isDenied(new Operation.Revoke(ORDERS, new FencingToken(token.value() + 1)))).isTrue();
+    assertThat(leader.isDenied(new Operation.Revoke(ORDERS, token))).isFalse();
   }
 
   @Test
