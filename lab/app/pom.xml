@@ -124,7 +124,6 @@
                   <include>dev.incumbent:incumbent-harness</include>
                   <include>dev.incumbent:incumbent-faults</include>
                   <include>dev.incumbent:incumbent-hosts</include>
-                  <include>com.zaxxer:HikariCP</include>
                 </includes>
               </artifactSet>
               <filters>

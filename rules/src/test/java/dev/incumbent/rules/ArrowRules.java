@@ -81,6 +81,7 @@ final class ArrowRules {
             Module.CLUSTER,
             Module.FENCES,
             Module.HOSTS,
+            Module.RECIPES,
             Module.CERTS,
             Module.GAMEDAY));
     allowUnshipped(arrows);

@@ -69,9 +69,10 @@ final class AccessCheck implements ClientMessage.Cases<Optional<ServerMessage>> 
   }
 
   /**
-   * A leader may hand over or revoke its own leadership. A session whose credential was reissued with fewer
-   * permissions still gets its stored replies (S-9) and may leave its elections, which it would
-   * otherwise block. Only the Raft leader knows these facts; any other node redirects the client.
+   * A leader may hand over or revoke its own leadership. A session whose credential was reissued
+   * with fewer permissions still gets its stored replies (S-9) and may leave its elections, which
+   * it would otherwise block. Only the Raft leader knows these facts; any other node redirects the
+   * client.
    */
   private boolean isAllowedToSession(ClientMessage.Request request) {
     Operation operation = request.operation();
@@ -80,7 +81,9 @@ final class AccessCheck implements ClientMessage.Cases<Optional<ServerMessage>> 
       return !state.leads() || holds(session, operation.election());
     }
     if (operation instanceof Operation.Revoke revoke && principal.mayLead(revoke.election())) {
-      return !state.leads() || findToken(session, revoke.election()).equals(Optional.of(revoke.token())) || isAnswered(request);
+      return !state.leads()
+          || findToken(session, revoke.election()).equals(Optional.of(revoke.token()))
+          || isAnswered(request);
     }
     if (operation instanceof Operation.Release
         || operation instanceof Operation.Cancel

@@ -132,7 +132,8 @@ class AccessCheckTest {
     FencingToken token = leader.lead(ORDERS).token();
 
     assertThat(open(ANNA).isDenied(new Operation.Revoke(ORDERS, token))).isTrue();
-    assertThat(leader.isDenied(new Operation.Revoke(ORDERS, new FencingToken(token.value() + 1)))).isTrue();
+    assertThat(leader.isDenied(new Operation.Revoke(ORDERS, new FencingToken(token.value() + 1))))
+        .isTrue();
     assertThat(leader.isDenied(new Operation.Revoke(ORDERS, token))).isFalse();
   }
 

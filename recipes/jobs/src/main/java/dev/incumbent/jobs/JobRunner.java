@@ -228,7 +228,8 @@ final class JobRunner {
       attempt.stop();
     }
     if (task instanceof RemoteTask remote) {
-      JobTable table = new JobTable(SqlDialect.POSTGRESQL, settings.database().schema(), Optional.empty());
+      JobTable table =
+          new JobTable(SqlDialect.POSTGRESQL, settings.database().schema(), Optional.empty());
       String completion = table.completionSql(run.record(), run.leadership().grant());
       remote.start(run, Optional.of(completion).filter(it -> transactional));
     }

@@ -396,8 +396,8 @@ final class JobTable {
   }
 
   /**
-   * {@link #complete} on PostgreSQL, as one statement for another process. It raises an error unless
-   * the transaction is fenced and the attempt is still running (J-5).
+   * {@link #complete} on PostgreSQL, as one statement for another process. It raises an error
+   * unless the transaction is fenced and the attempt is still running (J-5).
    */
   String completionSql(RunRecord run, GrantId grant) {
     return sql("""

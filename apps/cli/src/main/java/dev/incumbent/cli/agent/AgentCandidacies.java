@@ -1,16 +1,14 @@
 package dev.incumbent.cli.agent;
 
-import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.agent.RemoteCandidacy.State;
+import dev.incumbent.cli.fence.FencedJobs;
 import dev.incumbent.cli.http.ApiException;
-import dev.incumbent.cli.run.RunFences;
 import java.time.Duration;
 import java.util.Collection;
-import java.util.List;
+import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 
 /**
@@ -22,17 +20,15 @@ final class AgentCandidacies {
   private static final long SHUTDOWN_POLL_MILLIS = 10;
 
   private final AgentContext agent;
-  private final GlobalOptions options;
-  private final Map<String, String> fenceUris;
+  private final AgentFences fences;
+  private final Map<String, AgentJobs> jobsByDatabase = new HashMap<>();
   private final int max;
   private final Map<String, AgentCandidacy> byId = new ConcurrentHashMap<>();
   private volatile boolean isShuttingDown;
 
-  AgentCandidacies(
-      AgentContext agent, GlobalOptions options, Map<String, String> fenceUris, int max) {
+  AgentCandidacies(AgentContext agent, AgentFences fences, int max) {
     this.agent = agent;
-    this.options = options;
-    this.fenceUris = fenceUris;
+    this.fences = fences;
     this.max = max;
   }
 
@@ -41,35 +37,36 @@ final class AgentCandidacies {
    * stores, because a caller that timed out would repeat the request and add to their load.
    */
   synchronized AgentCandidacy campaign(CampaignRequest request) {
-    List<String> uris = request.fences().stream().map(this::fenceUri).toList();
     Optional<AgentCandidacy> earlier = findRepeated(request);
     if (earlier.isPresent()) {
       return earlier.get();
     }
-    AgentCandidacy candidacy = new AgentCandidacy(agent, request);
     if (isShuttingDown) {
       throw new ApiException(503, "unavailable", "the agent is shutting down; try again later");
     }
     if (byId.size() >= max && !byId.values().removeIf(AgentCandidacy::isSettled)) {
       throw ApiException.tooMany("candidacies exist", max);
     }
+    AgentCandidacy candidacy =
+        request.job().isPresent()
+            ? new JobWorker(agent, request, jobs(request.job().get().database()))
+            : new ServiceCandidacy(agent, request, fences.opener(request));
     byId.put(candidacy.id(), candidacy);
-    Duration patience = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
-    Executor executor = uris.isEmpty() ? Runnable::run : agent.workers();
-    executor.execute(
-        () -> candidacy.start(() -> RunFences.open(uris, request.election(), options, patience)));
+    candidacy.start();
     return candidacy;
   }
 
-  private String fenceUri(String name) {
-    String uri = fenceUris.get(name);
-    if (uri == null) {
-      // The name is not repeated, because a mistaken URI could contain a password.
-      throw new IllegalArgumentException(
-          "fences names an unknown fence: expected one of %s, which the agent's --fence options define"
-              .formatted(fenceUris.keySet()));
-    }
-    return uri;
+  private AgentJobs jobs(String database) {
+    return jobsByDatabase.computeIfAbsent(
+        database,
+        it ->
+            new AgentJobs(
+                agent,
+                FencedJobs.open(fences.location(it), agent.coordinator(), fences.options())));
+  }
+
+  AgentFences fences() {
+    return fences;
   }
 
   private Optional<AgentCandidacy> findRepeated(CampaignRequest request) {
@@ -121,5 +118,8 @@ final class AgentCandidacies {
       TimeUnit.MILLISECONDS.sleep(SHUTDOWN_POLL_MILLIS);
     }
     all().forEach(it -> it.update(remote -> remote.end(RemoteCandidacy.Reason.SHUTDOWN)));
+    for (AgentJobs jobs : jobsByDatabase.values()) {
+      jobs.shutDown();
+    }
   }
 }

@@ -1,59 +1,69 @@
 package dev.incumbent.cli.agent;
 
+import com.google.gson.JsonArray;
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.agent.RemoteCandidacy.Reason;
 import dev.incumbent.cli.agent.RemoteCandidacy.State;
+import dev.incumbent.cli.agent.RemoteCandidacy.WorkResult;
 import dev.incumbent.cli.http.ApiException;
 import dev.incumbent.cli.output.Output;
-import dev.incumbent.cli.run.RunFences;
-import dev.incumbent.election.AsyncLeaderTask;
-import dev.incumbent.election.CampaignConfig;
-import dev.incumbent.election.Candidacy;
+import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Elections;
-import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
-import dev.incumbent.error.FailureCode;
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.internal.SqlFence;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
-import org.jspecify.annotations.Nullable;
 
 /**
- * Campaigns for one application, and connects the coordinator's client, the long polls and the
- * replies to its {@link RemoteCandidacy}.
+ * Connects an application's calls, long polls and replies to its {@link RemoteCandidacy}. A
+ * subclass supplies the leaderships.
  *
- * <p>Thread-safe. Only {@link #start} blocks.
+ * <p>Thread-safe: its monitor guards {@link #remote} and the subclass's state. No method blocks.
  */
-final class AgentCandidacy implements AsyncLeaderTask {
+abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
   private static final int MAX_POLLS = 4;
+  private static final int LOOKUPS_PER_TIMEOUT = 4;
 
+  final AgentContext agent;
+  final RemoteCandidacy remote;
+  final CandidateName candidate;
   private final String id = UUID.randomUUID().toString();
-  private final AgentContext agent;
   private final CampaignRequest request;
-  private final CampaignConfig.Builder campaign;
-  private final RemoteCandidacy remote;
   private final LongPolls polls;
-  private CampaignConfig config;
-  private Optional<RunFences> fences = Optional.empty();
   private State state = State.STANDBY;
-  private @Nullable Candidacy candidacy;
-  private @Nullable String rejection;
+  private JsonObject sql = new JsonObject();
   private long lookedUpNanos = System.nanoTime();
+  private boolean isRevoking;
 
   AgentCandidacy(AgentContext agent, CampaignRequest request) {
     this.agent = agent;
     this.request = request;
-    campaign = request.campaign();
-    config = campaign.build();
+    candidate = request.newCandidate();
     remote = new RemoteCandidacy(System::nanoTime, agent.timeoutNanos());
     polls = new LongPolls(agent.timer());
+  }
+
+  /** Starts to compete for leaderships. */
+  abstract void start();
+
+  /** Called once, when the candidacy has ended. */
+  abstract void lost();
+
+  /** What keeps this candidacy from leading, other than the coordinator. */
+  abstract Optional<String> findOwnProblem();
+
+  /** The job's attempt under the current leadership. */
+  JsonElement run() {
+    return JsonNull.INSTANCE;
   }
 
   String id() {
@@ -64,70 +74,43 @@ final class AgentCandidacy implements AsyncLeaderTask {
     return request;
   }
 
-  /** Opens and checks the fences, so that a standby finds a mistake early, and then campaigns. */
-  void start(Supplier<RunFences> opener) {
-    Optional<Throwable> failure = Optional.empty();
-    try {
-      if (refresh() != State.LOST) {
-        use(opener.get()).requireUsable();
-      }
-    } catch (Exception e) {
-      // The fence's store may be back before the claim, which reports its own failure.
-      boolean isOutage =
-          e instanceof CommandFailedException failed
-              && failed.failure().code() == FailureCode.UNAVAILABLE;
-      failure = isOutage ? Optional.empty() : Optional.of(e);
-    }
-    campaignOrEnd(failure);
-  }
-
-  private synchronized RunFences use(RunFences opened) {
-    fences = Optional.of(opened);
-    opened.applyTo(campaign);
-    config = campaign.revocation(request.revocation()).build();
-    return opened;
-  }
-
-  /** After a resignation or a revocation, the coordinator's client does not rejoin by itself. */
-  private synchronized void campaignOrEnd(Optional<Throwable> failure) {
-    candidacy = null;
-    if (failure.isPresent()) {
-      rejection = failure.get().getMessage();
-      remote.end(Reason.REJECTED);
-    }
-    if (refresh() == State.LOST) {
-      fences.ifPresent(it -> agent.workers().execute(it::close));
-      return;
-    }
-    try {
-      candidacy = agent.coordinator().campaign(config, this);
-      var unused =
-          candidacy
-              .finished()
-              .whenComplete(
-                  (end, e) -> campaignOrEnd(Optional.ofNullable(e).map(Throwable::getCause)));
-    } catch (RuntimeException e) {
-      campaignOrEnd(Optional.of(e));
-    }
-  }
-
-  @Override
-  public synchronized CompletionStage<?> begin(Leadership leadership) {
-    CompletionStage<?> work = remote.granted(leadership);
+  /** Takes a leadership, which must be kept until the result completes. */
+  synchronized CompletableFuture<WorkResult> take(Leadership leadership) {
+    CompletableFuture<WorkResult> work = remote.granted(leadership);
+    sql = new JsonObject();
     agent.grants().increment();
     var unused = leadership.stopSignal().asStage().thenRun(this::refresh);
-    refresh();
     return work;
   }
 
-  /** Keeps the client from rejoining after a hand-over. On this thread, closing does not wait. */
-  @Override
-  public void ended(Leadership leadership, EndReason reason) {
-    findIfLost().ifPresent(Candidacy::close);
+  /** See {@link RemoteCandidacy#announce}. */
+  synchronized CompletableFuture<Boolean> announce() {
+    CompletableFuture<Boolean> fetched = remote.announce();
+    var unused =
+        agent.timer().schedule(this::refresh, RemoteCandidacy.FETCH_NANOS, TimeUnit.NANOSECONDS);
+    return fetched;
   }
 
-  private synchronized Optional<Candidacy> findIfLost() {
-    return Optional.ofNullable(refresh() == State.LOST ? candidacy : null);
+  /** Adds a fence's SQL, if it has any, to the replies that carry this leadership. */
+  synchronized void addSql(
+      String name, Fence fence, Leadership leadership, Optional<String> completion) {
+    if (fence instanceof SqlFence database) {
+      database
+          .findCheck(leadership, Duration.ofNanos(agent.timeoutNanos()))
+          .ifPresent(it -> sql.add(name, json(it, completion)));
+    }
+  }
+
+  private static JsonObject json(SqlFence.Check check, Optional<String> completion) {
+    JsonArray fence = new JsonArray();
+    check.statements().forEach(fence::add);
+    JsonArray complete = new JsonArray();
+    completion.ifPresent(complete::add);
+    JsonObject json = new JsonObject();
+    json.addProperty("dialect", check.dialect());
+    json.add("fence", fence);
+    json.add("complete", complete);
+    return json;
   }
 
   /** Acts on a change of state, and returns the state. */
@@ -141,22 +124,23 @@ final class AgentCandidacy implements AsyncLeaderTask {
     if (state == State.LOST) {
       if (remote.findAbandoned().isPresent()) {
         agent.losses().increment();
-      } else if (candidacy != null) {
-        agent.workers().execute(candidacy::close);
       }
+      lost();
     }
-    agent.output().note(describe());
+    if (state != State.ELECTED) {
+      agent.output().note(describe());
+    }
     return state;
   }
 
   private String describe() {
     return "'%s' in '%s': %s%s%s"
         .formatted(
-            config.candidate(),
-            config.election(),
+            candidate,
+            request.election(),
             Output.word(state),
             remote.findReason().map(it -> " (" + Output.word(it) + ")").orElse(""),
-            rejection == null ? "" : ": " + rejection);
+            findOwnProblem().map(it -> ": " + it).orElse(""));
   }
 
   /** Applies a decision that is not the application's. */
@@ -191,8 +175,8 @@ final class AgentCandidacy implements AsyncLeaderTask {
     refresh();
     JsonObject reply = new JsonObject();
     reply.addProperty("id", id);
-    reply.addProperty("election", config.election().value());
-    reply.addProperty("candidate", config.candidate().value());
+    reply.addProperty("election", request.election().value());
+    reply.addProperty("candidate", candidate.value());
     reply.addProperty("state", Output.word(status.state()));
     reply.addProperty("reason", status.reason().map(Output::word).orElse(null));
     reply.addProperty("token", status.leadership().map(it -> it.token().value()).orElse(null));
@@ -200,6 +184,9 @@ final class AgentCandidacy implements AsyncLeaderTask {
     reply.addProperty("validMillis", TimeUnit.NANOSECONDS.toMillis(status.validNanos()));
     reply.addProperty("maxWallGainMillis", agent.maxWallGainMillis());
     reply.addProperty("problem", findProblem().map(agent.output()::redact).orElse(null));
+    boolean isWorking = status.state() == State.LEADING || status.state() == State.STOPPING;
+    reply.add("sql", isWorking ? sql : new JsonObject());
+    reply.add("run", isWorking ? run() : JsonNull.INSTANCE);
     return reply;
   }
 
@@ -208,7 +195,7 @@ final class AgentCandidacy implements AsyncLeaderTask {
     CoordinatorHealth health = agent.coordinator().health();
     boolean isAffected =
         state == State.STANDBY || health.state() != CoordinatorHealth.State.AVAILABLE;
-    return Optional.ofNullable(rejection)
+    return findOwnProblem()
         .or(() -> Optional.of(health.why()).filter(it -> isAffected && !it.isEmpty()));
   }
 
@@ -219,24 +206,36 @@ final class AgentCandidacy implements AsyncLeaderTask {
    */
   synchronized boolean sweep() {
     refresh();
-    Optional<Leadership> abandoned = remote.findAbandoned();
-    if (abandoned.isPresent() && System.nanoTime() - lookedUpNanos > agent.timeoutNanos()) {
-      lookedUpNanos = System.nanoTime();
-      long token = abandoned.get().token().value();
+    remote.findAbandoned().ifPresent(this::settle);
+    return remote.isForgotten();
+  }
+
+  private void settle(Leadership abandoned) {
+    Elections elections = agent.coordinator().elections();
+    long token = abandoned.token().value();
+    Runnable forget = () -> update(it -> it.confirm(token, WorkResult.NONE));
+    if (request.allEffectsFenced()
+        && !isRevoking
+        && remote.silenceNanos() >= agent.timings().ttl().toNanos()) {
+      // Under ON_SUSPICION this ends it immediately. If it fails, the lease still runs out.
+      isRevoking = true;
       var unused =
-          agent
-              .coordinator()
-              .elections()
-              .find(abandoned.get().election(), Freshness.LINEARIZABLE)
+          elections
+              .revoke(abandoned.election(), abandoned.token())
+              .thenRunAsync(forget, agent.replies());
+    } else if (System.nanoTime() - lookedUpNanos > agent.timeoutNanos() / LOOKUPS_PER_TIMEOUT) {
+      lookedUpNanos = System.nanoTime();
+      var unused =
+          elections
+              .find(abandoned.election(), Freshness.LINEARIZABLE)
               .thenAcceptAsync(
                   read -> {
                     if (read.value().map(it -> hasEnded(it, token)).orElse(read.linearizable())) {
-                      update(it -> it.confirm(token));
+                      forget.run();
                     }
                   },
                   agent.replies());
     }
-    return remote.isForgotten();
   }
 
   /** An outdated read can predate the grant, so the absence of the holder proves nothing. */

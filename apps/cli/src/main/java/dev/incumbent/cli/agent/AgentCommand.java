@@ -5,21 +5,17 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.http.ApiOptions;
 import dev.incumbent.cli.http.ApiServer;
-import dev.incumbent.cli.run.RunFences;
 import dev.incumbent.cli.run.Signals;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
-import dev.incumbent.election.ElectionName;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.List;
-import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
-import java.util.TreeMap;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
@@ -31,7 +27,7 @@ import picocli.CommandLine.Option;
 /** {@code agent}: serves the HTTP API until it receives a termination signal. */
 @Command(
     name = "agent",
-    description = "Serves leader election over HTTP, for applications in any language.",
+    description = "Serves elections and jobs over HTTP, for applications in any language.",
     footer = "Guide: docs/guides/other-languages.md%nAPI: docs/reference/agent.md")
 public final class AgentCommand implements Callable<Integer> {
   private static final int MAX_CANDIDACIES = 10_000;
@@ -55,7 +51,7 @@ public final class AgentCommand implements Callable<Integer> {
       paramLabel = "NAME=URI",
       description =
           "Let applications ask for this fence by NAME. Repeatable. The URI is that of "
-              + "'run --fence'.")
+              + "'run --fence'. A JDBC fence's database also holds their jobs.")
   private List<String> fences = List.of();
 
   @Option(
@@ -63,8 +59,8 @@ public final class AgentCommand implements Callable<Integer> {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "After SIGTERM, wait this long for leaders to confirm that their work has stopped. "
-              + "Default: 10s.")
+          "After SIGTERM, or a job's cancellation or timeout, wait this long for the application "
+              + "to confirm that its work has stopped. Default: 10s.")
   private Duration grace = Duration.ofSeconds(10);
 
   @Option(
@@ -86,7 +82,7 @@ public final class AgentCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--max-candidacies " + maxCandidacies + " is out of range: expected 1 to 10000");
     }
-    Map<String, String> fenceUris = fenceUris();
+    AgentFences named = AgentFences.parse(fences, options);
     LeaseTimings timings =
         LeaseTimings.ofTtl(
             Objects.requireNonNullElseGet(
@@ -95,8 +91,8 @@ public final class AgentCommand implements Callable<Integer> {
     // Two connections for each candidacy, because a call can overlap its long poll.
     try (ApiServer server = http.bind(2 * maxCandidacies + 2 * LeaderLookups.MAX_REQUESTS);
         Coordinator coordinator = options.connect(Optional.of(timeout), timings)) {
-      AgentContext agent = AgentContext.of(coordinator, timings, options.output());
-      serve(server, agent, new AgentCandidacies(agent, options, fenceUris, maxCandidacies));
+      AgentContext agent = AgentContext.of(coordinator, timings, grace, options.output());
+      serve(server, agent, new AgentCandidacies(agent, named, maxCandidacies));
     }
     return ExitCode.DONE;
   }
@@ -137,20 +133,5 @@ public final class AgentCommand implements Callable<Integer> {
       String why = health.why().replaceAll("[\\p{Cc}\\s]+", " ");
       agent.output().warn("the coordinator is unavailable: " + why);
     }
-  }
-
-  /** Opens each fence once, which checks its URI without contacting its store. */
-  private Map<String, String> fenceUris() {
-    Map<String, String> uris = new TreeMap<>();
-    for (String fence : fences) {
-      String[] pair = fence.split("=", 2);
-      if (pair.length != 2 || !pair[0].matches("[\\w.-]+") || uris.put(pair[0], pair[1]) != null) {
-        throw new IllegalArgumentException(
-            "--fence is invalid: expected NAME=URI, with a unique name of letters, digits, '.', '_'"
-                + " or '-'");
-      }
-      RunFences.open(List.of(pair[1]), new ElectionName("agent"), options).close();
-    }
-    return uris;
   }
 }

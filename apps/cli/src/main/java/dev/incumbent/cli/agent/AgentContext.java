@@ -4,6 +4,7 @@ import dev.incumbent.cli.output.Output;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.lease.LeaseTimings;
+import java.time.Duration;
 import java.util.concurrent.Executor;
 import java.util.concurrent.Executors;
 import java.util.concurrent.ScheduledExecutorService;
@@ -12,6 +13,7 @@ import java.util.concurrent.atomic.LongAdder;
 /**
  * What the parts of one agent share. Its threads end with the process.
  *
+ * @param grace how long work that the agent stops has to confirm
  * @param replies builds and sends the replies to long polls
  * @param workers runs what waits for a store, so that it delays no heartbeat
  * @param losses counts the leaderships that ended before the application confirmed
@@ -19,6 +21,7 @@ import java.util.concurrent.atomic.LongAdder;
 record AgentContext(
     Coordinator coordinator,
     LeaseTimings timings,
+    Duration grace,
     Output output,
     ScheduledExecutorService timer,
     Executor replies,
@@ -28,10 +31,12 @@ record AgentContext(
   private static final int THREADS = 16;
   private static final long MIN_WALL_GAIN_MILLIS = 100;
 
-  static AgentContext of(Coordinator coordinator, LeaseTimings timings, Output output) {
+  static AgentContext of(
+      Coordinator coordinator, LeaseTimings timings, Duration grace, Output output) {
     return new AgentContext(
         coordinator,
         timings,
+        grace,
         output,
         Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-timer", it)),
         Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),

@@ -2,6 +2,7 @@ package dev.incumbent.cli.agent;
 
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.agent.RemoteCandidacy.State;
+import dev.incumbent.cli.agent.RemoteCandidacy.WorkResult;
 import dev.incumbent.cli.http.ApiException;
 import dev.incumbent.cli.http.ApiRequest;
 import dev.incumbent.cli.http.ApiServer;
@@ -11,6 +12,7 @@ import dev.incumbent.cli.http.PrometheusText;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.spi.Secrets;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.UncheckedIOException;
@@ -32,10 +34,14 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
   List<Endpoint> endpoints() {
     String candidacy = "/v1/candidacies/{id}";
     return List.of(
-        page("POST", "/v1/candidacies", this::campaign),
+        page("POST", "/v1/candidacies", it -> join(CampaignRequest.of(it))),
+        page("POST", "/v1/workers", it -> join(JobRequest.parse(it, candidacies.fences()))),
         new Endpoint("GET", candidacy, this::poll),
-        page("POST", candidacy + "/resign", it -> withToken(it, RemoteCandidacy::resign)),
-        page("POST", candidacy + "/stopped", it -> withToken(it, RemoteCandidacy::confirm)),
+        page(
+            "POST",
+            candidacy + "/resign",
+            it -> withToken(it, it.body("token"), RemoteCandidacy::resign)),
+        page("POST", candidacy + "/stopped", this::stopped),
         page("POST", candidacy + "/leave", this::leave),
         new Endpoint("GET", "/v1/elections/{election}", this::leader),
         page("GET", "/health", it -> HttpPage.verdict(true, "this process is running")),
@@ -48,8 +54,8 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     return new Endpoint(method, path, page.andThen(CompletableFuture::completedStage));
   }
 
-  private HttpPage campaign(ApiRequest request) {
-    return ok(candidacies.campaign(CampaignRequest.of(request)).call(remote -> {}));
+  private HttpPage join(CampaignRequest request) {
+    return ok(candidacies.campaign(request).call(remote -> {}));
   }
 
   private CompletionStage<HttpPage> poll(ApiRequest request) {
@@ -60,13 +66,13 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
   }
 
   private static State state(String word) {
-    return Stream.of(State.STANDBY, State.LEADING, State.STOPPING)
+    return Stream.of(State.STANDBY, State.ELECTED, State.LEADING, State.STOPPING)
         .filter(it -> Output.word(it).equals(word))
         .findAny()
         .orElseThrow(
             () ->
                 new IllegalArgumentException(
-                    "while is invalid: expected standby, leading or stopping"));
+                    "while is invalid: expected standby, elected, leading or stopping"));
   }
 
   private static long waitNanos(ApiRequest.Body query) {
@@ -74,8 +80,8 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     return TimeUnit.MILLISECONDS.toNanos(query.number("waitMillis", 0, max).orElse(max));
   }
 
-  private HttpPage withToken(ApiRequest request, ObjLongConsumer<RemoteCandidacy> change) {
-    ApiRequest.Body body = request.body("token");
+  private HttpPage withToken(
+      ApiRequest request, ApiRequest.Body body, ObjLongConsumer<RemoteCandidacy> change) {
     long token = body.number("token", 1, MAX_TOKEN).orElseThrow(() -> body.missing("token"));
     return ok(
         candidacies
@@ -90,9 +96,33 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
                 }));
   }
 
+  private HttpPage stopped(ApiRequest request) {
+    ApiRequest.Body body = request.body("token", "returned", "error");
+    WorkResult result = result(body);
+    return withToken(request, body, (remote, token) -> remote.confirm(token, result));
+  }
+
   private HttpPage leave(ApiRequest request) {
-    boolean hasStopped = request.body("stopped").flag("stopped");
-    return ok(candidacies.get(request.parameter()).call(it -> it.leave(hasStopped)));
+    ApiRequest.Body body = request.body("stopped", "token", "returned", "error");
+    boolean hasStopped = body.flag("stopped");
+    Optional<Long> token = body.number("token", 1, MAX_TOKEN);
+    WorkResult result = result(body);
+    if (!hasStopped && !result.equals(WorkResult.NONE)) {
+      throw new IllegalArgumentException("returned and error require stopped to be true");
+    }
+    if (result.returned() && token.isEmpty()) {
+      throw body.missing("token");
+    }
+    return ok(candidacies.get(request.parameter()).call(it -> it.leave(hasStopped, token, result)));
+  }
+
+  private static WorkResult result(ApiRequest.Body body) {
+    Optional<String> error =
+        body.text("error").map(it -> Secrets.mask(it.replaceAll("[\\p{Cc}\\p{Cs}]+", " ")));
+    if (error.isPresent() && body.flag("returned")) {
+      throw new IllegalArgumentException("returned contradicts error: send only one of them");
+    }
+    return new WorkResult(body.flag("returned"), error);
   }
 
   private CompletionStage<HttpPage> leader(ApiRequest request) {

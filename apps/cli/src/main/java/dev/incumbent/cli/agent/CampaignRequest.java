@@ -15,7 +15,7 @@ import java.util.Set;
 import java.util.UUID;
 
 /**
- * The body of {@code POST /v1/candidacies}.
+ * The body of {@code POST /v1/candidacies} or, with a job, of {@code POST /v1/workers}.
  *
  * @param requestId repeating it returns the same candidacy, so it is as secret as that one's id
  */
@@ -26,7 +26,9 @@ record CampaignRequest(
     int priority,
     List<String> fences,
     boolean allEffectsFenced,
-    Optional<String> requestId) {
+    Optional<String> requestId,
+    boolean announce,
+    Optional<JobRequest> job) {
   private static final int MAX_NAME_BYTES = 200;
 
   CampaignRequest {
@@ -48,7 +50,14 @@ record CampaignRequest(
   static CampaignRequest of(ApiRequest request) {
     ApiRequest.Body body =
         request.body(
-            "election", "name", "metadata", "priority", "fences", "allEffectsFenced", "requestId");
+            "election",
+            "name",
+            "metadata",
+            "priority",
+            "fences",
+            "allEffectsFenced",
+            "requestId",
+            "announce");
     int max = CampaignConfig.MAX_PRIORITY;
     return new CampaignRequest(
         new ElectionName(body.text("election").orElseThrow(() -> body.missing("election"))),
@@ -57,16 +66,34 @@ record CampaignRequest(
         body.number("priority", -max, max).orElse(0L).intValue(),
         body.texts("fences"),
         body.flag("allEffectsFenced"),
-        body.text("requestId"));
+        body.text("requestId"),
+        body.flag("announce"),
+        Optional.empty());
+  }
+
+  static CampaignRequest ofWorker(ApiRequest.Body body, JobRequest job) {
+    return new CampaignRequest(
+        new ElectionName("job/" + job.name()),
+        body.text("name").orElseGet(ThisHost::name),
+        "",
+        0,
+        List.of(job.database()),
+        job.allEffectsFenced(),
+        body.text("requestId"),
+        true,
+        Optional.of(job));
   }
 
   /**
-   * Starts a configuration under a new candidate name. With the name of an abandoned leadership,
-   * the campaign would tell the coordinator that its work has stopped.
+   * Creates a unique name. With the name of an abandoned leadership, the campaign would tell the
+   * coordinator that its work has stopped.
    */
-  CampaignConfig.Builder campaign() {
-    String suffix = UUID.randomUUID().toString().substring(24);
-    return CampaignConfig.of(election, new CandidateName(name + "/" + suffix))
+  CandidateName newCandidate() {
+    return new CandidateName(name + "/" + UUID.randomUUID().toString().substring(24));
+  }
+
+  CampaignConfig.Builder campaign(CandidateName candidate) {
+    return CampaignConfig.of(election, candidate)
         .priority(priority)
         .metadata(Bytes.utf8(metadata))
         .finishAfterLoss();

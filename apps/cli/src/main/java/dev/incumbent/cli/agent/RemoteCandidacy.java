@@ -5,20 +5,25 @@ import dev.incumbent.election.StopSignal;
 import dev.incumbent.time.MonotonicClock;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.CompletionStage;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 
 /**
  * Decides what an application in another process is told about its candidacy, and when its
  * leadership may be released.
  *
- * <p>Guarantees: A-1 to A-3. It has no thread or timer, and every query checks the clock.
+ * <p>Guarantees: A-1 to A-3, and A-6. It has no thread or timer, and every query checks the clock.
  *
  * <p>Not thread-safe.
  */
 final class RemoteCandidacy {
+  /** How long an announced grant waits for the application's next call. */
+  static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
   enum State {
     STANDBY,
+    /** It holds a grant that no reply may carry yet. */
+    ELECTED,
     LEADING,
     STOPPING,
     /** The candidacy has ended. No other state follows. */
@@ -34,7 +39,19 @@ final class RemoteCandidacy {
     LEASE_LOST,
     NO_HEARTBEAT,
     LEFT,
-    REJECTED
+    REJECTED,
+    NOT_FETCHED,
+    CANCELLED,
+    TIMEOUT
+  }
+
+  /**
+   * How the work ended, by the application's word.
+   *
+   * @param returned whether a job's code returned normally
+   */
+  record WorkResult(boolean returned, Optional<String> error) {
+    static final WorkResult NONE = new WorkResult(false, Optional.empty());
   }
 
   /**
@@ -49,10 +66,14 @@ final class RemoteCandidacy {
   private final MonotonicClock clock;
   private final long timeoutNanos;
   private long heartbeatNanos;
+  private long validCallNanos;
   private long reportedToken;
   private boolean isShuttingDown;
   private @Nullable Leadership held;
-  private CompletableFuture<Boolean> work = new CompletableFuture<>();
+  private CompletableFuture<WorkResult> work = new CompletableFuture<>();
+  private CompletableFuture<Boolean> fetched = CompletableFuture.completedFuture(false);
+  private long announcedNanos;
+  private boolean isWithheld;
   private @Nullable Reason stopping;
   private @Nullable Reason end;
 
@@ -63,22 +84,45 @@ final class RemoteCandidacy {
     this.clock = clock;
     this.timeoutNanos = timeoutNanos;
     heartbeatNanos = clock.nanos();
+    validCallNanos = heartbeatNanos;
   }
 
   /** Takes a promoted leadership. It is released when the result completes. */
-  CompletionStage<?> granted(Leadership leadership) {
+  CompletableFuture<WorkResult> granted(Leadership leadership) {
     if (state() == State.LOST) {
-      return CompletableFuture.completedStage(true);
+      return CompletableFuture.completedFuture(WorkResult.NONE);
     }
     held = leadership;
     work = new CompletableFuture<>();
     return work;
   }
 
+  /**
+   * Withholds the leadership that was just granted until {@link #reveal}. The result is true at the
+   * application's next call, or false if the leadership is released first.
+   */
+  CompletableFuture<Boolean> announce() {
+    if (held == null || end != null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    isWithheld = true;
+    announcedNanos = clock.nanos();
+    fetched = new CompletableFuture<>();
+    return fetched;
+  }
+
+  void reveal() {
+    isWithheld = false;
+  }
+
   /** Counts a call, and returns its time of arrival. A late call revives nothing. */
   long heartbeat() {
     check();
     heartbeatNanos = clock.nanos();
+    if (end == null) {
+      validCallNanos = heartbeatNanos;
+    }
+    fetched.complete(true);
     return heartbeatNanos;
   }
 
@@ -89,6 +133,9 @@ final class RemoteCandidacy {
     }
     if (held == null) {
       return State.STANDBY;
+    }
+    if (isWithheld) {
+      return State.ELECTED;
     }
     return stopping == null ? State.LEADING : State.STOPPING;
   }
@@ -104,6 +151,9 @@ final class RemoteCandidacy {
     long waitedNanos = clock.nanos() - arrivalNanos;
     long leftNanos = held == null ? 0 : held.remaining().toNanos();
     State state = state();
+    if (state == State.ELECTED) {
+      return new Status(state, Optional.empty(), Optional.empty(), 0);
+    }
     long validNanos = 0;
     if (held != null && state != State.LOST) {
       reportedToken = held.token().value();
@@ -128,19 +178,30 @@ final class RemoteCandidacy {
     }
   }
 
+  /** Asks a job's attempt to stop. It replaces a reason that would have let the attempt finish. */
+  void cancel(Reason reason) {
+    check();
+    if (stopping != Reason.REVOKED) {
+      stopping = null;
+      stop(reason);
+    }
+  }
+
   /** Nothing runs under that token any more. A repeat does not affect a later leadership. */
-  void confirm(long token) {
+  void confirm(long token, WorkResult result) {
     if (holds(token)) {
-      release();
+      release(result);
     }
   }
 
   /**
    * @param hasStopped whether the application confirms that no work runs, and that none will start
+   * @param token that of the work that the result is about; by default the newest
    */
-  void leave(boolean hasStopped) {
+  void leave(boolean hasStopped, Optional<Long> token, WorkResult result) {
     if (hasStopped) {
-      release();
+      release(
+          holds(reportedToken) && holds(token.orElse(reportedToken)) ? result : WorkResult.NONE);
     }
     end(Reason.LEFT);
   }
@@ -149,6 +210,10 @@ final class RemoteCandidacy {
   void shutDown() {
     isShuttingDown = true;
     stop(Reason.SHUTDOWN);
+  }
+
+  boolean isShuttingDown() {
+    return isShuttingDown;
   }
 
   /** Ends the candidacy. A leadership under which work may be running is abandoned (S-5). */
@@ -169,6 +234,11 @@ final class RemoteCandidacy {
     return Optional.ofNullable(end == null ? null : held);
   }
 
+  /** The time since the last call that could earn validity. */
+  long silenceNanos() {
+    return clock.nanos() - validCallNanos;
+  }
+
   /** Whether the application has stopped calling for so long that it no longer expects a reply. */
   boolean isForgotten() {
     return end != null && held == null && clock.nanos() - heartbeatNanos > 3 * timeoutNanos;
@@ -187,6 +257,9 @@ final class RemoteCandidacy {
     }
     if (clock.nanos() - heartbeatNanos >= timeoutNanos) {
       end(Reason.NO_HEARTBEAT);
+    }
+    if (!fetched.isDone() && clock.nanos() - announcedNanos >= FETCH_NANOS) {
+      end(Reason.NOT_FETCHED);
     }
     if (isShuttingDown && held == null) {
       end(Reason.SHUTDOWN);
@@ -216,8 +289,14 @@ final class RemoteCandidacy {
   }
 
   private void release() {
+    release(WorkResult.NONE);
+  }
+
+  private void release(WorkResult result) {
+    isWithheld = false;
     held = null;
     stopping = null;
-    work.complete(true);
+    fetched.complete(false);
+    work.complete(result);
   }
 }

@@ -93,6 +93,10 @@ public final class FenceLocation {
     return uri.text().startsWith("jdbc:postgresql:");
   }
 
+  boolean isJdbc() {
+    return uri.scheme().equals("jdbc");
+  }
+
   DataSource database(GlobalOptions global) {
     return DatabaseUrl.open(
         uri.text(), findOption(FenceSettings.USER), global.surroundings().environment());

@@ -88,6 +88,11 @@ public final class RunFences implements AutoCloseable {
     return fences.stream().anyMatch(it -> it.name().equals(name));
   }
 
+  /** The fence of the URI at this position. */
+  public Fence opened(int index) {
+    return fences.get(index).opened;
+  }
+
   /** Registers the fences. A command can bypass them, so its successor waits for the lease. */
   public void applyTo(CampaignConfig.Builder campaign) {
     campaign.fencedBy(fences.toArray(new Fence[0])).revocation(Revocation.AFTER_LEASE);

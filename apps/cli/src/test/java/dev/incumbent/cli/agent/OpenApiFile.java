@@ -64,7 +64,15 @@ final class OpenApiFile {
     if (schema.has("enum")) {
       assertThat(schema.getAsJsonArray("enum")).contains(value);
     }
-    if (value instanceof JsonObject object) {
+    if (value instanceof JsonPrimitive number
+        && number.isNumber()
+        && number.getAsLong() > Integer.MAX_VALUE) {
+      assertThat(schema.get("format")).isEqualTo(new JsonPrimitive("int64"));
+    }
+    if (value instanceof JsonObject map
+        && schema.get("additionalProperties") instanceof JsonObject entry) {
+      map.asMap().values().forEach(it -> check(at(entry), it));
+    } else if (value instanceof JsonObject object) {
       assertThat(schema.getAsJsonArray("required")).allMatch(it -> object.has(it.getAsString()));
       object.asMap().forEach((name, field) -> check(at(schema, "properties", name), field));
     }

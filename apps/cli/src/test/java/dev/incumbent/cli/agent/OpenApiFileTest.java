@@ -10,6 +10,7 @@ import com.google.gson.JsonParser;
 import dev.incumbent.cli.output.Output;
 import java.util.List;
 import java.util.Locale;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
@@ -28,6 +29,16 @@ class OpenApiFileTest {
   void listsExactlyTheStatesAndReasons() {
     assertThat(words("state")).isEqualTo(words(RemoteCandidacy.State.values()));
     assertThat(words("reason")).isEqualTo(words(RemoteCandidacy.Reason.values()));
+  }
+
+  @Test
+  void givesEveryTokenSixtyFourBits() {
+    assertThat(
+            Pattern.compile("\"token\":\\{[^}]*|[^{]*9007199254740991")
+                .matcher(ROOT.toString())
+                .results())
+        .isNotEmpty()
+        .allMatch(it -> it.group().contains("int64"));
   }
 
   @Test

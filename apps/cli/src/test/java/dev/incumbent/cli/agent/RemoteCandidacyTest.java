@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.cli.agent.RemoteCandidacy.Reason;
 import dev.incumbent.cli.agent.RemoteCandidacy.State;
 import dev.incumbent.cli.agent.RemoteCandidacy.Status;
+import dev.incumbent.cli.agent.RemoteCandidacy.WorkResult;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.election.StopSignal.Cause;
@@ -142,7 +143,7 @@ class RemoteCandidacyTest {
     assertThat(stopping.validNanos()).isPositive();
     assertThat(grant.released).isNotDone();
 
-    remote.confirm(1);
+    remote.confirm(1, WorkResult.NONE);
     assertThat(grant.released).isDone();
     assertThat(call()).isEqualTo(new Status(State.STANDBY, Optional.empty(), Optional.empty(), 0));
   }
@@ -152,11 +153,11 @@ class RemoteCandidacyTest {
     lead(1);
     remote.resign(1);
     assertThat(call().reason()).contains(Reason.RESIGNED);
-    remote.confirm(1);
+    remote.confirm(1, WorkResult.NONE);
     Grant next = lead(2);
 
     remote.resign(1);
-    remote.confirm(1);
+    remote.confirm(1, WorkResult.NONE);
     assertThat(call().state()).isEqualTo(State.LEADING);
     assertThat(next.released).isNotDone();
   }
@@ -164,14 +165,14 @@ class RemoteCandidacyTest {
   @Test
   void leavingWithoutConfirmingAbandonsUntilALaterConfirmation() {
     Grant grant = lead(1);
-    remote.leave(false);
+    remote.leave(false, Optional.empty(), WorkResult.NONE);
     assertLost(Reason.LEFT);
     assertThat(grant.isGivenUp).isTrue();
     now += 100 * TIMEOUT;
     assertThat(remote.isForgotten()).isFalse();
     assertThat(grant.released).isNotDone();
 
-    remote.confirm(1);
+    remote.confirm(1, WorkResult.NONE);
     assertThat(grant.released).isDone();
     assertThat(remote.isForgotten()).isTrue();
   }
@@ -181,7 +182,7 @@ class RemoteCandidacyTest {
     Grant grant = lead(1);
     grant.deadline = now;
     assertLost(Reason.LEASE_LOST);
-    remote.confirm(1);
+    remote.confirm(1, WorkResult.NONE);
     assertLost(Reason.LEASE_LOST);
   }
 
@@ -191,8 +192,57 @@ class RemoteCandidacyTest {
     remote.shutDown();
     assertThat(call().state()).isEqualTo(State.STOPPING);
     assertThat(grant.released).isNotDone();
-    remote.confirm(1);
+    remote.confirm(1, WorkResult.NONE);
     assertLost(Reason.SHUTDOWN);
+  }
+
+  @Test
+  void aWaitingPollAnnouncesTheElectionAndTheNextCallFetchesIt() {
+    long arrival = remote.heartbeat();
+    Grant grant = new Grant(1);
+    var unused = remote.announce().thenRun(remote::reveal);
+
+    assertThat(remote.report(arrival))
+        .isEqualTo(new Status(State.ELECTED, Optional.empty(), Optional.empty(), 0));
+    assertThat(call().state()).isEqualTo(State.LEADING);
+    assertThat(grant.released).isNotDone();
+  }
+
+  @Test
+  void releasesAGrantThatIsNotFetchedWithinASecond() {
+    remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
+    Grant grant = new Grant(1);
+    grant.deadline += 5 * RemoteCandidacy.FETCH_NANOS;
+    CompletableFuture<Boolean> fetched = remote.announce();
+    now += RemoteCandidacy.FETCH_NANOS - 1;
+    assertThat(remote.state()).isEqualTo(State.ELECTED);
+
+    now++;
+    assertLost(Reason.NOT_FETCHED);
+    assertThat(fetched).isCompletedWithValue(false);
+    assertThat(grant.released).isDone();
+    assertThat(grant.isGivenUp).isFalse();
+  }
+
+  @Test
+  void aResultNeverCountsForALaterLeadership() {
+    WorkResult returned = new WorkResult(true, Optional.empty());
+    Grant first = lead(1);
+    remote.confirm(1, returned);
+    Grant second = lead(2);
+    remote.leave(true, Optional.of(1L), returned);
+
+    assertThat(first.released.join()).isEqualTo(returned);
+    assertThat(second.released.join()).isEqualTo(WorkResult.NONE);
+  }
+
+  @Test
+  void countsSilenceFromTheLastCallThatEarnedValidity() {
+    now += 100;
+    lead(1);
+    now += TIMEOUT;
+    assertLost(Reason.LEASE_LOST);
+    assertThat(remote.silenceNanos()).isEqualTo(TIMEOUT);
   }
 
   @Test
@@ -216,16 +266,16 @@ class RemoteCandidacyTest {
       switch (random.nextInt(16)) {
         case 0 -> grant.cause = Optional.of(Cause.values()[random.nextInt(Cause.values().length)]);
         case 1 -> remote.resign(1 + random.nextLong(token));
-        case 2 -> remote.confirm(token - 1);
+        case 2 -> remote.confirm(token - 1, WorkResult.NONE);
         case 3 -> {
           confirmed += isWorking ? 1 : 0;
           isWorking = false;
-          remote.confirm(token);
+          remote.confirm(token, WorkResult.NONE);
         }
         case 4 ->
             (random.nextBoolean()
                     ? (Runnable) remote::shutDown
-                    : (Runnable) () -> remote.leave(false))
+                    : (Runnable) () -> remote.leave(false, Optional.empty(), WorkResult.NONE))
                 .run();
         case 5, 6 -> grant = grant.released.isDone() ? new Grant(++token) : grant;
         case 7, 8 -> grant.deadline = grant.deadline > now ? now + TIMEOUT : grant.deadline;

@@ -1,0 +1,208 @@
+package dev.incumbent.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.Await;
+import java.net.http.HttpResponse;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.concurrent.CompletableFuture;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.TestInstance;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The agent's SQL and its jobs, on a real database that is also the coordinator. */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
+abstract class AgentDatabaseContract {
+  StoreServer server;
+  ChildProcesses children;
+  String url;
+  AgentProcess agent;
+
+  protected abstract StoreServer begin() throws Exception;
+
+  @BeforeAll
+  void startAll(@TempDir Path directory) throws Exception {
+    server = begin();
+    url = server.url().replace("jdbc:mysql:", "jdbc:mariadb:");
+    children = new ChildProcesses(directory);
+    agent = start("--ttl=60s", "--grace=10m");
+    update("CREATE TABLE effect (name VARCHAR(100))");
+  }
+
+  @AfterAll
+  void stopAll() throws Exception {
+    children.close();
+    server.stop();
+  }
+
+  AgentProcess start(String ttl, String grace) {
+    return AgentProcess.start(
+        children, Ports.free(), "--coordinator=" + url, "--fence=db=" + url, ttl, grace);
+  }
+
+  String command(String... arguments) {
+    CommandLineRun run = CommandLineRun.at(url, arguments);
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return run.out();
+  }
+
+  Connection transaction() throws SQLException {
+    Connection connection = DriverManager.getConnection(url);
+    connection.setAutoCommit(false);
+    return connection;
+  }
+
+  void update(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url)) {
+      execute(connection, sql);
+    }
+  }
+
+  static void execute(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      assertThat(statement.execute(sql)).as("returns rows").isFalse();
+    }
+  }
+
+  static void execute(Connection connection, JsonObject reply, String step) throws SQLException {
+    for (JsonElement sql :
+        reply.getAsJsonObject("sql").getAsJsonObject("db").getAsJsonArray(step)) {
+      assertThat(sql.getAsString()).doesNotContainPattern("[%?:{}\\\\\\P{ASCII}]|\\$\\d");
+      execute(connection, sql.getAsString());
+    }
+  }
+
+  String query(String sql) throws SQLException {
+    try (Connection connection = DriverManager.getConnection(url)) {
+      return query(connection, sql);
+    }
+  }
+
+  static String query(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement();
+        ResultSet rows = statement.executeQuery(sql)) {
+      return rows.next() ? rows.getString(1) : "";
+    }
+  }
+
+  String service(AgentProcess at, String election) {
+    command("fence", "create", "--url", url, "--scope", election, "--election", election);
+    return at.campaign(
+        "{'election':'%s','fences':['db'],'allEffectsFenced':true,'announce':true}"
+            .formatted(election.replace("'", "\\u0027")));
+  }
+
+  /** Registers a worker, waits until its job is stored, and returns its path. */
+  String worker(AgentProcess at, String job, String options) {
+    JsonObject reply = at.post("/v1/workers", "{'job':'" + job + "'" + options + "}");
+    Await.until(() -> at.output().contains("Job '" + job + "' runs"));
+    return "/v1/candidacies/" + reply.get("id").getAsString();
+  }
+
+  /** Requests a run while the worker polls, and returns the reply that carries it. */
+  JsonObject run(AgentProcess at, String job, String worker) {
+    CompletableFuture<String> request =
+        CompletableFuture.supplyAsync(() -> command("jobs", "run", job, "--wait=0s"));
+    JsonObject reply = at.await(worker, "leading");
+    request.join();
+    return reply;
+  }
+
+  /** The first run's state, attempts, failures and detail. */
+  String row(String job) throws SQLException {
+    return query(
+        "SELECT CONCAT_WS(' ', state, attempts, failures, detail) FROM incumbent_job WHERE run = 1 AND job = '"
+            + job
+            + "'");
+  }
+
+  void awaitRow(String job, String start) {
+    String[] last = {""};
+    Await.until(() -> start + ", but is " + last[0], () -> (last[0] = row(job)).startsWith(start));
+  }
+
+  static String token(JsonObject reply, String more) {
+    return "{'token':" + reply.get("token") + more + "}";
+  }
+
+  @Test
+  void aSuccessorEndsAFencedTransactionAndRejectsTheNext() throws Exception {
+    String election = "100% o'clock? :é $1 $incumbent$ {token}";
+    String first = service(agent, election);
+    JsonObject old = agent.await(first, "leading");
+    try (Connection open = transaction();
+        Connection idle = transaction();
+        Connection late = transaction()) {
+      execute(idle, old, "fence");
+      execute(open, old, "fence");
+      execute(open, "INSERT INTO effect VALUES ('stale')");
+      agent.post(first + "/leave", "{'stopped':true}");
+      JsonObject current = agent.await(service(agent, election), "leading");
+
+      assertThatThrownBy(open::commit).isInstanceOf(SQLException.class);
+      assertThatThrownBy(() -> execute(late, old, "fence")).hasMessageContaining("is stale");
+      late.rollback();
+      execute(late, current, "fence");
+      late.commit();
+    }
+    assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'stale'")).isEqualTo("0");
+  }
+
+  @Test
+  void theFenceRejectsAutocommitAndAMissingRow() throws Exception {
+    JsonObject reply = agent.await(service(agent, "auto"), "leading");
+    try (Connection connection = DriverManager.getConnection(url)) {
+      execute(connection, "BEGIN");
+      execute(connection, reply, "fence");
+      execute(connection, "COMMIT");
+      assertThatThrownBy(() -> execute(connection, reply, "fence"))
+          .isInstanceOf(SQLException.class)
+          .hasMessageContaining("transaction");
+
+      update("DELETE FROM incumbent_fence WHERE scope = 'auto'");
+      connection.setAutoCommit(false);
+      assertThatThrownBy(() -> execute(connection, reply, "fence"))
+          .hasMessageContaining("is stale");
+    }
+  }
+
+  @Test
+  void retriesAScheduledRunWithTheSameKey() throws Exception {
+    String worker =
+        worker(agent, "mail", ",'cron':'* * * * * *','zone':'UTC','backoffMillis':1,'catchUp':99");
+    JsonObject first = agent.await(worker, "leading");
+    agent.post(worker + "/stopped", token(first, ",'error':'ValueError: boom'"));
+    JsonObject second = agent.await(worker, "leading");
+    try (Connection connection = transaction()) {
+      execute(connection, second, "fence");
+      assertThatThrownBy(() -> execute(connection, first, "fence"))
+          .hasMessageContaining("is stale");
+    }
+    agent.post(worker + "/leave", token(second, ",'stopped':true,'returned':true"));
+
+    first.getAsJsonObject("run").addProperty("attempt", 2);
+    assertThat(second.get("run")).isEqualTo(first.get("run"));
+    awaitRow("mail", "succeeded 2 1 ValueError: boom");
+  }
+
+  @Test
+  void onlyPostgresqlHasTransactionalJobs() {
+    HttpResponse<String> reply =
+        agent.send("POST", "/v1/workers", "{'job':'atomic','transactional':true}").join();
+    assertThat(reply.statusCode()).isEqualTo(url.contains("postgresql") ? 200 : 400);
+  }
+}

@@ -1,0 +1,247 @@
+package dev.incumbent.cli.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PostgresServer;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.time.Duration;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+@Tag("postgresql")
+final class PostgresAgentTest extends AgentDatabaseContract {
+  private static final String TRANSACTIONAL = ",'transactional':true";
+
+  @Override
+  protected StoreServer begin() throws Exception {
+    return PostgresServer.begin();
+  }
+
+  private JsonObject show(String election) {
+    return JsonParser.parseString(command("show", election, "--json")).getAsJsonObject();
+  }
+
+  private void commit(JsonObject reply) throws SQLException {
+    try (Connection connection = transaction()) {
+      execute(connection, reply, "fence");
+      execute(connection, reply, "complete");
+      connection.commit();
+    }
+  }
+
+  @Test
+  void takesSuccessFromTheRowAndNeverFromTheReport() throws Exception {
+    String worker = worker(agent, "committed", TRANSACTIONAL);
+    JsonObject run = run(agent, "committed", worker);
+    commit(run);
+    assertThatThrownBy(() -> commit(run)).hasMessageContaining("has ended");
+    agent.post(worker + "/stopped", token(run, ",'error':'connection reset'"));
+    Await.until(() -> agent.output().contains("committed, although"));
+    awaitRow("committed", "succeeded 1 0");
+
+    worker = worker(agent, "forgetful", TRANSACTIONAL);
+    agent.post(worker + "/stopped", token(run(agent, "forgetful", worker), ",'returned':true"));
+    awaitRow("forgetful", "failed 1 1 The job returned, but");
+  }
+
+  @Test
+  void completionRequiresTheFenceAndTheRun() throws Exception {
+    JsonObject run = run(agent, "unfenced", worker(agent, "unfenced", TRANSACTIONAL));
+    try (Connection connection = transaction()) {
+      execute(connection, "SAVEPOINT before");
+      execute(connection, run, "fence");
+      execute(connection, "ROLLBACK TO before");
+      assertThatThrownBy(() -> execute(connection, run, "complete"))
+          .hasMessageContaining("not fenced");
+    }
+    update("DELETE FROM incumbent_job WHERE job = 'unfenced'");
+    assertThatThrownBy(() -> commit(run)).hasMessageContaining("has ended");
+    assertThat(row("unfenced")).isEmpty();
+  }
+
+  @Test
+  void theDocumentedPrivilegesSufficeForAProtectedTable() throws Exception {
+    JsonObject run = run(agent, "least", worker(agent, "least", TRANSACTIONAL));
+    update("CREATE TABLE ledger (n int); CREATE ROLE app; GRANT INSERT ON ledger TO app");
+    update("GRANT SELECT, UPDATE (claimed_at) ON incumbent_fence TO app");
+    update("GRANT SELECT, INSERT, UPDATE ON incumbent_job TO app");
+    command("fence", "protect", "ledger", "--url", url, "--job", "least");
+    try (Connection connection = transaction()) {
+      execute(connection, "SET TRANSACTION ISOLATION LEVEL SERIALIZABLE; SET LOCAL ROLE app");
+      execute(connection, run, "fence");
+      assertThat(
+              query(
+                  connection,
+                  "SELECT mode FROM pg_locks WHERE locktype = 'advisory' AND pid = pg_backend_pid()"))
+          .isEqualTo("ShareLock");
+      assertThat(query(connection, "SHOW idle_in_transaction_session_timeout")).isEqualTo("0");
+      execute(connection, "INSERT INTO ledger VALUES (1)");
+      execute(connection, run, "complete");
+      connection.commit();
+    }
+    awaitRow("least", "succeeded 1 0");
+  }
+
+  @Test
+  void reportsAnUnusableDatabaseUntilItIsRepairedAndLimitsSessionsThatItCannotEnd()
+      throws Exception {
+    String fence = url.replace("user=postgres", "user=late") + "#schema=late";
+    AgentProcess own =
+        AgentProcess.start(
+            children, Ports.free(), "--coordinator=" + url, "--fence=db=" + fence, "--ttl=60s");
+    String body = "{'job':'late','cron':'* * * * * *','zone':'UTC','transactional':true}";
+    String worker = "/v1/candidacies/" + own.post("/v1/workers", body).get("id").getAsString();
+    Await.until(() -> own.get(worker).get("problem").toString().contains("cannot be scheduled"));
+    assertThat(own.output() + own.get(worker)).doesNotContain("not-to-be-shown");
+
+    update("CREATE ROLE late LOGIN PASSWORD 'not-to-be-shown'; CREATE SCHEMA AUTHORIZATION late");
+    JsonObject run = own.await(worker, "leading");
+    assertThat(run.get("problem").isJsonNull()).isTrue();
+    try (Connection superuser = transaction()) {
+      execute(superuser, run, "fence");
+      assertThat(query(superuser, "SHOW idle_in_transaction_session_timeout")).matches("5\\d{4}ms");
+      execute(superuser, run, "complete");
+    }
+    own.child().signal("KILL");
+  }
+
+  @Test
+  void aCancelledAttemptCannotCommitAndKeepsItsGrantUntilItConfirms() throws Exception {
+    String worker = worker(agent, "cancel", TRANSACTIONAL);
+    JsonObject run = run(agent, "cancel", worker);
+    try (Connection connection = transaction()) {
+      execute(connection, run, "fence");
+      execute(connection, "INSERT INTO effect VALUES ('cancel')");
+      command("jobs", "cancel", "cancel");
+      assertThatThrownBy(() -> execute(connection, run, "complete"))
+          .hasMessageContaining("cancelled");
+      execute(connection, "COMMIT");
+    }
+    assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'cancel'")).isEqualTo("0");
+    assertThat(agent.await(worker, "stopping").get("reason").getAsString()).isEqualTo("cancelled");
+
+    // Longer than an attempt in Java keeps its grant.
+    assertThat(agent.get(worker + "?while=stopping&waitMillis=7000").get("validMillis").getAsLong())
+        .isPositive();
+    assertThat(show("job/cancel").getAsJsonObject("holder").get("token"))
+        .isEqualTo(run.get("token"));
+    agent.post(worker + "/stopped", token(run, ",'returned':true"));
+    Await.until(() -> show("job/cancel").get("holder").isJsonNull());
+    awaitRow("cancel", "failed 1");
+  }
+
+  @Test
+  void abandonsATimedOutAttemptThatNeverConfirms() throws Exception {
+    AgentProcess own = start("--ttl=10s", "--grace=1s");
+    String worker = worker(own, "slow", TRANSACTIONAL + ",'timeoutMillis':3000");
+    JsonObject run = run(own, "slow", worker);
+
+    assertThat(own.await(worker, "lost").get("reason").getAsString()).isEqualTo("timeout");
+    awaitRow("slow", "failed 1 1 The attempt exceeded");
+    assertThatThrownBy(() -> commit(run)).hasMessageContaining("has ended");
+    Await.until(() -> show("job/slow").get("history").toString().contains("abandoned"));
+    assertThat(show("job/slow").getAsJsonArray("predecessors")).hasSize(1);
+    own.child().signal("KILL");
+  }
+
+  @Test
+  void aDeadWorkerUsesUpNoAttempt() throws Exception {
+    String dead = worker(agent, "dead", ",'name':'gone'");
+    command("jobs", "run", "dead", "--wait=0s");
+    Await.until(() -> agent.output().contains("Job 'dead' is unscheduled"));
+    Await.until(() -> show("job/dead").get("holder").isJsonNull());
+    assertThat(agent.get(dead).get("reason").getAsString()).isEqualTo("not-fetched");
+    assertThat(row("dead")).isEmpty();
+
+    agent.await(worker(agent, "dead", ""), "leading");
+    awaitRow("dead", "running 1 0");
+  }
+
+  @Test
+  void aRunWhoseReplyWasLostGoesToAnotherWorkerOnlyUnderANewGrant() throws Exception {
+    AgentProcess own = start("--ttl=10s", "--grace=10m");
+    String options = TRANSACTIONAL + ",'allEffectsFenced':true";
+    JsonObject lost = run(own, "lost", worker(own, "lost", options));
+    String second = worker(own, "lost", options);
+    JsonObject again = own.await(second, "leading");
+
+    assertThat(again.get("token").getAsLong()).isGreaterThan(lost.get("token").getAsLong());
+    assertThat(own.output()).containsOnlyOnce("Job 'lost' runs");
+    assertThatThrownBy(() -> commit(lost)).hasMessageContaining("is stale");
+    own.child().signal("TERM");
+    own.await(second, "stopping");
+    own.post(second + "/stopped", token(again, ",'error':'asked to stop'"));
+    assertThat(own.child().awaitEnd(Duration.ofMinutes(2))).isTrue();
+    assertThat(row("lost")).startsWith("retrying 2 0");
+    assertThat(show("job/lost").get("history").toString()).contains("\"revoked\"");
+    assertThat(show("job/lost").get("holder").isJsonNull()).isTrue();
+  }
+
+  @Test
+  void recordsAnInterruptedRunAsUnknownIfTheJobSkipsThose() {
+    String worker = worker(agent, "once", ",'onUnknownOutcome':'skip'");
+    agent.post(worker + "/stopped", token(run(agent, "once", worker), ""));
+    awaitRow("once", "unknown 1 0");
+  }
+
+  @Test
+  void followsTheNewestLiveWorkersDefinition() {
+    String schedule = "SELECT schedule FROM incumbent_job WHERE run = 0 AND job = 'rolling'";
+    worker(agent, "rolling", ",'cron':'0 2 29 2 *','zone':'UTC'");
+    String newer = worker(agent, "rolling", ",'cron':'0 3 29 2 *','zone':'UTC'");
+    Await.until(() -> query(schedule).contains("3 29"));
+    agent.post(newer + "/leave", "{}");
+    Await.until(() -> query(schedule).contains("2 29"));
+  }
+
+  @Test
+  void showsAServicesErrorWithoutItsPassword() {
+    String service = service(agent, "failing");
+    agent.await(service, "leading");
+    agent.post(
+        service + "/leave", "{'stopped':true,'error':'OSError:\\nno postgres://u:Sesame@db/x'}");
+    Await.until(() -> command("show", "failing").contains("OSError: no"));
+    assertThat(command("show", "failing")).doesNotContain("Sesame");
+  }
+
+  @Test
+  void passesOverADeadStandby() {
+    String leader = service(agent, "queue");
+    agent.await(leader, "leading");
+    String dead = service(agent, "queue");
+    Await.until(() -> show("queue").getAsJsonArray("queue").size() == 1);
+    String live = service(agent, "queue");
+    agent.post(leader + "/leave", "{'stopped':true}");
+
+    agent.await(live, "leading");
+    assertThat(agent.get(dead).get("reason").getAsString()).isEqualTo("not-fetched");
+    assertThat(command("show", "queue")).contains("did not fetch");
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "{}",
+        "{'job':'a b'}",
+        "{'job':'j','cron':'* * * * *'}",
+        "{'job':'j','cron':'often','zone':'UTC'}",
+        "{'job':'j','cron':'* * * * *','zone':'Mars'}",
+        "{'job':'j','database':'other'}",
+        "{'job':'j','allEffectsFenced':true}",
+        "{'job':'j','transactional':true,'onUnknownOutcome':'skip'}",
+        "{'job':'j','maxAttempts':0}",
+        "{'job':'j','timeout':5}"
+      })
+  void rejectsAnInvalidJob(String body) {
+    assertThat(agent.send("POST", "/v1/workers", body).join().statusCode()).isEqualTo(400);
+  }
+}
