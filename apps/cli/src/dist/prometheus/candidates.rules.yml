@@ -9,6 +9,13 @@ groups:
           severity: warning
         annotations:
           summary: 'The candidates of {{ $labels.instance }} cannot lead.'
+      - alert: IncumbentWorkProblem
+        expr: incumbent_problems > 0
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'Work at {{ $labels.instance }} has the problem "{{ $labels.problem }}". Its health names the cause.'
       # A hand-over between two scrapes briefly shows two leaders.
       - alert: IncumbentTwoLeaders
         expr: sum by (election) (incumbent_leading) > 1

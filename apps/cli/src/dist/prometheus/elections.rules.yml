@@ -16,6 +16,23 @@ groups:
           severity: warning
         annotations:
           summary: 'The latest run of job {{ $labels.election }} did not succeed.'
+      - alert: IncumbentJobSlow
+        expr: incumbent_election_problem{problem="slow"}
+        for: 1m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'An attempt of job {{ $labels.election }} has run far longer than its recent successes.'
+      # Failing work moves between replicas. The range bridges the time until it fails on the next one.
+      - alert: IncumbentWorkFailing
+        expr: >-
+          count without (election) (max_over_time(incumbent_election_problem{problem="failing", group!=""}[1m]))
+          or max_over_time(incumbent_election_problem{problem="failing", group=""}[1m])
+        for: 2m
+        labels:
+          severity: warning
+        annotations:
+          summary: 'The work of {{ $labels.election }}{{ $labels.group }} is failing. The dashboard shows the error.'
       - alert: IncumbentElectionNoLeader
         expr: incumbent_election_problem{problem="no-leader"}
         for: 1m

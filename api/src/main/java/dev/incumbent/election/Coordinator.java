@@ -4,6 +4,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A client's connection to the service that holds the elections. Its session is opened on first
@@ -72,6 +73,20 @@ public interface Coordinator extends AutoCloseable {
    * @param why one sentence that names the job; empty when the job is no longer overdue
    */
   default void reportOverdue(ElectionName election, Optional<String> why) {}
+
+  /** Returns why services, jobs or shards of this client are not working (L-6). Never blocks. */
+  default List<WorkProblem> problems() {
+    return List.of();
+  }
+
+  /**
+   * Adds a source to {@link #problems} until the result is closed.
+   *
+   * @param source called on each query's thread; must not block or throw
+   */
+  default Observation reportProblems(Supplier<List<WorkProblem>> source) {
+    return () -> {};
+  }
 
   /**
    * Passes the coordinator's health to {@code observer} immediately and after every change. The

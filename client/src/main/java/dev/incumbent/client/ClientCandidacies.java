@@ -48,6 +48,7 @@ final class ClientCandidacies {
   private final TaskExecutor executor;
   private final ClientWarmUp warmUp;
   private final LeadObstacles obstacles;
+  private final ClientProblems problems;
   private final SlowCallbacks slow;
   private final PendingCalls calls;
   private final Clocks clocks;
@@ -58,11 +59,19 @@ final class ClientCandidacies {
 
   /** What the sessions of one client have in common. Candidacy numbers are unique among them. */
   record Common(
-      AtomicLong lastId, TaskExecutor executor, LeadObstacles obstacles, ClientWarmUp warmUp) {
+      AtomicLong lastId,
+      TaskExecutor executor,
+      LeadObstacles obstacles,
+      ClientWarmUp warmUp,
+      ClientProblems problems) {
     static Common of(LeadObstacles obstacles, Clocks clocks) {
       TaskExecutor executor = new TaskExecutor();
       return new Common(
-          new AtomicLong(), executor, obstacles, new ClientWarmUp(executor, obstacles, clocks));
+          new AtomicLong(),
+          executor,
+          obstacles,
+          new ClientWarmUp(executor, obstacles, clocks),
+          new ClientProblems(clocks::nanos));
     }
   }
 
@@ -81,6 +90,7 @@ final class ClientCandidacies {
     executor = common.executor();
     warmUp = common.warmUp();
     obstacles = common.obstacles();
+    problems = common.problems();
     this.slow = slow;
     this.calls = calls;
     this.clocks = clocks;
@@ -122,7 +132,8 @@ final class ClientCandidacies {
         executor,
         new SerialExecutor(executor, "incumbent-" + name),
         tell,
-        slow);
+        slow,
+        problems);
   }
 
   /** Whether no candidacy is left, waiting or leading. */
@@ -220,6 +231,14 @@ final class ClientCandidacies {
     run.jeopardy(inJeopardy);
     candidacy.promote(run);
     obstacles.permitted(candidacy.place());
+    return true;
+  }
+
+  boolean cannotLead(ClientAction.CannotLead action) {
+    obstacles.met(action);
+    Optional.ofNullable(byId.get(action.candidacy()))
+        .flatMap(ClientCandidacy::newestRun)
+        .ifPresent(run -> problems.claimFailed(run.leadership().election(), action.why()));
     return true;
   }
 

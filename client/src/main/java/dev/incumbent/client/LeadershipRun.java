@@ -45,7 +45,8 @@ final class LeadershipRun {
       TaskExecutor threads,
       SerialExecutor turns,
       Consumer<ClientEvent> tell,
-      SlowCallbacks slow) {}
+      SlowCallbacks slow,
+      ClientProblems problems) {}
 
   private final CandidacyResources candidacy;
   private final long generation;
@@ -139,7 +140,9 @@ final class LeadershipRun {
   }
 
   private void promote() {
+    candidacy.problems.started(leadership);
     Optional<Failure> failure = promotion.run();
+    candidacy.problems.returned(leadership);
     tell(
         failure.isPresent()
             ? new ClientEvent.ClaimFailed(candidacy.id, leadership.token(), failure.get())
@@ -151,6 +154,8 @@ final class LeadershipRun {
       tell(new ClientEvent.WorkReturned(candidacy.id, leadership.token()));
       return;
     }
+    candidacy.problems.claimed(leadership.election());
+    candidacy.problems.started(leadership);
     leads = true;
     publishJeopardy();
     if (candidacy.task instanceof AsyncLeaderTask task) {
@@ -193,6 +198,7 @@ final class LeadershipRun {
     jeopardy.end();
     leadership.drain();
     jeopardy.awaitCall();
+    candidacy.problems.returned(leadership);
     tell(new ClientEvent.WorkReturned(candidacy.id, leadership.token(), leadership.statedEnd()));
     candidacy.turns.keep();
     var unused = endReason.thenAccept(reason -> candidacy.turns.resume(() -> tellEnd(reason)));

@@ -65,7 +65,7 @@ public final class SessionClient implements AutoCloseable {
   private final ClientCandidacies candidacies;
   private final ClientObservers observers;
   private final HealthNotifier health;
-  private final LeadObstacles obstacles;
+  private final ClientProblems problems;
   private final Transport transport;
   private final ClientProtocol protocol;
   private final SerialLoop<ClientEvent> loop;
@@ -88,7 +88,7 @@ public final class SessionClient implements AutoCloseable {
             () ->
                 ClientCandidacies.Common.of(
                     new LeadObstacles(OBSTACLES_LAST, health::obstructed), clocks));
-    obstacles = common.obstacles();
+    problems = common.problems();
     candidacies = new ClientCandidacies(random.nextLong(), slow, calls, clocks, loop::tell, common);
     protocol = new ClientProtocol(settings, random, clocks.read());
     startLonger =
@@ -214,6 +214,10 @@ public final class SessionClient implements AutoCloseable {
 
   void reportOverdue(ElectionName election, Optional<String> why) {
     health.overdue(election, why);
+  }
+
+  ClientProblems problems() {
+    return problems;
   }
 
   /** Implements {@link dev.incumbent.election.Coordinator#observeHealth}. */
@@ -419,8 +423,7 @@ public final class SessionClient implements AutoCloseable {
 
     @Override
     public Boolean cannotLead(ClientAction.CannotLead action) {
-      obstacles.met(action);
-      return true;
+      return candidacies.cannotLead(action);
     }
 
     @Override

@@ -27,6 +27,7 @@ import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Read;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -174,6 +175,16 @@ public final class SessionCoordinator implements Coordinator {
   public void reportOverdue(ElectionName election, Optional<String> why) {
     client.reportOverdue(
         Objects.requireNonNull(election, "election"), Objects.requireNonNull(why, "why"));
+  }
+
+  @Override
+  public List<WorkProblem> problems() {
+    return client.problems().list();
+  }
+
+  @Override
+  public Observation reportProblems(Supplier<List<WorkProblem>> source) {
+    return client.problems().add(Objects.requireNonNull(source, "source"));
   }
 
   @Override

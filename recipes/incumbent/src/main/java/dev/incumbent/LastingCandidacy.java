@@ -17,18 +17,15 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.error.UnavailableException;
+import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.periodic.JobRecord;
-import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.OverdueWatch;
-import dev.incumbent.periodic.PeriodicRun;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalInt;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
 import java.util.concurrent.CompletionStage;
@@ -339,7 +336,7 @@ final class LastingCandidacy implements Candidacy {
         Duration next = backOff.next(led);
         retry = Optional.of(next);
         if (overdue.isEmpty()) {
-          annotateFailure(leadership, led);
+          ServiceErrors.annotateEnd(leadership, led, ServiceErrors.describe(failure));
         }
         LOG.log(
             Level.ERROR,
@@ -348,21 +345,6 @@ final class LastingCandidacy implements Candidacy {
       }
       listeners.tell(it -> it.failed(leadership, failure));
       refusal(failure).ifPresent(refused -> listeners.tell(it -> it.refused(leadership, refused)));
-    }
-
-    /** Otherwise a service that keeps failing would look like one that resigns. */
-    private static void annotateFailure(Leadership leadership, Duration led) {
-      Instant start = Instant.now().minus(led);
-      PeriodicRun run =
-          new PeriodicRun(
-              leadership.candidate().value(),
-              start,
-              Optional.of(led),
-              PeriodicRun.Result.FAILED,
-              OptionalInt.empty());
-      String record = JobRecord.detail(JobStatus.NONE.after(run, start), JobStatus.NONE);
-      // The work's own note comes first, so the size limit cuts the record instead.
-      leadership.annotateEnd((leadership.endNote() + " " + record).strip());
     }
 
     private static Optional<StaleTokenException> refusal(Throwable failure) {

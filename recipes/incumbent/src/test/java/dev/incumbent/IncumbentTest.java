@@ -141,7 +141,7 @@ final class IncumbentTest {
             .find(new ElectionName("mail"), Freshness.LINEARIZABLE)
             .get();
     assertThat(read.value().orElseThrow().view().history().get(0).detail())
-        .contains("at message 7 [job ");
+        .contains("at message 7 error: IllegalStateException: no mail server [job ");
   }
 
   @Test

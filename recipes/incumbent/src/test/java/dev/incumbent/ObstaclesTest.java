@@ -2,7 +2,10 @@ package dev.incumbent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
@@ -72,9 +75,37 @@ final class ObstaclesTest {
         .satisfies(it -> assertThat(it.why()).contains(WHY));
     assertThat(logged.lines).hasSize(1);
 
+    assertThat(replica.coordinator().problems())
+        .anyMatch(it -> it.kind() == WorkProblem.Kind.CANNOT_CLAIM && it.cause().contains(WHY));
     fence.made = true;
     led.get(30, TimeUnit.SECONDS);
+    assertThat(replica.coordinator().problems()).isEmpty();
     Await.until(() -> replica.coordinator().health().why().isEmpty());
+  }
+
+  @Test
+  void reportsWorkThatOutlivesItsLeadership() {
+    Incumbent replica = replicas.add("a");
+    Coordinator client = replica.coordinator();
+    CompletableFuture<Leadership> led = new CompletableFuture<>();
+    CompletableFuture<Void> returned = new CompletableFuture<>();
+    replica.leadAsync(
+        "hung",
+        leadership -> {
+          led.complete(leadership);
+          return returned;
+        });
+    Leadership leadership = led.join();
+    assertThat(client.problems()).isEmpty();
+
+    leadership.giveUp("the database failed over");
+
+    assertThat(client.problems())
+        .extracting(WorkProblem::kind)
+        .containsExactly(WorkProblem.Kind.ABANDONED);
+    assertThat(client.health().canLead()).isTrue();
+    returned.complete(null);
+    Await.until(() -> client.problems().isEmpty());
   }
 
   @Test

@@ -55,7 +55,7 @@ final class ArrowRules {
     arrows.put(Module.FENCES, EnumSet.of(Module.API, Module.COORDINATORS));
     arrows.put(Module.PERIODIC, EnumSet.of(Module.API));
     addTools(arrows);
-    List.of(Module.RECIPES, Module.JOBS, Module.CLI)
+    List.of(Module.RECIPES, Module.JOBS, Module.SHARDS, Module.SPRING, Module.CLI)
         .forEach(user -> arrows.get(user).add(Module.PERIODIC));
     return arrows;
   }

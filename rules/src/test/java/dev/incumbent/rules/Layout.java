@@ -26,7 +26,7 @@ record Layout(String base) {
     COORDINATORS("coordinators"),
     /** What applications begin with: the base package alone. */
     RECIPES(""),
-    /** The schedules and records of the jobs that need no table. */
+    /** The schedules and records of the jobs that need no table, and the errors of services. */
     PERIODIC("periodic"),
     JOBS("jobs"),
     /** What applications test themselves with. */
@@ -70,6 +70,9 @@ record Layout(String base) {
   Module moduleOf(JavaClass type) {
     if (type.getPackageName().equals(base)) {
       return Module.RECIPES;
+    }
+    if (isBelow(type, "internal")) {
+      return Module.PERIODIC;
     }
     return Arrays.stream(Module.values())
         .filter(module -> !module.packageName.isEmpty())

@@ -10,6 +10,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Observation;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.fencing.GrantId;
 import io.micrometer.core.instrument.Counter;
 import io.micrometer.core.instrument.Gauge;
@@ -73,6 +74,9 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
   /** Gauge: whether nothing prevents this process's candidates from leading. */
   public static final String CAN_LEAD = "incumbent.can.lead";
 
+  /** Gauge: the number of {@link WorkProblem}s, with their kind as the tag {@code problem}. */
+  public static final String PROBLEMS = "incumbent.problems";
+
   private final Incumbent incumbent;
   private final List<Observation> observations = new CopyOnWriteArrayList<>();
 
@@ -87,6 +91,19 @@ public final class IncumbentMetrics implements MeterBinder, AutoCloseable {
     Gauge.builder(CAN_LEAD, incumbent, it -> it.coordinator().health().canLead() ? 1 : 0)
         .description("1 while the coordinator is available and no candidate is kept from leading")
         .register(registry);
+    for (WorkProblem.Kind kind : WorkProblem.Kind.values()) {
+      Gauge.builder(
+              PROBLEMS,
+              incumbent,
+              it ->
+                  (double)
+                      it.coordinator().problems().stream()
+                          .filter(one -> one.kind() == kind)
+                          .count())
+          .description("Problems of this process's services, jobs and shards")
+          .tag("problem", kind.label())
+          .register(registry);
+    }
     observations.add(incumbent.observe(new Meters(registry, incumbent.coordinator().elections())));
   }
 

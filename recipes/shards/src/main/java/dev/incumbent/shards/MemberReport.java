@@ -2,6 +2,7 @@ package dev.incumbent.shards;
 
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.internal.ServiceErrors;
 import java.util.Base64;
 import java.util.BitSet;
 import java.util.Locale;
@@ -76,9 +77,15 @@ record MemberReport(String member, int count, State state, BitSet shards, String
    * @param token of the slot; 0 before it is granted
    */
   Bytes metadata(long token) {
+    return metadata(token, Optional.empty());
+  }
+
+  /** With the error of the member's work, which only monitoring reads. */
+  Bytes metadata(long token, Optional<String> error) {
     String owns = Base64.getEncoder().withoutPadding().encodeToString(shards.toByteArray());
     String fields = "shards=" + count + " state=" + state.word() + " owns=" + owns;
-    return Bytes.utf8(fields + " token=" + token + " address=" + address);
+    return Bytes.utf8(
+        fields + " token=" + token + ServiceErrors.field(error) + " address=" + address);
   }
 
   MemberReport without(BitSet others) {

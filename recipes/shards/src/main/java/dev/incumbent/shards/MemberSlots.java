@@ -96,11 +96,11 @@ final class MemberSlots {
   }
 
   /** One update at a time, with a pause after it, because each makes every member read. */
-  void publish(MemberReport report, Held slot) {
+  void publish(MemberReport report, Held slot, Optional<String> error) {
     if (publishing || leaving || candidacy == null) {
       return;
     }
-    Bytes metadata = report.metadata(slot.leadership().token().value());
+    Bytes metadata = report.metadata(slot.leadership().token().value(), error);
     if (!metadata.equals(published)) {
       publishing = true;
       Candidacy updated = candidacy;

@@ -5,6 +5,7 @@ import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.shards.MemberReport.State;
 import java.util.BitSet;
 import java.util.List;
@@ -24,7 +25,7 @@ import java.util.function.IntConsumer;
  * A member's part in the shard elections: it campaigns for what is assigned to it, and hands over
  * what is not. The elections alone decide who owns a shard (H-1).
  *
- * <p>Threads: {@link #find}, {@link #serving} and the failure count by any thread, the rest on the
+ * <p>Threads: {@link #find}, {@link #serving} and the failures by any thread, the rest on the
  * member's loop.
  */
 final class ShardCandidacies {
@@ -40,6 +41,9 @@ final class ShardCandidacies {
   private final TreeMap<Integer, Entry> entries = new TreeMap<>();
   private final Map<Integer, Shard> started = new ConcurrentHashMap<>();
   private final AtomicLong failures = new AtomicLong();
+  private volatile Optional<RepeatedError> lastError = Optional.empty();
+
+  private record RepeatedError(String text, long atNanos) {}
 
   /**
    * @param isAdmitted whether work may start now; asked on any thread
@@ -70,6 +74,13 @@ final class ShardCandidacies {
 
   long failures() {
     return failures.get();
+  }
+
+  /** The error of work that keeps failing, until its retry after the longest backoff is past. */
+  Optional<String> findError() {
+    return lastError
+        .filter(it -> host.nanos() - it.atNanos() < 2 * SUCCESS_NANOS)
+        .map(RepeatedError::text);
   }
 
   void countFailure() {
@@ -205,7 +216,7 @@ final class ShardCandidacies {
                 started.remove(number, shard);
                 if (failure != null && shard.isServing()) {
                   countFailure();
-                  host.run(() -> failed(host.nanos() - startNanos));
+                  host.run(() -> failed(host.nanos() - startNanos, failure));
                 }
               });
     }
@@ -218,9 +229,12 @@ final class ShardCandidacies {
       }
     }
 
-    private void failed(long workedNanos) {
+    private void failed(long workedNanos, Throwable failure) {
       failuresInARow = workedNanos > SUCCESS_NANOS ? 1 : failuresInARow + 1;
       if (failuresInARow >= MAX_FAILURES) {
+        Throwable thrown = Objects.requireNonNullElse(failure.getCause(), failure);
+        String text = "Shard " + number + " failed: " + ServiceErrors.describe(thrown);
+        lastError = Optional.of(new RepeatedError(text, host.nanos()));
         keepsFailing.accept(number);
       }
     }

@@ -39,6 +39,8 @@ final class ShardMember {
 
   private volatile List<MemberReport> peers = List.of();
   private volatile ShardStatus status;
+  private volatile Optional<String> error = Optional.empty();
+  private volatile boolean suspended;
 
   private @Nullable ShardRoster roster;
   private long ttlNanos = TimeUnit.SECONDS.toNanos(5);
@@ -94,6 +96,18 @@ final class ShardMember {
           wanted = true;
           drained.complete(null);
         });
+  }
+
+  void publishError(Optional<String> latest) {
+    error = latest;
+  }
+
+  void setSuspended(boolean value) {
+    suspended = value;
+  }
+
+  CompletableFuture<Void> stopped() {
+    return stopped;
   }
 
   void giveUp(int shard) {
@@ -236,9 +250,9 @@ final class ShardMember {
         .findFirst()
         .ifPresent(it -> fail(it, "it cannot start its work"));
     State working = failingUntilNanos - nowNanos > 0 ? State.FAILING : State.ACTIVE;
-    MemberReport own = config.report(wanted ? working : State.DRAINING, serving);
+    MemberReport own = config.report(wanted && !suspended ? working : State.DRAINING, serving);
     MemberSlots.Held slot = admission.slot();
-    slots.publish(own, slot);
+    slots.publish(own, slot, error.or(candidacies::findError));
     List<MemberReport> members = read.members(config, slot.number(), own);
     // All leaderships of a client share one lease, so the slot's stands for the shards' too.
     boolean isLate = slot.leadership().inJeopardy();

@@ -7,6 +7,8 @@ import dev.incumbent.election.CurrentLeadership;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.Names;
+import dev.incumbent.election.Observation;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -62,6 +64,14 @@ public final class Shards implements AutoCloseable {
     config = builder.config();
     host = new LiveShardHost(builder.incumbent, config, builder.fencedOptions());
     member = new ShardMember(config, host, work);
+    Observation reporting = builder.incumbent.coordinator().reportProblems(this::problems);
+    var unused = member.stopped().thenRun(reporting::close);
+  }
+
+  private List<WorkProblem> problems() {
+    return member.candidacies().findError().stream()
+        .map(it -> new WorkProblem(WorkProblem.Kind.FAILING, name(), it))
+        .toList();
   }
 
   /**
@@ -196,6 +206,24 @@ public final class Shards implements AutoCloseable {
   public void giveUp(int shard) {
     requireShard(shard);
     member.giveUp(shard);
+  }
+
+  /**
+   * Shows in the exporter and the dashboard that this member's work in {@link #call} is failing.
+   * Each change makes all members read the group. Never blocks.
+   *
+   * @param error empty when the work succeeds again
+   */
+  public void publishError(Optional<String> error) {
+    member.publishError(Objects.requireNonNull(error, "error"));
+  }
+
+  /**
+   * While suspended, this member gives up its shards and takes none, even if no other member can.
+   * This is independent of {@link #drain} and {@link #join}. Never blocks.
+   */
+  public void setSuspended(boolean suspended) {
+    member.setSuspended(suspended);
   }
 
   /** What this member knows of the group, at most about a second old. Never blocks. */

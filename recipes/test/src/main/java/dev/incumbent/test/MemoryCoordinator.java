@@ -12,12 +12,14 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 
 /**
  * A client of in-memory elections that tracks its candidacies, so that a test can find the leader
@@ -99,6 +101,16 @@ final class MemoryCoordinator implements Coordinator {
   @Override
   public void reportOverdue(ElectionName election, Optional<String> why) {
     client.reportOverdue(election, why);
+  }
+
+  @Override
+  public List<WorkProblem> problems() {
+    return client.problems();
+  }
+
+  @Override
+  public Observation reportProblems(Supplier<List<WorkProblem>> source) {
+    return client.reportProblems(source);
   }
 
   @Override

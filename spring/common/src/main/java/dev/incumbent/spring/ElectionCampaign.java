@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
@@ -15,6 +16,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.PermissionDeniedException;
+import dev.incumbent.internal.ServiceErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Optional;
@@ -73,6 +75,9 @@ final class ElectionCampaign implements AsyncLeaderTask {
 
   private volatile Optional<CandidateName> name = Optional.empty();
   private volatile boolean stopping;
+  private volatile boolean hasOwnMetadata;
+  private volatile CompletableFuture<Bytes> published =
+      CompletableFuture.completedFuture(Bytes.EMPTY);
   private final CompletableFuture<String> denial = new CompletableFuture<>();
 
   /**
@@ -97,7 +102,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
   }
 
   void start() {
-    LeadOptions options = environment.options().campaign(this::noteName);
+    LeadOptions options = environment.options().campaign(this::noteConfig);
     Candidacy started =
         environment
             .incumbent()
@@ -107,8 +112,9 @@ final class ElectionCampaign implements AsyncLeaderTask {
     pollLater(Freshness.STALE);
   }
 
-  private CampaignConfig.Builder noteName(CampaignConfig.Builder config) {
+  private CampaignConfig.Builder noteConfig(CampaignConfig.Builder config) {
     name = Optional.of(config.build().candidate());
+    hasOwnMetadata = config.build().metadata().length() > 0;
     return config;
   }
 
@@ -196,13 +202,13 @@ final class ElectionCampaign implements AsyncLeaderTask {
    *
    * @return completes when it has left
    */
-  CompletableFuture<Void> stop() {
+  CompletableFuture<Void> stop(String why) {
     Optional<StoppableLeadership> leadership;
     synchronized (this) {
       stopping = true;
       leadership = held;
     }
-    leadership.ifPresentOrElse(StoppableLeadership::stop, this::close);
+    leadership.ifPresentOrElse(it -> it.stop(why), this::close);
     return closed;
   }
 
@@ -286,6 +292,19 @@ final class ElectionCampaign implements AsyncLeaderTask {
   /** If it fails, this replica keeps leading, and the cause for the hand-over asks again. */
   void handOver(CandidateName successor) {
     var unused = candidacy.thenCompose(it -> it.handOver(successor));
+  }
+
+  /** Called periodically by one thread, so an update that fails is repeated. */
+  void publishError(Optional<String> error) {
+    Bytes metadata = ServiceErrors.metadata(error);
+    if (candidacy.isDone()
+        && !hasOwnMetadata
+        && !stopping
+        && published.isDone()
+        && (published.isCompletedExceptionally() || !published.join().equals(metadata))) {
+      published =
+          candidacy.thenCompose(it -> it.updateMetadata(metadata)).thenApply(done -> metadata);
+    }
   }
 
   /** A read that fails is empty; the client logs the outage. */

@@ -21,7 +21,7 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Threads: thread-safe.
  */
-final class ElectionCandidate {
+final class ElectionCandidate implements WorkWatch.Duty {
   private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
 
   /** Shorter than the time for which the client's health reports a denial. */
@@ -43,10 +43,13 @@ final class ElectionCandidate {
   /** Present while the application context runs. */
   private volatile Optional<Environment> environment = Optional.empty();
 
+  /** Replaces the environment while this replica cannot serve the election. */
+  private volatile Optional<Environment> suspended = Optional.empty();
+
   private volatile Optional<ElectionCampaign> campaign = Optional.empty();
   private volatile boolean stopped;
   private volatile boolean called;
-  private CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+  private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
 
   ElectionCandidate(String election, IncumbentProperties properties, SkippedCalls skippedCalls) {
     this.skippedCalls = skippedCalls;
@@ -87,6 +90,7 @@ final class ElectionCandidate {
     }
     environment = Optional.of(shared);
     stopped = false;
+    suspended = Optional.empty();
     campaign = Optional.empty();
     if (called || !isGuest()) {
       campaign();
@@ -159,13 +163,42 @@ final class ElectionCandidate {
    * @return completes when running methods have returned and the election is released
    */
   synchronized CompletableFuture<Void> stop() {
+    suspended = Optional.empty();
+    leave("the application is shutting down");
+    return left;
+  }
+
+  private void leave(String why) {
     if (environment.isPresent()) {
       environment = Optional.empty();
       stopped = true;
-      campaign.ifPresent(it -> left = it.stop());
+      campaign.ifPresent(it -> left = it.stop(why));
       answer.answer();
     }
-    return left;
+  }
+
+  @Override
+  public synchronized void setSuspended(boolean isSuspended) {
+    if (!isSuspended) {
+      suspended.ifPresent(this::start);
+    } else if (environment.isPresent()) {
+      suspended = environment;
+      leave("an abandoned call blocks the scheduler");
+    }
+  }
+
+  boolean isSuspended() {
+    return suspended.isPresent();
+  }
+
+  @Override
+  public boolean isHeld() {
+    return findLeadership().filter(it -> !it.remaining().isZero()).isPresent();
+  }
+
+  @Override
+  public void publishError(Optional<String> error) {
+    campaign.ifPresent(it -> it.publishError(error));
   }
 
   /** The leadership under which methods may run now. */
@@ -174,9 +207,13 @@ final class ElectionCandidate {
   }
 
   /** The same for a call, which waits if the election's answer is still to come. */
-  Optional<Leadership> awaitLeadership() {
+  Optional<Leadership> awaitLeadership(LeaderOnlyMethod method) {
     if (!properties.campaign()) {
       return Optional.empty();
+    }
+    if (isSuspended() && method.schedule() == Schedule.ON && left.isDone()) {
+      // The scheduler runs again, and no other replica may have taken this call.
+      setSuspended(false);
     }
     if (campaign.isEmpty()) {
       called = true;

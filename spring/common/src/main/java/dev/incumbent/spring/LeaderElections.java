@@ -47,6 +47,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
   private final Map<String, LeaderOnlyMethod> firstMethods = new ConcurrentSkipListMap<>();
 
   private final ScheduledThreadPoolExecutor timer = newTimer();
+  private final WorkWatch watch = new WorkWatch(this::findScheduler);
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
   private volatile boolean running;
@@ -74,8 +75,20 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
   void register(List<LeaderOnlyMethod> methods) {
     methods.forEach(this::requireSameFences);
     methods.forEach(it -> candidate(it.election()).add(it));
+    methods.forEach(it -> watch.calls(candidate(it.election()), it));
     if (running) {
       startCandidates();
+    }
+  }
+
+  WorkWatch watch() {
+    return watch;
+  }
+
+  /** Does nothing before the start, or without a method to watch. */
+  void startWatch() {
+    if (running && !watch.isEmpty()) {
+      incumbent.ifUnique(it -> watch.start(it.coordinator(), timer));
     }
   }
 
@@ -147,6 +160,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
                   .start(
                       new Environment(connected, FenceBeans.addTo(shared, named), events, timer)));
     }
+    startWatch();
   }
 
   private List<Fence> fences(String election) {
@@ -201,6 +215,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
   @Override
   public void stop(Runnable callback) {
     running = false;
+    watch.stop();
     var unused =
         CompletableFuture.allOf(
                 candidates.values().stream()

@@ -81,10 +81,13 @@ final class LeaderOnlyInterceptor {
       return callNested(own.get(), call).orElse(null);
     }
     candidate.skippedCalls().awaitTurn(proxy, method);
-    Optional<Leadership> leadership = candidate.awaitLeadership();
+    MethodCalls calls = elections.obtain().watch().calls(candidate, method);
+    Optional<Leadership> leadership = candidate.awaitLeadership(method);
     if (leadership.isPresent()) {
       try {
-        Optional<Object> result = callOutermost(leadership.get(), call);
+        Optional<Object> result =
+            calls.track(leadership.get(), () -> callOutermost(leadership.get(), call));
+        calls.clearError();
         candidate.succeeded(method);
         return result.orElse(null);
       } catch (Exception | Error e) {
@@ -94,11 +97,22 @@ final class LeaderOnlyInterceptor {
         }
       }
     }
+    calls.clearError();
+    skip(invocation, method, candidate, leadership);
+    return defaultValue(target.getReturnType());
+  }
+
+  private static void skip(
+      MethodInvocation invocation,
+      LeaderOnlyMethod method,
+      ElectionCandidate candidate,
+      Optional<Leadership> leadership) {
     if (!method.isSkipped()) {
       throw new NotLeadingException(method.name(), method.election());
     }
     candidate.skipped(method);
     if (method.catchUp() != CatchUp.NEVER && candidate.campaigns()) {
+      Object proxy = ((ProxyMethodInvocation) invocation).getProxy();
       candidate.skippedCalls().keep(proxy, method, again(proxy, invocation));
       if (candidate
           .findLeadership()
@@ -108,7 +122,6 @@ final class LeaderOnlyInterceptor {
         candidate.skippedCalls().catchUp();
       }
     }
-    return defaultValue(target.getReturnType());
   }
 
   /** A proxy must not return null for a primitive. */

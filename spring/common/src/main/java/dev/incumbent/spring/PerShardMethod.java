@@ -13,6 +13,7 @@ import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -38,17 +39,38 @@ final class PerShardMethod {
   private final Shards shards;
   private final int maxFailures;
   private final SkippedCalls skipped;
+  private final MethodCalls calls;
   private final Map<Integer, Integer> failuresInARow = new ConcurrentHashMap<>();
   private final Set<Run> running = ConcurrentHashMap.newKeySet();
 
   /** By bean, for a method that catches up. */
   private final Map<Object, Call> latest = Collections.synchronizedMap(new IdentityHashMap<>());
 
-  PerShardMethod(LeaderOnlyMethod method, Shards shards, int maxFailures, SkippedCalls skipped) {
+  PerShardMethod(
+      LeaderOnlyMethod method, Shards shards, int maxFailures, LeaderElections elections) {
     this.method = method;
     this.shards = shards;
     this.maxFailures = maxFailures;
-    this.skipped = skipped;
+    skipped = elections.newSkippedCalls();
+    calls = elections.watch().calls(new GroupDuty(shards), method);
+    elections.startWatch();
+  }
+
+  private record GroupDuty(Shards shards) implements WorkWatch.Duty {
+    @Override
+    public boolean isHeld() {
+      return shards.status().owned() > 0;
+    }
+
+    @Override
+    public void publishError(Optional<String> error) {
+      shards.publishError(error);
+    }
+
+    @Override
+    public void setSuspended(boolean suspended) {
+      shards.setSuspended(suspended);
+    }
   }
 
   void invoke(ProxyMethodInvocation invocation) throws Throwable {
@@ -58,6 +80,7 @@ final class PerShardMethod {
       skipped.awaitTurn(call.bean, method);
     }
     call.run();
+    calls.clearError();
   }
 
   /** Starts the catch-up calls that are due, and warns about runs that hold up other shards. */
@@ -144,8 +167,13 @@ final class PerShardMethod {
             () -> {
               begun.set(true);
               visited.add(shard);
-              proceed(Shard.current(), newlyFailing);
-              return shard;
+              Shard current = Shard.current();
+              return calls.track(
+                  current.leadership(),
+                  () -> {
+                    proceed(current, newlyFailing);
+                    return shard;
+                  });
             });
       } catch (NotOwnerException e) {
         if (begun.get()) {

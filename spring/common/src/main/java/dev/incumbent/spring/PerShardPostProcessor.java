@@ -68,7 +68,7 @@ final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
   /** A misspelled group fails the start, instead of every run. */
   @Override
   public void afterSingletonsInstantiated() {
-    names.keySet().forEach(this::group);
+    names.keySet().forEach(this::register);
   }
 
   private String groupName(Method method) {
@@ -120,7 +120,7 @@ final class PerShardPostProcessor extends AbstractBeanFactoryAwareAdvisingPostPr
             LeaderOnlyMethod.of(method, groupName(method), beans),
             group(method),
             beans.getBean(IncumbentProperties.class).maxFailures(),
-            beans.getBean(LeaderElections.class).newSkippedCalls());
+            beans.getBean(LeaderElections.class));
     if (isChecking.compareAndSet(false, true)) {
       var unused =
           timer.scheduleWithFixedDelay(() -> check(System.nanoTime()), 1, 1, TimeUnit.SECONDS);

@@ -7,7 +7,9 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.election.WorkProblem;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
@@ -71,7 +73,7 @@ public final class ReplicaStatus {
   /**
    * Returns the health details: this replica's role in each election ({@code leading}, {@code
    * standby}, {@code cut off}, {@code denied} or {@code not campaigning}), each leader that is
-   * known, and the reason if this replica cannot lead.
+   * known, the reason if this replica cannot lead, and its {@link WorkProblem}s.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();
@@ -92,11 +94,20 @@ public final class ReplicaStatus {
       details.put("why", health.why());
     }
     details.put("elections", roles);
+    List<WorkProblem> problems = incumbent.coordinator().problems();
+    if (!problems.isEmpty()) {
+      details.put("problems", problems.stream().map(ReplicaStatus::fields).toList());
+    }
     return details;
   }
 
+  private static Map<String, String> fields(WorkProblem it) {
+    return new TreeMap<>(
+        Map.of("problem", it.kind().label(), "name", it.name(), "cause", it.cause()));
+  }
+
   private String otherRole(String election, boolean connected) {
-    if (!elections.candidate(election).campaigns()) {
+    if (!elections.candidate(election).campaigns() || elections.candidate(election).isSuspended()) {
       return "not campaigning";
     }
     if (elections.candidate(election).isDenied()) {

@@ -34,8 +34,8 @@ final class StoppableLeadership extends ForwardingLeadership {
   }
 
   /** Sets the stop signal and rejects new calls. */
-  void stop() {
-    granted.endsAs(EndReason.CLOSED, "the application is shutting down");
+  void stop(String why) {
+    granted.endsAs(EndReason.CLOSED, why);
     StopSignal.Cause cause = signal.cause().orElse(StopSignal.Cause.CLOSING);
     ownCause = Optional.of(cause);
     publish(cause);

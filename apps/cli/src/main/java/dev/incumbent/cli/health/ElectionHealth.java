@@ -4,6 +4,7 @@ import dev.incumbent.cli.CronTimes;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
+import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.jobs.RunRecord;
@@ -58,6 +59,7 @@ public record ElectionHealth(
     NO_OWNER,
     OVERDUE,
     FAILED,
+    FAILING,
     FLAPPING,
     RETRYING,
     PAUSED,
@@ -120,6 +122,7 @@ public record ElectionHealth(
               case OVERDUE ->
                   summary.filter(JobSummary::overdue).isPresent() && !conditions.paused();
               case FAILED -> summary.filter(JobSummary::failed).isPresent();
+              case FAILING -> leader().flatMap(ServiceErrors::of).isPresent();
               case FLAPPING -> recentFailures(now).size() >= FLAPPING_ENDS;
               case RETRYING -> row.filter(it -> !it.failed() && isRetrying(it)).isPresent();
               case PAUSED -> conditions.paused() || row.filter(JobInfo::paused).isPresent();
@@ -141,6 +144,15 @@ public record ElectionHealth(
     return view().history().stream()
         .filter(it -> it.endedAtMillis() >= since && isUnplanned(it))
         .toList();
+  }
+
+  /** The error of a leader whose work is failing, or else the latest that ended a leadership. */
+  public Optional<String> lastError() {
+    return leader()
+        .flatMap(ServiceErrors::of)
+        .or(
+            () ->
+                view().history().stream().flatMap(it -> ServiceErrors.of(it).stream()).findFirst());
   }
 
   /** A failed service releases its election cleanly, but that still counts as unplanned. */

@@ -90,7 +90,10 @@ final class CandidatePages implements Coordinator {
   private HttpPage alive() {
     CoordinatorHealth health = coordinator.health();
     boolean overdue = health.problem() == CoordinatorHealth.Problem.OVERDUE;
-    return HttpPage.verdict(true, "this process is running" + (overdue ? "; " + health.why() : ""));
+    StringBuilder text =
+        new StringBuilder("this process is running" + (overdue ? "; " + health.why() : ""));
+    coordinator.problems().forEach(it -> text.append("; ").append(it.cause()));
+    return HttpPage.verdict(true, text.toString());
   }
 
   private HttpPage ready() {
@@ -180,7 +183,8 @@ final class CandidatePages implements Coordinator {
           "reason",
           Output.word(reason));
     }
-    return text.summary(
+    return text.problems(coordinator.problems())
+        .summary(
             "incumbent_election_time_seconds",
             "Time without a leader, from one leadership's end to the next grant.",
             vacancies.count(),

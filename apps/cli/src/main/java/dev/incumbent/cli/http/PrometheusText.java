@@ -1,7 +1,9 @@
 package dev.incumbent.cli.http;
 
+import dev.incumbent.election.WorkProblem;
 import java.math.BigDecimal;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.SortedMap;
 
@@ -80,6 +82,16 @@ public final class PrometheusText {
 
   private static String escaped(String value) {
     return value.replace("\\", "\\\\").replace("\"", "\\\"").replace("\n", "\\n");
+  }
+
+  /** Adds the number of a client's problems of each kind, as Micrometer's gauge has it. */
+  public PrometheusText problems(List<WorkProblem> problems) {
+    for (WorkProblem.Kind kind : WorkProblem.Kind.values()) {
+      double count = (double) problems.stream().filter(it -> it.kind() == kind).count();
+      gauge(
+          "incumbent_problems", "Problems of this process's work.", count, "problem", kind.label());
+    }
+    return this;
   }
 
   @Override

@@ -58,7 +58,6 @@ public final class ExporterCommand implements Callable<Integer> {
   @Override
   public Integer call() throws InterruptedException {
     ElectionMonitor.requireInterval(interval);
-    DatabaseFile.requireExisting(DatabaseFile.urlOf(options.coordinatorUri()));
     Output output = options.output();
     Optional<JobMonitor> jobs =
         database
@@ -66,7 +65,7 @@ public final class ExporterCommand implements Callable<Integer> {
             .map(it -> new JobMonitor(it, new OutageLog(output, "the jobs", "the job database")));
     // Separately, so that a job database that hangs does not hide the elections.
     ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-jobs", task));
-    try (Coordinator coordinator = options.connect()) {
+    try (Coordinator coordinator = options.connectToInspect()) {
       ElectionMonitor monitor =
           new ElectionMonitor(coordinator, prefix, interval.plus(ElectionMonitor.SLOW_READ));
       HttpPages pages = http.serve(routes(monitor, jobs));

@@ -31,6 +31,7 @@ public final class HealthOutput {
         "condition  "
             + condition(it)
             + "\n"
+            + it.lastError().map(error -> "last error " + printable(error) + "\n").orElse("")
             + it.job().map(HealthOutput::full).orElse("")
             + JobOutput.full(it));
   }
@@ -93,6 +94,7 @@ public final class HealthOutput {
     JsonObject object = Json.election(it.listed(), read);
     object.addProperty("kind", Output.word(it.kind()));
     addTo(object, it);
+    it.lastError().ifPresent(error -> object.addProperty("lastError", error));
     it.job()
         .ifPresent(
             job -> {

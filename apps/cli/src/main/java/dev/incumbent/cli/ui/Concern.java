@@ -46,6 +46,7 @@ record Concern(
     NO_OWNER("No owner", true),
     OVERDUE("Overdue", true),
     FAILED("Failed", false),
+    FAILING("Failing", false),
     FLAPPING("Flapping", false),
     RETRYING("Retrying", false),
     PAUSED("Paused", false),

@@ -7,6 +7,7 @@ import dev.incumbent.cli.jobs.JobSource;
 import dev.incumbent.cli.output.ShellWords;
 import dev.incumbent.cli.ui.Concern.Remedy;
 import dev.incumbent.election.Conditions;
+import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.jobs.JobSummary;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
@@ -53,6 +54,11 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
                       + ShellWords.quote(election.shard().orElseThrow().group() + "/")));
       case OVERDUE -> overdue(election.job().orElseThrow());
       case FAILED -> concern(problem, failure(election.job().orElseThrow()), runAgain());
+      case FAILING ->
+          concern(
+              problem,
+              election.lastError().orElseThrow(),
+              command("Read the leader's log. To find the leader", "show", ""));
       case FLAPPING -> flapping();
       case RETRYING ->
           concern(
@@ -181,10 +187,11 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
               "incumbent doctor --ttl <ttl>"));
     }
     OptionalInt code = failed.get().exitCode();
+    String error = ServiceErrors.of(election.recentFailures(now).get(0)).orElse("an exception");
     return concern(
         Problem.FLAPPING,
         "The leader has failed %s, most recently with %s."
-            .formatted(often, code.isPresent() ? "exit code " + code.getAsInt() : "an exception"),
+            .formatted(often, code.isPresent() ? "exit code " + code.getAsInt() : error),
         command("Read the service's log. For the hosts and the times", "show", ""));
   }
 

@@ -1,0 +1,42 @@
+package dev.incumbent.election;
+
+import dev.incumbent.spi.Secrets;
+import java.util.Locale;
+
+/**
+ * A reason why a service, job or shard is not working in this process (L-6). It does not affect
+ * {@link CoordinatorHealth#canLead}.
+ *
+ * <p>Immutable and thread-safe.
+ *
+ * @param name an election, such as {@code job/report}, a shard group, or {@code jobs} for all jobs
+ * @param cause human-readable; reduced to one line without passwords
+ */
+public record WorkProblem(Kind kind, String name, String cause) {
+  public WorkProblem {
+    cause = Secrets.mask(cause).replaceAll("[\\p{Cc}\\s]+", " ").strip();
+  }
+
+  /** Later versions may add kinds. */
+  public enum Kind {
+    /** The latest call of the work threw an exception. */
+    FAILING,
+    /** A call is still running after its leadership has ended. */
+    ABANDONED,
+    /** The application's scheduler has no thread to call the work. */
+    SCHEDULER_BLOCKED,
+    /** A candidate was elected, but could not claim its fence. */
+    CANNOT_CLAIM,
+    /** The job table cannot be read, or a due job cannot be started. */
+    CANNOT_START,
+    /** A call has been running far longer than its successful ones did. */
+    SLOW,
+    /** A job's row has gone back, after a restore or a failover that lost commits. */
+    ROLLED_BACK;
+
+    /** Returns the name in health details and metrics, such as {@code cannot-claim}. */
+    public String label() {
+      return name().toLowerCase(Locale.ROOT).replace('_', '-');
+    }
+  }
+}

@@ -1,0 +1,91 @@
+package dev.incumbent.client;
+
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Observation;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.WorkProblem.Kind;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.TimeUnit;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+
+/**
+ * Collects a client's {@link WorkProblem}s: failed claims, abandoned work, and what recipes report.
+ *
+ * <p>Thread-safe.
+ */
+final class ClientProblems {
+  /** Longer than the pause between two campaigns for a due job, each of which ends on a failure. */
+  private static final long CLAIM_LASTS_NANOS = TimeUnit.MINUTES.toNanos(1);
+
+  private record FailedClaim(WorkProblem problem, long atNanos) {}
+
+  private final Map<ElectionName, FailedClaim> claims = new ConcurrentHashMap<>();
+  private final Set<Leadership> working = ConcurrentHashMap.newKeySet();
+  private final List<Supplier<List<WorkProblem>>> sources = new CopyOnWriteArrayList<>();
+  private final LongSupplier nanos;
+
+  ClientProblems(LongSupplier nanos) {
+    this.nanos = nanos;
+  }
+
+  Observation add(Supplier<List<WorkProblem>> source) {
+    sources.add(source);
+    return () -> sources.remove(source);
+  }
+
+  void claimFailed(ElectionName election, String why) {
+    WorkProblem problem = new WorkProblem(Kind.CANNOT_CLAIM, election.value(), why);
+    if (claims.put(election, new FailedClaim(problem, nanos.getAsLong())) == null) {
+      expireClaims();
+    }
+  }
+
+  void claimed(ElectionName election) {
+    claims.remove(election);
+  }
+
+  private void expireClaims() {
+    long now = nanos.getAsLong();
+    claims.values().removeIf(it -> now - it.atNanos() > CLAIM_LASTS_NANOS);
+  }
+
+  /** The leadership's promotion or work has started. */
+  void started(Leadership leadership) {
+    working.add(leadership);
+  }
+
+  void returned(Leadership leadership) {
+    working.remove(leadership);
+  }
+
+  List<WorkProblem> list() {
+    expireClaims();
+    List<WorkProblem> reported = sources.stream().flatMap(it -> it.get().stream()).toList();
+    List<WorkProblem> all = new ArrayList<>(reported);
+    claims.values().forEach(it -> all.add(it.problem()));
+    for (Leadership leadership : working) {
+      String name = leadership.election().value();
+      // A source that reports the same call knows its name.
+      if (leadership.remaining().isZero()
+          && reported.stream()
+              .noneMatch(it -> it.kind() == Kind.ABANDONED && it.name().equals(name))) {
+        String cause =
+            "The claim or work of "
+                + leadership
+                + " is still running after the leadership has ended."
+                + " The candidate does not campaign until it returns.";
+        all.add(new WorkProblem(Kind.ABANDONED, name, cause));
+      }
+    }
+    all.sort(Comparator.comparing(WorkProblem::kind).thenComparing(WorkProblem::name));
+    return List.copyOf(all);
+  }
+}

@@ -1,0 +1,25 @@
+package dev.incumbent.client;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.WorkProblem;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+import org.junit.jupiter.api.Test;
+
+class ClientProblemsTest {
+  @Test
+  void reportsAFailedClaimForAMinuteWithoutItsPassword() {
+    AtomicLong seconds = new AtomicLong();
+    ClientProblems problems = new ClientProblems(() -> TimeUnit.SECONDS.toNanos(seconds.get()));
+    problems.claimFailed(new ElectionName("job/mail"), "denied:\npassword=secret");
+
+    seconds.set(60);
+    assertThat(problems.list())
+        .extracting(WorkProblem::cause)
+        .containsExactly("denied: password=***");
+    seconds.set(61);
+    assertThat(problems.list()).isEmpty();
+  }
+}

@@ -1,0 +1,113 @@
+package dev.incumbent.internal;
+
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.periodic.JobStatus;
+import dev.incumbent.periodic.PeriodicRun;
+import dev.incumbent.spi.Secrets;
+import java.net.URLDecoder;
+import java.net.URLEncoder;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+
+/**
+ * Stores the error of a service or a shard member in its election, where monitoring reads it (L-6).
+ * An error that ends a leadership is in its detail, as {@code error: TEXT} before the {@link
+ * JobRecord}. A leader that continues has the field {@code error=}, URL-encoded, in its metadata.
+ * Earlier versions ignore that field.
+ */
+public final class ServiceErrors {
+  /** Leaves room for the record in the 255 bytes of a detail. */
+  private static final int MAX_DETAIL_BYTES = 160;
+
+  /** Three times as many still fit beside the largest report of a shard member. */
+  private static final int MAX_FIELD_BYTES = 300;
+
+  private static final int MAX_CAUSES = 100;
+  private static final String PREFIX = "error: ";
+  private static final Pattern FIELD =
+      Pattern.compile("(?:\\[job|shards=\\S+ \\S+ \\S+ token=\\d+) error=([^ \\]]+)");
+
+  private ServiceErrors() {}
+
+  /** The root cause, because a wrapper's message often fills the room without stating it. */
+  public static String describe(Throwable error) {
+    Throwable root = error;
+    for (int depth = 0; root.getCause() != null && depth < MAX_CAUSES; depth++) {
+      root = root.getCause();
+    }
+    return shorten(text(root) + (root.equals(error) ? "" : "; in " + text(error)), MAX_FIELD_BYTES);
+  }
+
+  private static String text(Throwable error) {
+    return error.getClass().getSimpleName()
+        + (error.getMessage() == null ? "" : ": " + error.getMessage());
+  }
+
+  /** Records that the work has failed. Otherwise the end would look like a resignation. */
+  public static void annotateEnd(Leadership leadership, Duration led, String error) {
+    Instant start = Instant.now().minus(led);
+    PeriodicRun run =
+        new PeriodicRun(
+            leadership.candidate().value(),
+            start,
+            Optional.of(led),
+            PeriodicRun.Result.FAILED,
+            OptionalInt.empty());
+    String record = JobRecord.detail(JobStatus.NONE.after(run, start), JobStatus.NONE);
+    // The work's own note comes first, so the size limit cuts the rest instead.
+    String note = leadership.endNote();
+    int room = MAX_DETAIL_BYTES - note.getBytes(UTF_8).length;
+    String text = room > 0 && !error.isBlank() ? " " + PREFIX + shorten(error, room) : "";
+    leadership.annotateEnd((note + text + " " + record).strip());
+  }
+
+  /** The metadata of a leader that has none of its own. */
+  public static Bytes metadata(Optional<String> error) {
+    return error.isEmpty() ? Bytes.EMPTY : Bytes.utf8("[job" + field(error) + "]");
+  }
+
+  /** The field with a leading space, or nothing. */
+  public static String field(Optional<String> error) {
+    return error
+        .map(it -> " error=" + URLEncoder.encode(shorten(it, MAX_FIELD_BYTES), UTF_8))
+        .orElse("");
+  }
+
+  /** The error with which this leader's work is failing. */
+  public static Optional<String> of(ElectionView.Holder holder) {
+    Matcher field = FIELD.matcher(holder.metadata().toUtf8());
+    try {
+      return field.lookingAt()
+          ? Optional.of(shorten(URLDecoder.decode(field.group(1), UTF_8), MAX_FIELD_BYTES))
+          : Optional.empty();
+    } catch (IllegalArgumentException malformed) {
+      return Optional.empty();
+    }
+  }
+
+  /** The error that ended this leadership. */
+  public static Optional<String> of(ElectionView.Past past) {
+    String detail = JobRecord.strip(past.detail());
+    int at = detail.indexOf(PREFIX);
+    return JobRecord.runOf(past)
+        .filter(run -> at >= 0)
+        .map(run -> detail.substring(at + PREFIX.length()));
+  }
+
+  /** One line without passwords. */
+  private static String shorten(String error, int maxBytes) {
+    byte[] line = Secrets.mask(error).replaceAll("[\\p{Cc}\\p{Z}]+", " ").strip().getBytes(UTF_8);
+    return line.length <= maxBytes
+        ? new String(line, UTF_8)
+        : new String(line, 0, maxBytes, UTF_8).replaceFirst("\\x{fffd}$", "") + "…";
+  }
+}

@@ -1,0 +1,100 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.internal.ServiceErrors;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
+
+/**
+ * The running calls and the latest error of one {@link LeaderOnly} or {@link PerShard} method.
+ *
+ * <p>Threads: thread-safe.
+ */
+final class MethodCalls {
+  private static final long MIN_SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
+  private static final int SLOW_FACTOR = 10;
+
+  private record RunningCall(Leadership leadership, Thread thread, long startNanos) {
+    boolean isAbandoned() {
+      return leadership.remaining().isZero();
+    }
+  }
+
+  private final LeaderOnlyMethod method;
+  private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
+  private final AtomicLong longestSuccessNanos = new AtomicLong(-1);
+  private volatile Optional<String> error = Optional.empty();
+
+  MethodCalls(LeaderOnlyMethod method) {
+    this.method = method;
+  }
+
+  LeaderOnlyMethod method() {
+    return method;
+  }
+
+  <T> T track(Leadership leadership, Callable<T> work) throws Exception {
+    RunningCall call = new RunningCall(leadership, Thread.currentThread(), System.nanoTime());
+    running.add(call);
+    try {
+      T result = work.call();
+      longestSuccessNanos.accumulateAndGet(System.nanoTime() - call.startNanos(), Math::max);
+      return result;
+    } catch (Exception | Error e) {
+      if (method.isJob() && leadership.stopSignal().cause().isEmpty()) {
+        error = Optional.of(method.name() + " failed: " + ServiceErrors.describe(e));
+      }
+      throw e;
+    } finally {
+      running.remove(call);
+    }
+  }
+
+  /** A call has succeeded, or was left to another replica. */
+  void clearError() {
+    error = Optional.empty();
+  }
+
+  Optional<String> findError() {
+    return error;
+  }
+
+  boolean isAbandoned() {
+    return running.stream().anyMatch(RunningCall::isAbandoned);
+  }
+
+  boolean isWorking() {
+    return !running.stream().allMatch(RunningCall::isAbandoned);
+  }
+
+  /** The calls that are abandoned or slow. */
+  List<WorkProblem> hungCalls(long nowNanos) {
+    List<WorkProblem> problems = new ArrayList<>();
+    long longest = longestSuccessNanos.get();
+    for (RunningCall call : running) {
+      long nanos = nowNanos - call.startNanos();
+      String text =
+          "%s has been running for %s s on thread '%s'"
+              .formatted(
+                  method.name(), TimeUnit.NANOSECONDS.toSeconds(nanos), call.thread().getName());
+      if (call.isAbandoned()) {
+        text += ", and its leadership has ended. If it does not return, restart this replica.";
+        problems.add(new WorkProblem(Kind.ABANDONED, call.leadership().election().value(), text));
+      } else if (method.isJob()
+          && longest >= 0
+          && nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * longest)) {
+        text += ", far longer than any successful call. Check what that thread waits for.";
+        problems.add(new WorkProblem(Kind.SLOW, method.election(), text));
+      }
+    }
+    return problems;
+  }
+}

@@ -1,0 +1,228 @@
+package dev.incumbent.spring;
+
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.election.WorkProblem.Kind;
+import dev.incumbent.spring.LeaderOnlyMethod.CatchUp;
+import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Future;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.springframework.scheduling.SchedulingAwareRunnable;
+import org.springframework.scheduling.TaskScheduler;
+
+/**
+ * Reports {@link LeaderOnly} and {@link PerShard} methods that fail or hang, and suspends the
+ * elections and shard groups that an abandoned call keeps this replica from serving (L-6). It
+ * counts its own checks, one a second, so that a paused process does not look blocked.
+ *
+ * <p>Threads: thread-safe.
+ */
+final class WorkWatch {
+  private static final Logger LOG = System.getLogger(LeaderOnly.class.getName());
+  private static final Duration HEARTBEAT = Duration.ofSeconds(2);
+  private static final int LATE_CHECKS = 5;
+  private static final int SUSPEND_CHECKS = 10;
+  private static final int REPORT_CHECKS = 60;
+
+  /** An error's text can differ in every call, and publishing it is a write. */
+  private static final int REPUBLISH_CHECKS = 30;
+
+  /** An election or a shard group. No method blocks. */
+  interface Duty {
+    boolean isHeld();
+
+    void publishError(Optional<String> error);
+
+    void setSuspended(boolean suspended);
+  }
+
+  private final Supplier<Optional<TaskScheduler>> scheduler;
+  private final Map<Duty, DutyState> duties = new ConcurrentHashMap<>();
+  private final Map<String, SchedulerHeartbeat> heartbeats = new ConcurrentHashMap<>();
+  private final List<Runnable> onStop = new ArrayList<>();
+
+  WorkWatch(Supplier<Optional<TaskScheduler>> scheduler) {
+    this.scheduler = scheduler;
+  }
+
+  /** Watches the method from the first call on. */
+  MethodCalls calls(Duty duty, LeaderOnlyMethod method) {
+    return duties
+        .computeIfAbsent(duty, it -> new DutyState(it, method.election()))
+        .methods
+        .computeIfAbsent(method, MethodCalls::new);
+  }
+
+  boolean isEmpty() {
+    return duties.isEmpty();
+  }
+
+  synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
+    if (onStop.isEmpty()) {
+      onStop.add(coordinator.reportProblems(() -> problems(System.nanoTime()))::close);
+      cancelOnStop(timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS));
+    }
+  }
+
+  private void cancelOnStop(Future<?> task) {
+    onStop.add(() -> task.cancel(false));
+  }
+
+  synchronized void stop() {
+    onStop.forEach(Runnable::run);
+    onStop.clear();
+    heartbeats.clear();
+  }
+
+  List<WorkProblem> problems(long nowNanos) {
+    List<WorkProblem> problems = new ArrayList<>();
+    duties.values().forEach(it -> it.addProblems(problems, nowNanos));
+    return problems;
+  }
+
+  synchronized void check() {
+    if (onStop.isEmpty()) {
+      return;
+    }
+    heartbeats.values().forEach(it -> it.missed().incrementAndGet());
+    Optional<MethodCalls> abandoned =
+        duties.values().stream().flatMap(DutyState::all).filter(MethodCalls::isAbandoned).findAny();
+    for (DutyState state : duties.values()) {
+      try {
+        state.publishError();
+        state.suspendIfBlockedBy(abandoned);
+        state.scheduled().forEach(it -> startHeartbeat(it.method().scheduler()));
+      } catch (RuntimeException e) {
+        // The scheduler or the client is shutting down.
+        LOG.log(Level.DEBUG, "Cannot check '" + state.name + "'", e);
+      }
+    }
+  }
+
+  /** With a fixed delay, because those tasks share one thread even with virtual threads. */
+  private void startHeartbeat(String qualifier) {
+    Optional<TaskScheduler> found = scheduler.get();
+    if (found.isPresent() && !heartbeats.containsKey(qualifier)) {
+      SchedulerHeartbeat heartbeat = new SchedulerHeartbeat(qualifier, new AtomicInteger());
+      // A mocked scheduler returns null.
+      cancelOnStop(
+          Objects.requireNonNull(found.get().scheduleWithFixedDelay(heartbeat, HEARTBEAT)));
+      heartbeats.put(qualifier, heartbeat);
+    }
+  }
+
+  private int missedChecks(MethodCalls calls) {
+    SchedulerHeartbeat heartbeat = heartbeats.get(calls.method().scheduler());
+    return heartbeat == null ? 0 : heartbeat.missed().get();
+  }
+
+  private record SchedulerHeartbeat(String qualifier, AtomicInteger missed)
+      implements SchedulingAwareRunnable {
+    @Override
+    public void run() {
+      missed.set(0);
+    }
+
+    @Override
+    public String getQualifier() {
+      return qualifier;
+    }
+  }
+
+  private final class DutyState {
+    private final Duty duty;
+    private final String name;
+    private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
+    private volatile Optional<String> suspension = Optional.empty();
+    private Optional<String> published = Optional.empty();
+    private long checks;
+    private long blockedChecks;
+
+    DutyState(Duty duty, String name) {
+      this.duty = duty;
+      this.name = name;
+    }
+
+    Stream<MethodCalls> all() {
+      return methods.values().stream();
+    }
+
+    Stream<MethodCalls> scheduled() {
+      return all().filter(it -> it.method().schedule() == Schedule.ON);
+    }
+
+    /** A former leader keeps an error only if a scheduled call will clear it. */
+    Stream<String> errors() {
+      return all()
+          .flatMap(
+              it ->
+                  it
+                      .findError()
+                      .filter(any -> it.method().schedule() == Schedule.ON || duty.isHeld())
+                      .stream());
+    }
+
+    void publishError() {
+      Optional<String> error = errors().findFirst();
+      if (++checks % REPUBLISH_CHECKS == 0 || error.isPresent() != published.isPresent()) {
+        published = error;
+      }
+      duty.publishError(published);
+    }
+
+    /** A scheduler that is only busy suspends nothing: those of all replicas may be. */
+    void suspendIfBlockedBy(Optional<MethodCalls> abandoned) {
+      boolean isBlocked =
+          abandoned.isPresent()
+              && (scheduled().anyMatch(MethodCalls::isAbandoned)
+                  || (scheduled().noneMatch(MethodCalls::isWorking)
+                      && scheduled().anyMatch(it -> missedChecks(it) >= LATE_CHECKS)));
+      blockedChecks = isBlocked ? blockedChecks + 1 : 0;
+      if (blockedChecks == SUSPEND_CHECKS) {
+        suspension =
+            abandoned.map(
+                it ->
+                    "An abandoned call of %s blocks the scheduled methods of '%s'. This replica leaves them to the others until it returns."
+                        .formatted(it.method().name(), name));
+        LOG.log(Level.WARNING, suspension.orElseThrow());
+      }
+      if (suspension.isPresent()) {
+        duty.setSuspended(isBlocked);
+        suspension = suspension.filter(it -> isBlocked);
+      }
+    }
+
+    void addProblems(List<WorkProblem> problems, long nowNanos) {
+      errors().forEach(it -> problems.add(new WorkProblem(Kind.FAILING, name, it)));
+      all().forEach(it -> problems.addAll(it.hungCalls(nowNanos)));
+      suspension
+          .or(this::findStarved)
+          .ifPresent(it -> problems.add(new WorkProblem(Kind.SCHEDULER_BLOCKED, name, it)));
+    }
+
+    /** Not a method with a cron expression, which is rarely due while another one runs. */
+    private Optional<String> findStarved() {
+      return scheduled()
+          .filter(it -> it.method().catchUp() == CatchUp.SCHEDULED && !it.isWorking())
+          .filter(it -> missedChecks(it) >= REPORT_CHECKS && duty.isHeld())
+          .findAny()
+          .map(
+              it ->
+                  "The scheduler of %s has had no free thread for %s s. Look for a task that hangs, or raise spring.task.scheduling.pool.size."
+                      .formatted(it.method().name(), missedChecks(it)));
+    }
+  }
+}
