@@ -295,7 +295,7 @@ final class JdbcLeaseStore implements LeaseStore {
     StoredRecord next = write.next();
     boolean isNew = write.ifVersion() == 0;
     if (isNew) {
-      requireSame(StoreSchema.existingCluster(connection, dialect));
+      requireSame(StoreSchema.find(connection, dialect));
     }
     try (PreparedStatement statement =
         connection.prepareStatement(isNew ? dialect.insert(timeouts) : dialect.update(timeouts))) {
@@ -319,7 +319,7 @@ final class JdbcLeaseStore implements LeaseStore {
         return true;
       }
     }
-    requireSame(StoreSchema.existingCluster(connection, dialect));
+    requireSame(StoreSchema.find(connection, dialect));
     return false;
   }
 
@@ -514,7 +514,7 @@ final class JdbcLeaseStore implements LeaseStore {
     return first;
   }
 
-  /** A table that is missing may have taken the cluster id with it. */
+  /** A table that is missing may have taken the cluster id with it. A new connection decides. */
   private void requireTables(SQLException failure) {
     if (!dialect.isNoTable(failure)) {
       return;

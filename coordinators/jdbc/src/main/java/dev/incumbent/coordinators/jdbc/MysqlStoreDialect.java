@@ -345,12 +345,6 @@ final class MysqlStoreDialect implements StoreDialect {
     return DENIED.contains(failure.getErrorCode());
   }
 
-  /** A session keeps the global and database privileges that it had when it connected. */
-  @Override
-  public boolean needsNewConnection(SQLException failure) {
-    return isReadOnly(failure) || isDenied(failure);
-  }
-
   @Override
   public boolean isNoTable(SQLException failure) {
     return failure.getErrorCode() == NO_TABLE;

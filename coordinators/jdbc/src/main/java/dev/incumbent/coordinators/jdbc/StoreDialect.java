@@ -147,9 +147,12 @@ interface StoreDialect {
     return false;
   }
 
-  /** Whether this connection would repeat the error even after its cause is gone. */
+  /**
+   * Whether this connection would repeat the error even after its cause is gone. A session keeps
+   * its user after a rotation, and PostgreSQL hides the tables of a schema that it may not use.
+   */
   default boolean needsNewConnection(SQLException failure) {
-    return isReadOnly(failure);
+    return isReadOnly(failure) || isDenied(failure) || isNoTable(failure);
   }
 
   boolean isNoTable(SQLException failure);

@@ -61,8 +61,7 @@ final class StoreSchema {
   }
 
   /** Empty if the tables were created manually or by a migration, and are still unused. */
-  private static Optional<String> find(Connection connection, StoreDialect dialect)
-      throws SQLException {
+  static Optional<String> find(Connection connection, StoreDialect dialect) throws SQLException {
     try (Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(dialect.findCluster())) {
       return rows.next() ? Optional.of(rows.getString(1)) : Optional.empty();

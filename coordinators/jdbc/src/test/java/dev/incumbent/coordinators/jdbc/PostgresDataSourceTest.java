@@ -7,18 +7,24 @@ import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.StoreServer;
 import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.Statement;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.postgresql.ds.PGSimpleDataSource;
 
 @Tag("postgresql")
@@ -91,6 +97,43 @@ final class PostgresDataSourceTest extends DataSourceContract {
 
       assertThat(leadership.stopSignal().await(TTL.multipliedBy(2))).isFalse();
       leadership.requireValid();
+    }
+  }
+
+  /** Without the use of its schema, the dropped role finds no table instead of being denied. */
+  @ParameterizedTest
+  @CsvSource({"denied, PUBLIC", "hidden, hidden"})
+  void continuesAfterItsUserIsRotated(String group, String schemaUser) throws Exception {
+    Stores.execute(
+        server.url(),
+        ("CREATE ROLE # ; CREATE SCHEMA # AUTHORIZATION #; CREATE USER #1 IN ROLE #;"
+                + (" CREATE USER #2 IN ROLE #; GRANT USAGE ON SCHEMA # TO " + schemaUser))
+            .replace("#", group));
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(server.url() + "&currentSchema=" + group);
+    source.setUser(group + 1);
+    JdbcAddress address = JdbcAddress.of(source, Optional.empty());
+    try (JdbcLeaseStore store =
+        new JdbcLeaseStore(address, Stores.PATIENT, address.dialect().capabilities())) {
+      ElectionName election = new ElectionName(group);
+      Set<ElectionName> notified = ConcurrentHashMap.newKeySet();
+      store.onChange(notified::add);
+      assertThat(store.read(election)).isEmpty();
+      String locks =
+          "SELECT classid::int8 << 32 | objid::int8 FROM pg_locks JOIN pg_stat_activity USING (pid)"
+              + " WHERE locktype = 'advisory' AND query ~ 'LISTEN|SELECT 1' AND state = 'idle'"
+              + (" AND usename = '" + group + "1'");
+      Await.until("it listens", () -> !Stores.query(server.url(), locks).isEmpty());
+      Set<Long> own = Set.of(Long.valueOf(Stores.query(server.url(), locks).get(0)));
+
+      source.setUser(group + 2);
+      Stores.execute(server.url(), "REASSIGN OWNED BY #1 TO #; DROP ROLE #1".replace("#", group));
+
+      assertThatThrownBy(() -> store.compareAndSet(election, 0, Stores.record(1, "old user")))
+          .isInstanceOf(UnavailableException.class);
+      assertThat(store.compareAndSet(election, 0, Stores.record(1, "new user"))).isTrue();
+      Await.until("the listener still works", () -> notified.contains(election));
+      assertThat(store.livenessLocks().orElseThrow().probe(own).held()).isEqualTo(own);
     }
   }
 }

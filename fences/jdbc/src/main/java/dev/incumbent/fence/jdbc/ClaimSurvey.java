@@ -7,32 +7,43 @@ import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.Nullable;
 
 /**
- * What a fence learns once about the connections of its claims: which sessions they can end, and
- * which schema's table they use.
+ * What a fence learns about the connections of its claims: which sessions they can end, and which
+ * schema's table they use.
  *
  * <p>Threads: thread-safe.
  */
 final class ClaimSurvey {
   private static final Logger LOG = System.getLogger(ClaimSurvey.class.getName());
+  private static final long REFRESH_NANOS = TimeUnit.SECONDS.toNanos(10);
 
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
+  private final Executor threads;
+  private final AtomicBoolean refreshing = new AtomicBoolean();
   private final AtomicBoolean warnedOfRivals = new AtomicBoolean();
   private final AtomicBoolean warnedOfPeers = new AtomicBoolean();
 
   private volatile boolean done;
   private volatile @Nullable EvictionReach reach;
 
+  /** The user for which {@link #reach} was determined. */
+  private volatile String claimer = "";
+
+  private volatile long nextRefreshNanos = System.nanoTime();
+
   /** Empty if it is unknown or was named explicitly. */
   private volatile String claimedSchema = "";
 
-  ClaimSurvey(JdbcFenceConfig config, DialectSource dialects) {
+  ClaimSurvey(JdbcFenceConfig config, DialectSource dialects, Executor threads) {
     this.config = config;
     this.dialects = dialects;
+    this.threads = threads;
   }
 
   /**
@@ -47,7 +58,7 @@ final class ClaimSurvey {
     try {
       FenceDialect dialect = dialects.of(claims);
       if (dialect.limitsIdling()) {
-        reach = dialect.evictionReach(claims);
+        var unused = learnReach(claims);
       }
       if (config.schema().isEmpty()) {
         claimedSchema = dialect.tableSchema(claims);
@@ -107,7 +118,13 @@ final class ClaimSurvey {
     }
     if (reach == null && config.claims() == config.writes()) {
       // Another instance has claimed, and this connection is as good as one of a claim.
-      reach = dialect.evictionReach(writes);
+      var unused = learnReach(writes);
+    }
+    if (mayDropIdleLimit()
+        && System.nanoTime() - nextRefreshNanos >= 0
+        && !claimer.equals(writes.getMetaData().getUserName())
+        && refreshing.compareAndSet(false, true)) {
+      threads.execute(this::refreshReach);
     }
     return evictableCondition();
   }
@@ -116,6 +133,25 @@ final class ClaimSurvey {
   String evictableCondition() {
     EvictionReach known = reach;
     return known == null ? EvictionReach.NO_SESSION : known.condition();
+  }
+
+  private EvictionReach learnReach(Connection claims) throws SQLException {
+    EvictionReach found = dialects.of(claims).evictionReach(claims);
+    reach = found;
+    claimer = String.valueOf(claims.getMetaData().getUserName());
+    return found;
+  }
+
+  /** The user may have been rotated. The former one's reach would time out healthy writers. */
+  private void refreshReach() {
+    try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
+      var unused = learnReach(claims.connection());
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "The connection of a claim could not be examined", e);
+    } finally {
+      nextRefreshNanos = System.nanoTime() + REFRESH_NANOS;
+      refreshing.set(false);
+    }
   }
 
   /** Returns unless the connection finds the table in another schema than claims do. */
@@ -135,9 +171,8 @@ final class ClaimSurvey {
     EvictionReach found;
     try (BorrowedConnection claims = BorrowedConnection.of(config.claims(), dialects, true)) {
       dialect = dialects.of(claims.connection());
-      found = dialect.evictionReach(claims.connection());
+      found = learnReach(claims.connection());
     }
-    reach = found;
     try (BorrowedConnection writes = BorrowedConnection.of(config.writes(), dialects, true)) {
       if (UnnamedStatements.isTrue(writes.connection(), "SELECT " + found.condition())) {
         return Optional.empty();

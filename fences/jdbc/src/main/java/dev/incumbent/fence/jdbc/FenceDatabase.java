@@ -24,7 +24,7 @@ final class FenceDatabase {
   FenceDatabase(JdbcFenceConfig config) {
     this.config = config;
     this.dialects = new DialectSource(config.schema());
-    this.survey = new ClaimSurvey(config, dialects);
+    this.survey = new ClaimSurvey(config, dialects, threads);
   }
 
   DialectSource dialects() {

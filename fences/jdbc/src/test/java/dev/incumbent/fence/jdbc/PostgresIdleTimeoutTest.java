@@ -24,6 +24,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.postgresql.ds.PGSimpleDataSource;
 
 /** The idle timeout is set only where a claim cannot end the writer's session. */
 @Tag("postgresql")
@@ -101,6 +102,22 @@ final class PostgresIdleTimeoutTest {
       log.removeHandler(handler);
     }
     assertThat(warnings).hasSize(warns ? 1 : 0).allMatch(it -> it.contains("keepIdleTimeout"));
+  }
+
+  @Test
+  void s4_setsNoLimitAfterTheUserIsRotated() throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    DataSource unused = database.user("rotated");
+    database.run("CREATE USER rotated1 IN ROLE rotated", "CREATE USER rotated2 IN ROLE rotated");
+    PGSimpleDataSource source = new PGSimpleDataSource();
+    source.setUrl(database.address().url() + "?user=rotated1");
+    JdbcFence fence = JdbcFence.of(config(scene, source).build());
+    fence.claim(Scene.claim(5));
+
+    source.setUser("rotated2");
+    database.run("DROP ROLE rotated1");
+
+    Await.until("the limit is gone", () -> limitOf(fence).equals("0"));
   }
 
   @Test
