@@ -167,6 +167,9 @@ public final class ProtectedTables {
     if (!table.uncovered().isEmpty()) {
       causes.add("a trigger is missing on " + String.join(", ", table.uncovered()));
     }
+    if (table.outdated()) {
+      causes.add("its trigger function is outdated, so a busy former leader can block a claim");
+    }
     return causes.isEmpty()
         ? Optional.empty()
         : Optional.of(table.name() + " is not fully protected: " + String.join(", and ", causes));
@@ -181,6 +184,7 @@ public final class ProtectedTables {
     object.add("disabled", gson.toJsonTree(table.disabled()));
     object.add("uncovered", gson.toJsonTree(table.uncovered()));
     object.addProperty("reachesFence", table.reachesFence());
+    object.addProperty("outdated", table.outdated());
     return object;
   }
 }

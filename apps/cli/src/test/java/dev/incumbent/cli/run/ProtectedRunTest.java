@@ -240,6 +240,18 @@ final class ProtectedRunTest {
   }
 
   @Test
+  void reportsAndReplacesAnOutdatedTriggerFunction() throws Exception {
+    String protect = "fence protect shipment --json --election job --url " + url;
+    runs.succeed(protect);
+    query(
+        "UPDATE pg_proc SET prosrc = regexp_replace(prosrc, 'PERFORM .*? FROM', 'PERFORM FROM')"
+            + " WHERE proname = 'incumbent_protect'");
+    assertThat(runs.command("doctor --fence " + url).out())
+        .contains("WARN  protection", "outdated", "fence protect");
+    assertThat(runs.command(protect).out()).contains("\"changed\":true", "\"outdated\":false");
+  }
+
+  @Test
   void givesUpOnABusyTableAndOnAnUnreachableDatabase() throws Exception {
     try (Connection busy = DriverManager.getConnection(url);
         Statement statement = busy.createStatement()) {

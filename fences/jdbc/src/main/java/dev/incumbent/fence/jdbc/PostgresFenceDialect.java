@@ -38,6 +38,7 @@ final class PostgresFenceDialect implements FenceDialect {
           + " current_setting('idle_in_transaction_session_timeout')::interval) * 1000)::bigint,"
           + " 0), ?)::text, true) END, pg_current_xact_id(), pg_backend_pid(),"
           + " set_config('incumbent.grant_id', ?, true), set_config('incumbent.scope', scope, true)"
+          + (", " + FenceQueue.SHARED)
           + " FROM {table} WHERE scope = ? FOR SHARE";
 
   private static final String CLAIMER =
@@ -123,35 +124,41 @@ final class PostgresFenceDialect implements FenceDialect {
   private static final int CONFIRM_SECONDS = 1;
 
   /**
-   * A blocked claim waits either for the transaction that locked the row or for an earlier waiter's
-   * tuple lock, so the chain of waiters is followed to its end. A prepared transaction has process
-   * id 0 and cannot be terminated. A session without a lock on this table is never a holder,
-   * regardless of the ids, which a pooler could mix up.
+   * A blocked claim waits for the scope's {@link FenceQueue}, for the transaction that locked the
+   * row, or for an earlier waiter's tuple lock. The chain of earlier waiters is followed to its
+   * end. A prepared transaction has process id 0 and cannot be terminated. A session without a lock
+   * on this table is never a holder, regardless of the ids, which a pooler could mix up.
+   *
+   * <p>Each holder is checked again just before its turn: by then it may serve another scope.
    */
   private static final String END_HOLDERS =
       """
-      WITH RECURSIVE waiter(pid) AS (
-        SELECT CAST(? AS integer)
+      WITH RECURSIVE fence AS MATERIALIZED (
+        SELECT CAST(? AS integer) AS claim, tableoid AS relation, {key} AS key
+          FROM {table} WHERE scope = ? AND token < ?
+      ), lock AS MATERIALIZED (
+        SELECT COALESCE(pid, 0) AS pid, locktype, mode, granted FROM fence, pg_locks
+         WHERE locktype = 'transactionid' AND NOT granted OR pg_locks.relation = fence.relation
+            OR locktype = 'advisory' AND objsubid = 1 AND classid::int8 << 32 | objid::int8 = key
+      ), chain(pid, waiter, is_holder) AS (
+        SELECT claim, 0, false FROM fence WHERE claim IN (SELECT pid FROM lock WHERE granted)
         UNION
-        SELECT queued.pid FROM waiter
-          JOIN pg_locks AS wanted ON wanted.pid = waiter.pid AND NOT wanted.granted
-           AND wanted.locktype = 'tuple' AND wanted.relation = '{table}'::regclass
-          CROSS JOIN LATERAL unnest(pg_blocking_pids(waiter.pid)) AS queued(pid)
-      ), holder AS (
-        SELECT DISTINCT blocking.pid FROM waiter
-          JOIN pg_locks AS wanted ON wanted.pid = waiter.pid AND NOT wanted.granted
-           AND wanted.locktype = 'transactionid'
-          CROSS JOIN LATERAL unnest(pg_blocking_pids(waiter.pid)) AS blocking(pid)
-         WHERE EXISTS (SELECT FROM pg_locks AS own WHERE own.pid = waiter.pid AND own.granted
-                         AND own.relation = '{table}'::regclass)
-           AND (blocking.pid = 0 OR
-                EXISTS (SELECT FROM pg_locks AS held WHERE held.pid = blocking.pid AND held.granted
-                           AND held.relation = '{table}'::regclass))
+        SELECT blocking.pid, chain.pid, wanted.locktype = 'transactionid'
+               OR wanted.locktype = 'advisory' AND blocking.pid = ANY (ARRAY(
+                 SELECT pid FROM lock WHERE locktype = 'advisory' AND granted AND (mode = 'ShareLock'
+                   OR pid NOT IN (SELECT pid FROM lock WHERE NOT granted))))
+          FROM chain JOIN lock AS wanted USING (pid),
+               unnest(pg_blocking_pids(wanted.pid)) AS blocking(pid)
+         WHERE NOT is_holder AND NOT wanted.granted AND wanted.locktype <> 'relation'
+      ), holder AS MATERIALIZED (
+        SELECT DISTINCT ON (pid) pid, waiter FROM chain, fence
+         WHERE is_holder AND pid NOT IN (claim, pg_backend_pid())
+           AND pid = ANY (ARRAY(SELECT pid FROM lock WHERE granted))
       )
       SELECT pid, CASE WHEN pid <> 0 THEN pg_terminate_backend(pid) END FROM holder
-       WHERE pid <> pg_backend_pid()
-         AND (SELECT token FROM {table} WHERE scope = ?) < ?\
-      """;
+       WHERE pid = ANY (pg_blocking_pids(waiter))\
+      """
+          .replace("{key}", FenceQueue.KEY);
 
   /** They speak the protocol; their row locks are others. */
   private static final List<String> OTHERS =
@@ -377,7 +384,8 @@ final class PostgresFenceDialect implements FenceDialect {
 
   @Override
   public String committing(String update) {
-    return update + " RETURNING " + SYNCHRONOUS;
+    String queued = "(SELECT CURRENT_TIMESTAMP FROM " + FenceQueue.EXCLUSIVE + ")";
+    return update.replace("CURRENT_TIMESTAMP", queued) + " RETURNING " + SYNCHRONOUS;
   }
 
   @Override

@@ -19,6 +19,8 @@ import java.util.Optional;
  *     created or attached later. Of a new partition, only {@code TRUNCATE} is unprotected.
  * @param reachesFence false if every protected write fails, because the fence's table was dropped
  *     or moved, or the owner of the trigger's function has lost its privileges on that table
+ * @param outdated whether the trigger's function is an earlier version's, with which a busy former
+ *     leader can keep its successor's claim out. {@link TableProtection#sql} replaces it.
  */
 public record ProtectedTable(
     String name,
@@ -26,7 +28,8 @@ public record ProtectedTable(
     List<Operation> operations,
     List<String> disabled,
     List<String> uncovered,
-    boolean reachesFence) {
+    boolean reachesFence,
+    boolean outdated) {
   /**
    * The bits of {@code tgtype} are those of {@code pg_trigger.h}. A materialized {@code guard} has
    * no index, which would make the query quadratic in the number of partitions.
@@ -72,7 +75,8 @@ public record ProtectedTable(
                         AND strpos(prosrc, ' ' || pronamespace::regnamespace || '.incumbent_fence ') > 0
                         AND has_schema_privilege(proowner, pronamespace, 'USAGE')
                         AND has_any_column_privilege(proowner, fence.oid, 'SELECT')
-                        AND has_any_column_privilege(proowner, fence.oid, 'UPDATE'))
+                        AND has_any_column_privilege(proowner, fence.oid, 'UPDATE')),
+             strpos(prosrc, 'pg_advisory_xact_lock_shared') = 0
         FROM root WHERE %s ORDER BY 1\
       """;
 
@@ -84,6 +88,17 @@ public record ProtectedTable(
     operations = List.copyOf(operations);
     disabled = List.copyOf(disabled);
     uncovered = List.copyOf(uncovered);
+  }
+
+  /** Describes a table whose trigger is up to date. */
+  public ProtectedTable(
+      String name,
+      List<String> scopes,
+      List<Operation> operations,
+      List<String> disabled,
+      List<String> uncovered,
+      boolean reachesFence) {
+    this(name, scopes, operations, disabled, uncovered, reachesFence, false);
   }
 
   /** Returns all protected tables of a PostgreSQL database. Needs no privilege. */
@@ -128,7 +143,8 @@ public record ProtectedTable(
                   texts(rows, 3).stream().map(Operation::valueOf).toList(),
                   texts(rows, 4),
                   texts(rows, 5),
-                  rows.getBoolean(6)));
+                  rows.getBoolean(6),
+                  rows.getBoolean(7)));
         }
         return tables;
       }

@@ -41,7 +41,7 @@ final class ProtectionSql {
             CONTINUE WHEN rtrim(named, '0123456789') IS DISTINCT FROM permitted;
             permitted := named;
           END IF;
-          PERFORM FROM {fence} AS fence
+          PERFORM {queue} FROM {fence} AS fence
             WHERE fence.scope = permitted AND fence.grant_id = offered AND offered <> '' FOR SHARE;
           IF FOUND THEN
             RETURN CASE TG_OP WHEN 'DELETE' THEN OLD ELSE NEW END;
@@ -186,7 +186,7 @@ final class ProtectionSql {
             literal(fenceName(schema)),
             literals(scopes),
             literals(operations.stream().sorted().map(Operation::name).toList()),
-            FUNCTION.indent(4));
+            FUNCTION.replace("{queue}", FenceQueue.SHARED).indent(4));
     return SCRIPT.formatted(literal(table), declarations, PROTECT);
   }
 

@@ -17,16 +17,21 @@ abstract class JdbcFenceConformance extends FenceKit {
     Scene scene = Scene.created(database());
     GatedDataSource gate = new GatedDataSource(database().dataSource());
     JdbcFence fence = JdbcFence.of(gate, scene.scope(), "ledger");
-    return FenceUnderTest.of(
-            Scene.SPACE,
-            () -> JdbcFence.of(gate, scene.scope(), "ledger"),
-            (writer, effect) -> Writes.write(fence, scene, Scene.writer(writer), effect),
-            scene::ledger)
-        .halfWrites(fateOfPassedWrites(), scene::writeHalf)
-        .losesWriteReplies(
-            (writer, it) -> LostCommitReply.write(database(), scene, Scene.writer(writer), it),
-            effect -> LostCommitReply.count(database(), scene, effect))
-        .lostBy(scene::loseRow)
-        .obstructedBy(gate::shut);
+    FenceUnderTest tested =
+        FenceUnderTest.of(
+                Scene.SPACE,
+                () -> JdbcFence.of(gate, scene.scope(), "ledger"),
+                (writer, effect) -> Writes.write(fence, scene, Scene.writer(writer), effect),
+                scene::ledger)
+            .halfWrites(fateOfPassedWrites(), scene::writeHalf)
+            .losesWriteReplies(
+                (writer, it) -> LostCommitReply.write(database(), scene, Scene.writer(writer), it),
+                effect -> LostCommitReply.count(database(), scene, effect))
+            .lostBy(scene::loseRow)
+            .obstructedBy(gate::shut);
+    return switch (database().dialect()) {
+      case POSTGRESQL, MYSQL, MARIADB -> tested.busyWriters(64);
+      case H2, SQLITE -> tested; // Their writes cannot overlap.
+    };
   }
 }

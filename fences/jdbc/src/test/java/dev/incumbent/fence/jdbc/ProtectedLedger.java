@@ -33,6 +33,7 @@ final class ProtectedLedger {
     return FenceUnderTest.of(
             SPACE, this::open, this::insert, () -> Set.copyOf(db.column("TABLE ledger")))
         .halfWrites(PassedWrites.ENDED, this::insertWithoutCommit)
+        .busyWriters(64)
         .refusesWithoutToken((writer, effect) -> insertWithoutGrant(effect))
         .splitWrites(this::checkThenBypass)
         .lostBy(() -> db.run("DELETE FROM incumbent_fence WHERE scope = '" + SCOPE + "'"));
@@ -67,7 +68,12 @@ final class ProtectedLedger {
   private Step insertWithoutCommit(Claim writer, String effect) throws SQLException {
     Connection connection = db.connect();
     connection.setAutoCommit(false);
-    UnnamedStatements.execute(connection, present(writer) + ";" + INSERT.formatted(effect));
+    try {
+      UnnamedStatements.execute(connection, present(writer) + ";" + INSERT.formatted(effect));
+    } catch (SQLException e) {
+      connection.close();
+      throw e;
+    }
     return () -> {
       try (connection) {
         connection.commit();

@@ -86,7 +86,12 @@ record Scene(Database database, String scope) {
   private Connection openTransaction(FencedWriter writer) throws SQLException {
     Connection holder = database.dataSource().getConnection();
     holder.setAutoCommit(false);
-    fence().check(holder, writer);
+    try {
+      fence().check(holder, writer);
+    } catch (SQLException | RuntimeException e) {
+      holder.close();
+      throw e;
+    }
     return holder;
   }
 

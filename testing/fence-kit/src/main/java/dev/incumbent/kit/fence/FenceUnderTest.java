@@ -106,6 +106,7 @@ public final class FenceUnderTest {
   private Optional<Handles> lostClaimReplies = Optional.empty();
   private Optional<SteppedClaim> steppedClaim = Optional.empty();
   private Optional<Write> splitWrite = Optional.empty();
+  private Optional<Integer> busyWriters = Optional.empty();
   private Duration raceLength = RACE_LENGTH;
   private Step clear = () -> {};
   private boolean ofEveryElection;
@@ -140,6 +141,20 @@ public final class FenceUnderTest {
   public FenceUnderTest halfWrites(PassedWrites fate, HalfWrite value) {
     passedWrites = Optional.of(fate);
     halfWrite = Optional.of(value);
+    return this;
+  }
+
+  /**
+   * Declares that a claim succeeds while this many writers of the former leader keep overlapping
+   * {@link #halfWrites} open, and retry after every error.
+   *
+   * @throws IllegalArgumentException if the count is not positive
+   */
+  public FenceUnderTest busyWriters(int count) {
+    if (count < 1) {
+      throw new IllegalArgumentException("The count of busy writers must be positive: " + count);
+    }
+    busyWriters = Optional.of(count);
     return this;
   }
 
@@ -260,6 +275,10 @@ public final class FenceUnderTest {
 
   Optional<HalfWrite> halfWrite() {
     return halfWrite;
+  }
+
+  Optional<Integer> busyWriters() {
+    return busyWriters;
   }
 
   Optional<Write> tokenless() {

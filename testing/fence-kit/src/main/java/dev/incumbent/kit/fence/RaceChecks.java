@@ -4,16 +4,23 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import dev.incumbent.kit.fence.FenceUnderTest.Write;
 import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.Future;
+import java.util.concurrent.ThreadLocalRandom;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/** Eight writers against a claim that keeps moving, and the control for that race. */
+/** Many writers against a claim: none may write late, or keep the claim out. */
 abstract class RaceChecks extends InterruptionChecks {
   private static final int WRITERS = 8;
+  private static final long BUSY_MILLIS = 50;
 
   @Test
   public final void s3_noWriteIsLateInARaceWithAMovingClaim(TestReporter reporter)
@@ -37,6 +44,48 @@ abstract class RaceChecks extends InterruptionChecks {
     } while (!found
         && (race.isYoungerThan(scope().raceLength()) || race.isYoungerThan(scope().patience())));
     assertThat(found).as("a late write of the control, in %s claims", race.rounds).isTrue();
+  }
+
+  @Test
+  public final void l1_claimSucceedsAgainstABusyFormerLeader() throws Exception {
+    int count = required(scope().busyWriters(), "that declares no busy writers");
+    Claim old = claimed();
+    halfWrite(old, "first").run();
+    AtomicBoolean stopped = new AtomicBoolean();
+    List<Future<?>> writers = new ArrayList<>();
+    Set<String> atTheClaim;
+    try {
+      for (int i = 1; i <= count; i++) {
+        String prefix = "busy writer " + i + " write ";
+        CompletableFuture<Void> busy = new CompletableFuture<>();
+        writers.add(begin(() -> keepWriting(old, prefix, busy, stopped)));
+        finish("a check of the current leader's write", busy);
+      }
+      finish("a claim against " + count + " busy writers", begin(this::claimed));
+      atTheClaim = scope().effects();
+    } finally {
+      stopped.set(true);
+    }
+    for (Future<?> writer : writers) {
+      finish("a busy writer", writer);
+    }
+    assertThat(scope().effects()).as("the effects after the claim").isEqualTo(atTheClaim);
+  }
+
+  private void keepWriting(
+      Claim writer, String prefix, CompletableFuture<Void> busy, AtomicBoolean stopped)
+      throws InterruptedException {
+    for (int i = 1; !stopped.get(); i++) {
+      try {
+        Step half = halfWrite(writer, prefix + i);
+        busy.complete(null);
+        Thread.sleep(ThreadLocalRandom.current().nextLong(BUSY_MILLIS, 10 * BUSY_MILLIS));
+        half.run();
+      } catch (Exception e) {
+        busy.completeExceptionally(e);
+        Thread.sleep(BUSY_MILLIS);
+      }
+    }
   }
 
   private record Round(RacingWriters writers, Set<String> atTheClaim, Set<String> atTheEnd) {}

@@ -50,7 +50,9 @@ class FenceKitTest {
     assertThat(run.convicted).isEmpty();
     assertThat(run.skipped)
         .containsExactly(
-            "s3_claimDealsWithTheWriteThatPassedItsCheck", "s4_writeLastsAsLongAsItsLeadership");
+            "l1_claimSucceedsAgainstABusyFormerLeader",
+            "s3_claimDealsWithTheWriteThatPassedItsCheck",
+            "s4_writeLastsAsLongAsItsLeadership");
   }
 
   @ParameterizedTest

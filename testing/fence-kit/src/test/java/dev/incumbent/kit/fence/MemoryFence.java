@@ -20,6 +20,7 @@ class MemoryFence implements Fence {
 
   final MemoryStorage storage = new MemoryStorage();
   final PassedWrites fate;
+  private int waitingClaims;
 
   /** Ends the writes that are in a claim's way. */
   MemoryFence() {
@@ -47,7 +48,12 @@ class MemoryFence implements Fence {
         return;
       }
       requireNewer(claim);
-      dealWithPassed(claim);
+      waitingClaims++;
+      try {
+        dealWithPassed(claim);
+      } finally {
+        waitingClaims--;
+      }
       raise(claim);
     }
   }
@@ -98,9 +104,21 @@ class MemoryFence implements Fence {
     Passed half = new Passed(effect);
     synchronized (storage) {
       check(writer);
+      yieldToClaims();
       storage.passed.add(half);
     }
     return () -> finish(half);
+  }
+
+  void yieldToClaims() {
+    if (waitingClaims > 0) {
+      throw new IllegalStateException("a claim is waiting");
+    }
+  }
+
+  /** That check is slow, so only the fault that it exists for opts in. */
+  boolean hasBusyWriters() {
+    return getClass() == MemoryFence.class;
   }
 
   private void finish(Passed half) {

@@ -21,6 +21,10 @@ final class RaceLiars {
   private static List<Liar> ofPassedWrites() {
     return List.of(
         that(
+            "lets new writes overtake a waiting claim",
+            StarvesClaims::new,
+            "l1_claimSucceedsAgainstABusyFormerLeader"),
+        that(
             "overlooks the write that passed its check",
             OverlooksPassedWrites::new,
             "s3_claimDealsWithTheWriteThatPassedItsCheck"),
@@ -173,6 +177,20 @@ final class RaceLiars {
       } catch (InterruptedException e) {
         Thread.currentThread().interrupt();
       }
+    }
+  }
+
+  private static final class StarvesClaims extends MemoryFence {
+    StarvesClaims() {
+      super(PassedWrites.AWAITED);
+    }
+
+    @Override
+    void yieldToClaims() {}
+
+    @Override
+    boolean hasBusyWriters() {
+      return true;
     }
   }
 }

@@ -33,6 +33,9 @@ class SeededFence extends FenceKit {
             .clearedBy(() -> change(storage, storage.effects::clear))
             .racedFor(fence.raceLength())
             .patience(Duration.ofSeconds(2));
+    if (fence.hasBusyWriters()) {
+      under.busyWriters(16);
+    }
     return halfWrites ? under.halfWrites(fence.fate, fence::beginWrite) : under;
   }
 
