@@ -2,13 +2,15 @@ package dev.incumbent.cli.command;
 
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.fence.FenceMigration;
 import dev.incumbent.spi.Coordinators;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
 
-/** {@code schema}: prints the SQL that prepares a database for elections. */
+/** {@code schema}: prints the SQL that prepares a database for elections or fences. */
 @Command(
     name = "schema",
     description = {
@@ -26,6 +28,9 @@ public final class SchemaCommand implements Runnable {
               + "Default: the coordinator's URI.")
   private @Nullable String uri;
 
+  @Option(names = "--fence", description = "Print the SQL for the fence's table instead.")
+  private boolean fence;
+
   private final GlobalOptions options;
 
   public SchemaCommand(GlobalOptions options) {
@@ -34,7 +39,9 @@ public final class SchemaCommand implements Runnable {
 
   @Override
   public void run() {
-    List<String> statements = Coordinators.schema(uri == null ? options.coordinatorUri() : uri);
+    String target = uri == null ? options.coordinatorUri() : uri;
+    List<String> statements =
+        fence ? FenceMigration.statements(target) : Coordinators.schema(target);
     if (statements.isEmpty()) {
       options.output().note("this coordinator requires no schema");
     }

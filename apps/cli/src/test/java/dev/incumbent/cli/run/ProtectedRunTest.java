@@ -252,6 +252,17 @@ final class ProtectedRunTest {
   }
 
   @Test
+  void printsAMigrationThatRunsWithoutAFence() throws Exception {
+    query("DROP TABLE incumbent_fence");
+    String migration =
+        runs.command("schema jdbc:postgresql: --fence").out()
+            + runs.command("fence protect shipment --election job --print").out();
+    query(migration + migration);
+    assertThat(runs.command("doctor --fence " + url).out())
+        .contains("ok    protection  protected tables: public.shipment");
+  }
+
+  @Test
   void givesUpOnABusyTableAndOnAnUnreachableDatabase() throws Exception {
     try (Connection busy = DriverManager.getConnection(url);
         Statement statement = busy.createStatement()) {
@@ -282,6 +293,7 @@ final class ProtectedRunTest {
           fence protect shipment --election job --schema nowhere --url URL | --schema nowhere --scope job --election job
           fence protect shipment --election job --url jdbc:h2:mem:x        | only PostgreSQL
           fence unprotect shipment --print --url jdbc:sqlite::memory:      | only PostgreSQL
+          schema jdbc:oracle: --fence                                      | requires a SQL database
           doctor --fence jdbc:h2:mem:x                                     | only PostgreSQL
           run job --pgoptions -- true                                      | add --fence
           """)

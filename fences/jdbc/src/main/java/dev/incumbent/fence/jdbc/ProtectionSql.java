@@ -115,7 +115,8 @@ final class ProtectionSql {
       """
         IF fence IS NULL THEN
           RAISE 'The table incumbent_fence does not exist. Create the fence first, or name its schema.'
-            USING ERRCODE = 'object_not_in_prerequisite_state';
+            USING ERRCODE = 'object_not_in_prerequisite_state',
+              HINT = 'incumbent schema jdbc:postgresql: --fence prints its SQL.';
         ELSIF (SELECT relname IN ('incumbent_fence', 'incumbent_election', 'incumbent_coordinator',
             'incumbent_job') FROM pg_class WHERE oid = target) THEN
           RAISE '% is one of Incumbent''s own tables, which every candidate must write.', target
