@@ -71,7 +71,7 @@ final class H2StoreDialect implements StoreDialect {
   }
 
   @Override
-  public Properties properties(StoreTimeouts timeouts) {
+  public Properties properties(StoreTimeouts timeouts, int servers) {
     return new Properties();
   }
 

@@ -5,6 +5,7 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.internal.JdbcHosts;
 import java.net.URI;
 import java.net.URLEncoder;
 import java.nio.charset.StandardCharsets;
@@ -187,7 +188,7 @@ record JdbcAddress(
    */
   private static void requireOneServer(String url, String label) {
     MysqlUrl.require(url, label);
-    if (MysqlUrl.servers(url).size() > 1) {
+    if (JdbcHosts.split(url).size() > 1) {
       throw refused(
           label,
           "the driver may repeat a write on another server and report it as rejected."
@@ -291,13 +292,14 @@ record JdbcAddress(
     if (pool.isPresent()) {
       return borrow(pool.get(), timeouts);
     }
-    List<String> servers = dialect.servers(url);
-    StoreTimeouts share = new StoreTimeouts(timeouts.call().dividedBy(servers.size()));
+    List<String> servers = JdbcHosts.split(url);
     List<SQLException> refusals = new ArrayList<>();
     for (String server : servers) {
+      long begunNanos = System.nanoTime();
       try {
-        return connect(server, share, timeouts);
+        return connect(server, servers.size(), timeouts);
       } catch (SQLException e) {
+        var unused = JdbcHosts.failed(server, begunNanos);
         refusals.add(e);
       }
     }
@@ -309,7 +311,7 @@ record JdbcAddress(
     Optional<SQLException> denial = refusals.stream().filter(dialect::isDenied).findFirst();
     throw new SQLException(
         "none of its servers can be used: " + all,
-        "08001",
+        denial.map(SQLException::getSQLState).orElse("08001"),
         denial.map(SQLException::getErrorCode).orElse(0),
         denial.orElse(refusals.get(0)));
   }
@@ -328,17 +330,17 @@ record JdbcAddress(
     }
   }
 
-  private Connection connect(String server, StoreTimeouts connecting, StoreTimeouts using)
+  private Connection connect(String server, int servers, StoreTimeouts timeouts)
       throws SQLException {
-    Properties properties = dialect.properties(connecting);
+    Properties properties = dialect.properties(timeouts, servers);
     password.get().ifPresent(it -> properties.setProperty("password", it));
-    dialect.reach(server, connecting);
-    Connection connection = dialect.connect(driver(), dialect.url(server, connecting), properties);
+    dialect.reach(server, timeouts);
+    Connection connection = dialect.connect(driver(), dialect.url(server, timeouts), properties);
     if (connection == null) {
       throw new SQLException("the driver does not accept the URL", "08001");
     }
     try {
-      dialect.prepare(connection, using);
+      dialect.prepare(connection, timeouts);
       return connection;
     } catch (SQLException | RuntimeException e) {
       connection.close();

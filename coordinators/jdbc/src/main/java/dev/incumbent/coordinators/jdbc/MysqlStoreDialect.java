@@ -142,9 +142,9 @@ final class MysqlStoreDialect implements StoreDialect {
 
   /** Both drivers take these names. */
   @Override
-  public Properties properties(StoreTimeouts timeouts) {
+  public Properties properties(StoreTimeouts timeouts, int servers) {
     Properties properties = new Properties();
-    String millis = Integer.toString(timeouts.networkMillis());
+    String millis = Integer.toString(Math.max(1, timeouts.networkMillis() / servers));
     properties.setProperty("connectTimeout", millis);
     properties.setProperty("socketTimeout", millis);
     properties.setProperty("tcpKeepAlive", "true");
@@ -156,11 +156,6 @@ final class MysqlStoreDialect implements StoreDialect {
   @Override
   public String url(String given, StoreTimeouts timeouts) {
     return given;
-  }
-
-  @Override
-  public List<String> servers(String url) {
-    return MysqlUrl.servers(url);
   }
 
   @Override

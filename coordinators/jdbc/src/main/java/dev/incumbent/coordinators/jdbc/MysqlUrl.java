@@ -1,7 +1,5 @@
 package dev.incumbent.coordinators.jdbc;
 
-import java.util.Arrays;
-import java.util.List;
 import java.util.Locale;
 import java.util.function.Predicate;
 import java.util.regex.Matcher;
@@ -85,19 +83,6 @@ final class MysqlUrl {
       throw JdbcAddress.refused(
           label, name + " would corrupt election names. Remove the setting, or set it to UTF-8");
     }
-  }
-
-  /** The URL of each server that it names, in order. */
-  static List<String> servers(String url) {
-    Matcher place = PLACE.matcher(url);
-    if (!place.matches()) {
-      return List.of(url);
-    }
-    String user = place.group(2) == null ? "" : place.group(2);
-    String settings = place.group(5) == null ? "" : place.group(5);
-    return Arrays.stream(place.group(3).split(",", -1))
-        .map(host -> "jdbc:" + place.group(1) + "://" + user + host + place.group(4) + settings)
-        .toList();
   }
 
   /** MariaDB's driver speaks to MySQL, too: it is taken where MySQL's own is not there. */

@@ -134,10 +134,10 @@ final class PostgresStoreDialect implements StoreDialect {
   }
 
   @Override
-  public Properties properties(StoreTimeouts timeouts) {
+  public Properties properties(StoreTimeouts timeouts, int servers) {
     Properties properties = new Properties();
     String seconds = Integer.toString(timeouts.connectSeconds());
-    properties.setProperty("connectTimeout", seconds);
+    properties.setProperty("connectTimeout", servers > 1 ? "1" : seconds);
     properties.setProperty("loginTimeout", seconds);
     properties.setProperty("socketTimeout", seconds);
     properties.setProperty("tcpKeepAlive", "true");

@@ -77,7 +77,7 @@ final class SqliteStoreDialect implements StoreDialect {
   }
 
   @Override
-  public Properties properties(StoreTimeouts timeouts) {
+  public Properties properties(StoreTimeouts timeouts, int servers) {
     Properties properties = new Properties();
     properties.setProperty("busy_timeout", Integer.toString(timeouts.lockMillis()));
     return properties;

@@ -37,18 +37,11 @@ interface StoreDialect {
   /** How it is told of changes, or polled. */
   StoreCapabilities capabilities();
 
-  /** What the driver is told besides the URL. */
-  Properties properties(StoreTimeouts timeouts);
+  /** What the driver is told besides the URL, for one of so many servers that are tried in turn. */
+  Properties properties(StoreTimeouts timeouts, int servers);
 
   /** The URL that the driver is given. */
   String url(String given, StoreTimeouts timeouts);
-
-  /**
-   * The URL of each server that the URL names; the first that lets itself be made ready is taken.
-   */
-  default List<String> servers(String url) {
-    return List.of(url);
-  }
 
   /** Fails fast if no server is listening, where the driver would keep retrying. */
   default void reach(String url, StoreTimeouts timeouts) throws SQLException {}

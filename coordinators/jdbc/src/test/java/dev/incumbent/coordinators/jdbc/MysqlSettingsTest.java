@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.spi.internal.JdbcHosts;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -63,7 +64,7 @@ final class MysqlSettingsTest {
 
   @Test
   void givesTheDriverOneServerAtATime() {
-    assertThat(MysqlUrl.servers("jdbc:mariadb:sequential://anna:x@a:1,b,[::1]:2/db?user=anna"))
+    assertThat(JdbcHosts.split("jdbc:mariadb:sequential://anna:x@a:1,b,[::1]:2/db?user=anna"))
         .containsExactly(
             "jdbc:mariadb://anna:x@a:1/db?user=anna",
             "jdbc:mariadb://anna:x@b/db?user=anna",
@@ -77,5 +78,13 @@ final class MysqlSettingsTest {
     assertThat(MysqlUrl.forDriver(url, List.of(other)::contains)).isEqualTo(other);
     assertThat(MysqlUrl.forDriver(url, List.of(url, other)::contains)).isEqualTo(url);
     assertThat(MysqlUrl.forDriver(url, List.of()::contains)).isEqualTo(url);
+  }
+
+  @Test
+  void triesASilentHostLast() {
+    assertThat(JdbcHosts.failed("jdbc:mysql://dead/db", System.nanoTime() - 1_000_000_000L))
+        .isTrue();
+    assertThat(JdbcHosts.split("jdbc:mysql://dead,live/db?user=a"))
+        .containsExactly("jdbc:mysql://live/db?user=a", "jdbc:mysql://dead/db?user=a");
   }
 }

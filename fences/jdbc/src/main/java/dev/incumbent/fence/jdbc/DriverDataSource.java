@@ -2,6 +2,7 @@ package dev.incumbent.fence.jdbc;
 
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Secrets;
+import dev.incumbent.spi.internal.JdbcHosts;
 import java.io.PrintWriter;
 import java.sql.Connection;
 import java.sql.Driver;
@@ -10,13 +11,13 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.SQLFeatureNotSupportedException;
 import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.function.Supplier;
 import java.util.logging.Logger;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
@@ -28,8 +29,8 @@ public class DriverDataSource implements DataSource {
   /** The environment variable with the password. With {@code _FILE}, it names a file. */
   public static final String PASSWORD = "INCUMBENT_JDBC_PASSWORD";
 
-  private static final Pattern MYSQL_SERVERS =
-      Pattern.compile("(jdbc:m(?:ysql|ariadb):)(?:sequential:)?(//(?:[^/@]*@)?)([^/]+,[^/]+)(/.*)");
+  /** For each of several hosts: a short attempt, then a longer one if none was usable. */
+  private static final List<Integer> CONNECT_SECONDS = List.of(1, 5);
 
   private static final String READ_ONLY_SETTINGS =
       "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('read_only', 'innodb_read_only')"
@@ -109,26 +110,40 @@ public class DriverDataSource implements DataSource {
     if (url.startsWith("jdbc:postgresql:")) {
       properties.setProperty("targetServerType", "primary");
     }
-    Matcher several = MYSQL_SERVERS.matcher(url);
-    return several.matches()
-        ? firstWritable(several, properties)
+    List<String> hosts = JdbcHosts.split(url);
+    return hosts.size() > 1
+        ? firstWritable(hosts, properties)
         : DriverManager.getConnection(url, properties);
   }
 
-  /** The drivers would take the first server that answers, which may be a replica. */
-  private static Connection firstWritable(Matcher url, Properties properties) throws SQLException {
+  /** MySQL's drivers would take the first server that answers, which may be a replica. */
+  private Connection firstWritable(List<String> hosts, Properties properties) throws SQLException {
+    boolean postgres = url.startsWith("jdbc:postgresql:");
     SQLException none = new SQLException("none of the URL's servers accepts writes", "08001");
-    for (String host : url.group(3).split(",", -1)) {
-      try {
-        Connection connection =
-            DriverManager.getConnection(
-                url.group(1) + url.group(2) + host + url.group(4), properties);
-        if (isWritable(connection)) {
-          return connection;
+    List<String> remaining = new ArrayList<>(hosts);
+    for (int seconds : CONNECT_SECONDS) {
+      properties.setProperty("connectTimeout", Integer.toString(seconds * (postgres ? 1 : 1_000)));
+      if (postgres) {
+        properties.setProperty("loginTimeout", Integer.toString(2 * seconds));
+      }
+      for (String host : List.copyOf(remaining)) {
+        long begunNanos = System.nanoTime();
+        try {
+          Connection connection = DriverManager.getConnection(host, properties);
+          if (postgres || isWritable(connection)) {
+            return connection;
+          }
+          connection.close();
+        } catch (SQLException e) {
+          // A server that is up and denies the user is the cause, not one that is down.
+          none = SqlStates.isConnectionLost(none) ? e : none;
         }
-        connection.close();
-      } catch (SQLException e) {
-        none = e;
+        if (!JdbcHosts.failed(host, begunNanos)) {
+          remaining.remove(host);
+        }
+      }
+      if (!SqlStates.isConnectionLost(none)) {
+        break;
       }
     }
     throw none;
