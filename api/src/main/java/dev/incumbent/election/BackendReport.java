@@ -10,13 +10,26 @@ import java.util.Optional;
  * @param remedy what an operator should change or verify; empty if no action is needed
  * @param clock the backend's wall-clock time when it replied; empty if it does not report one
  * @param atomicity the result of racing conditional writes; empty if the backend needs no such test
+ * @param oldSnapshot describes a long transaction that makes renewals slower; empty if none is
+ *     known
  */
 public record BackendReport(
     Durability durability,
     String detail,
     String remedy,
     Optional<Instant> clock,
-    Optional<Atomicity> atomicity) {
+    Optional<Atomicity> atomicity,
+    Optional<String> oldSnapshot) {
+  /** Creates a report without an old snapshot. */
+  public BackendReport(
+      Durability durability,
+      String detail,
+      String remedy,
+      Optional<Instant> clock,
+      Optional<Atomicity> atomicity) {
+    this(durability, detail, remedy, clock, atomicity, Optional.empty());
+  }
+
   /** Creates a report without a test of atomicity. */
   public BackendReport(
       Durability durability, String detail, String remedy, Optional<Instant> clock) {
@@ -73,11 +86,17 @@ public record BackendReport(
 
   /** Returns a copy of this report with the backend's wall-clock time. */
   public BackendReport at(Instant time) {
-    return new BackendReport(durability, detail, remedy, Optional.of(time), atomicity);
+    return new BackendReport(durability, detail, remedy, Optional.of(time), atomicity, oldSnapshot);
   }
 
   /** Returns a copy of this report with the result of a test of atomicity. */
   public BackendReport with(Atomicity tested) {
-    return new BackendReport(durability, detail, remedy, clock, Optional.of(tested));
+    return new BackendReport(durability, detail, remedy, clock, Optional.of(tested), oldSnapshot);
+  }
+
+  /** Returns a copy of this report with the description of an old snapshot. */
+  public BackendReport withOldSnapshot(String description) {
+    return new BackendReport(
+        durability, detail, remedy, clock, atomicity, Optional.of(description));
   }
 }

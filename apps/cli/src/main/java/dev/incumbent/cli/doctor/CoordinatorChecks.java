@@ -128,6 +128,8 @@ final class CoordinatorChecks {
     findings.accept(Finding.ok(Check.LOGIN, "accepted"));
     findings.accept(durability(report));
     report.atomicity().map(CoordinatorChecks::atomicity).ifPresent(findings);
+    String remedy = "End it, or raise the TTL: renewals get slower while it lasts.";
+    report.oldSnapshot().map(it -> Finding.warn(Check.SNAPSHOT, it, remedy)).ifPresent(findings);
     var unused = checkElection();
   }
 

@@ -18,6 +18,8 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     /** Printed only for a coordinator that tests it. */
     ATOMICITY,
     DURABILITY,
+    /** Printed only if an old snapshot slows the database. */
+    SNAPSHOT,
     ROUND_TRIP,
     PAUSES,
     CLOCK,
@@ -25,7 +27,7 @@ record Finding(Check check, Grade grade, String detail, String remedy) {
     PROTECTION;
 
     boolean isOptional() {
-      return this == ATOMICITY || this == PROTECTION;
+      return this == ATOMICITY || this == SNAPSHOT || this == PROTECTION;
     }
   }
 

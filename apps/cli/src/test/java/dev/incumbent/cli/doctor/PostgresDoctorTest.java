@@ -105,6 +105,21 @@ final class PostgresDoctorTest {
   }
 
   @Test
+  void namesAnOldSnapshotOfAnotherRole() throws Exception {
+    sql("CREATE USER app; GRANT ALL ON SCHEMA public TO app");
+    try (Connection dump = DriverManager.getConnection(server.url() + "&ApplicationName=dump")) {
+      dump.createStatement().execute("BEGIN ISOLATION LEVEL REPEATABLE READ; SELECT 1");
+      assertThat(CommandLineRun.at(as("app"), "doctor").out()).doesNotContain("snapshot");
+      sql(
+          "DO $$ BEGIN FOR i IN 1..700 LOOP UPDATE incumbent_election SET token = token; COMMIT;"
+              + " END LOOP; END $$");
+      sql("ANALYZE incumbent_election");
+      assertThat(CommandLineRun.at(as("app"), "doctor").out())
+          .containsPattern("WARN +snapshot .*process \\d+ .*'dump'.* transactions old");
+    }
+  }
+
+  @Test
   void reportsAStandby() throws Exception {
     PostgresServer standby = server.standby("reader");
     try {

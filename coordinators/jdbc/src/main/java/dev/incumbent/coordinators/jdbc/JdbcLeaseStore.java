@@ -82,6 +82,7 @@ final class JdbcLeaseStore implements LeaseStore {
   private final Semaphore shared;
 
   private final LockoutNotice lockedOut;
+  private final OldSnapshot oldSnapshot;
   private final Runnable leave;
   private final AdvisoryLocks locks =
       new AdvisoryLocks(
@@ -122,6 +123,7 @@ final class JdbcLeaseStore implements LeaseStore {
             System::nanoTime);
     this.lockedOut =
         new LockoutNotice(address.label(), () -> dialect.explainLockout(address.url()));
+    this.oldSnapshot = new OldSnapshot(address);
     this.leave = dialect.enter(address);
     int unreserved = (borrowed ? MOST_OF_POOL : MAX_OWN) - 1;
     this.batches =
@@ -154,7 +156,8 @@ final class JdbcLeaseStore implements LeaseStore {
     try {
       Connection connection = address.connect(timeouts);
       try {
-        return dialect.inspect(connection);
+        BackendReport report = dialect.inspect(connection);
+        return dialect.findOldSnapshot(connection).map(report::withOldSnapshot).orElse(report);
       } finally {
         ConnectionPool.end(connection);
       }
@@ -417,6 +420,7 @@ final class JdbcLeaseStore implements LeaseStore {
    * dropped.
    */
   private void failed(PooledConnection session, SQLException failure) {
+    oldSnapshot.failed(failure);
     if (!dialect.needsNewConnection(failure) && isUsable(session.connection(), failure)) {
       sessions.giveBack(session);
     } else {
@@ -498,6 +502,7 @@ final class JdbcLeaseStore implements LeaseStore {
       if (!before.isVacant() && !before.server().equals(place.server())) {
         throw replaced();
       }
+      oldSnapshot.opened(connection);
       return new PooledConnection(connection, place);
     } catch (SQLException | RuntimeException e) {
       ConnectionPool.end(connection);

@@ -24,15 +24,19 @@ final class PostgresBatches implements BatchStatements {
           + (" AND ? = (" + StoreStatements.FIND_CLUSTER + ")")
           + " AND set_config('lock_timeout', ?, true) <> ''),";
 
-  /** A row that has the expected version in the snapshot, and was not changed, was locked. */
+  /**
+   * A row that has the expected version in the snapshot, and was not changed, was locked. The
+   * update goes by {@code ctid}, because each lookup by name walks the row's dead versions.
+   */
   private static final String UPDATE =
       WRITES
-          + " free AS MATERIALIZED (SELECT w.* FROM w, LATERAL (SELECT FROM incumbent_election e"
+          + " free AS MATERIALIZED (SELECT w.*, l.place FROM w,"
+          + " LATERAL (SELECT ctid AS place FROM incumbent_election e"
           + " WHERE e.election = w.name AND e.version = w.expected"
           + " FOR NO KEY UPDATE SKIP LOCKED) l),"
           + " done AS (UPDATE incumbent_election e SET version = f.version, token = f.token,"
           + " holder = f.holder, body = f.body FROM free f"
-          + " WHERE e.election = f.name AND e.version = f.expected"
+          + " WHERE e.ctid = f.place AND e.version = f.expected"
           + (PostgresStoreDialect.DURABLY_AND_TOLD + ", f.n)")
           + " SELECT ARRAY(SELECT n FROM done)::text, ARRAY(SELECT n FROM w"
           + " WHERE n NOT IN (SELECT n FROM done) AND expected ="

@@ -219,6 +219,11 @@ final class PostgresStoreDialect implements StoreDialect {
     }
   }
 
+  @Override
+  public Optional<String> findOldSnapshot(Connection connection) {
+    return OldSnapshot.find(connection, schema.qualify("incumbent_election"));
+  }
+
   private static BackendReport durability(boolean fsync, boolean asynchronousReplicas) {
     if (!fsync) {
       return BackendReport.atRisk(

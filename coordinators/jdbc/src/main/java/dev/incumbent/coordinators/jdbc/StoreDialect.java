@@ -34,6 +34,11 @@ interface StoreDialect {
   /** Reads the settings that decide whether a commit survives a crash. */
   BackendReport inspect(Connection connection) throws SQLException;
 
+  /** See {@link BackendReport#oldSnapshot}. */
+  default Optional<String> findOldSnapshot(Connection connection) {
+    return Optional.empty();
+  }
+
   /** How it is told of changes, or polled. */
   StoreCapabilities capabilities();
 
