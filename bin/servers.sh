@@ -106,14 +106,22 @@ need_servers() {
         need_node
         ;;
       languages)
-        need_servers postgresql
+        need_servers postgresql mariadb
         need_node
-        from_debian python3 python3
+        for library in pip setuptools wheel psycopg psycopg2 asyncpg pymysql django gunicorn gevent fastapi uvicorn; do
+          from_debian "/usr/lib/python3/dist-packages/$library" "python3-$library"
+        done
+        # Another Python on the PATH would not find Debian's libraries.
+        export INCUMBENT_TEST_PYTHON="${INCUMBENT_TEST_PYTHON:-/usr/bin/python3}"
         from_debian go golang-go
+        from_debian /usr/share/gocode/src/github.com/lib/pq golang-github-lib-pq-dev
+        from_debian /usr/share/gocode/src/github.com/go-sql-driver/mysql golang-github-go-sql-driver-mysql-dev
+        from_debian npm npm
         from_conda INCUMBENT_TEST_RUFF ruff ruff=0.16.9
         from_conda INCUMBENT_TEST_MYPY mypy mypy=2.3.0
         from_npm INCUMBENT_TEST_ESLINT eslint 9.39.5 \
           '@eslint/js@9.39.5 prettier@3.10.3 typescript@5.9.3 @types/node@20.19.43'
+        from_npm INCUMBENT_TEST_JEST jest 29.7.0 'pg@8.23.1 @types/pg@8.23.1 mysql2@3.27.0 @types/node@20.19.43'
         ;;
       kubernetes)
         need_servers etcd

@@ -33,6 +33,7 @@ public enum ServerProgram {
   RUFF("ruff", "INCUMBENT_TEST_RUFF", "languages"),
   MYPY("mypy", "INCUMBENT_TEST_MYPY", "languages"),
   ESLINT("eslint", "INCUMBENT_TEST_ESLINT", "languages"),
+  JEST("jest", "INCUMBENT_TEST_JEST", "languages"),
   PROMETHEUS("prometheus", "INCUMBENT_TEST_PROMETHEUS", "cli"),
   PROMTOOL("promtool", "INCUMBENT_TEST_PROMTOOL", "cli"),
   KUBE_APISERVER("kube-apiserver", "INCUMBENT_TEST_KUBE_APISERVER", "kubernetes");

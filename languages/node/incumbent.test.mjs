@@ -1,0 +1,169 @@
+import assert from "node:assert/strict";
+import { EventEmitter, on, once } from "node:events";
+import { readFileSync } from "node:fs";
+import { createServer } from "node:http";
+import { json } from "node:stream/consumers";
+import { test } from "node:test";
+import { Agent, FakeLeadership, FakeRun, StoppedError, VERSION } from "./incumbent.mjs";
+
+const STANDBY = { id: "c", state: "standby", token: null };
+const SQL = { fence: ["lock", "check"], complete: ["complete"] };
+const grant = (token, further) => ({
+  ...{ id: "c", state: "leading", token, validMillis: 600000, maxWallGainMillis: 60000 },
+  ...{ sql: { db: SQL }, run: { job: "j", scheduledForMillis: 1000, attempt: 2 }, ...further },
+});
+
+/** An agent that holds each call until the test gives its reply: a body or an HTTP status. */
+async function script(t) {
+  const calls = new EventEmitter();
+  const [posts, polls] = [on(calls, "POST"), on(calls, "GET")];
+  const server = createServer((request, response) => calls.emit(request.method, request, response));
+  await once(server.listen(0, "127.0.0.1"), "listening");
+  process.env.INCUMBENT_AGENT = `http://127.0.0.1:${server.address().port}`;
+  const agent = new Agent();
+  t.mock.method(console, "error", () => {});
+  t.after(() => {
+    server.close().closeAllConnections();
+    return agent.stop();
+  });
+  const send = (response, reply) =>
+    response.writeHead(typeof reply === "number" ? reply : 200).end(JSON.stringify(reply));
+  const answer = async (reply) => send((await polls.next()).value[1], reply);
+  const expect = async (call, reply, expected) => {
+    const [request, response] = (await posts.next()).value;
+    const body = await json(request);
+    send(response, reply);
+    assert.deepEqual([request.url.split("/").pop(), body], [call, expected ?? body]);
+    return body;
+  };
+  return { agent, answer, expect };
+}
+
+test("a service reports each error and backs off up to a minute", async (t) => {
+  const { agent, expect } = await script(t);
+  const [delays, real] = [[], setTimeout];
+  t.mock.method(globalThis, "setTimeout", (callback, millis, ...rest) => {
+    if (callback.name !== "wake") return real(callback, millis, ...rest);
+    delays.push(millis / 1000);
+    return real(callback);
+  });
+  agent.service({ election: "e" }, () => Promise.reject(new Error("boom\nrow")));
+  const rejected = assert.rejects(agent.run(), { status: 401 });
+  for (let token = 1; token <= 8; token++) {
+    await expect("candidacies", grant(token));
+    await expect("leave", {}, { stopped: true, error: "Error: boom" });
+  }
+  await expect("candidacies", 401);
+  await rejected;
+  assert.deepEqual(delays, [1, 2, 4, 8, 16, 32, 60, 60]);
+});
+
+test("start retries a rejection, and a standby stops during its poll", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  agent.service({ election: "e" }, assert.fail);
+  agent.start();
+  await expect("candidacies", 401);
+  await expect("candidacies", STANDBY);
+  await answer(STANDBY);
+  await Promise.all([agent.stop(), expect("leave", {}, { stopped: true })]);
+});
+
+test("after SIGTERM, a leader stays valid until its work has returned", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  const sql = [];
+  let ended;
+  agent.service({ election: "e" }, async (leadership) => {
+    ended = leadership;
+    process.kill(process.pid, "SIGTERM");
+    sql.push(await leadership.sleep(Infinity));
+    await answer(grant(1));
+    await answer(grant(1));
+    await leadership.fence(async (statement) => sql.push(statement));
+    leadership.signal.throwIfAborted();
+  });
+  const running = agent.run();
+  await expect("candidacies", grant(1));
+  await Promise.all([running, expect("leave", {}, { stopped: true })]);
+  assert.deepEqual(sql, [false, "lock", "check"]);
+  await assert.rejects(ended.fence(assert.fail), StoppedError);
+});
+
+test("the fence rejects ambiguity, callbacks, and a lease that ends meanwhile", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  const led = agent.lead({ election: "e" }, async (leadership) => {
+    await assert.rejects(leadership.fence(assert.fail), /\[a,b\]/);
+    await assert.rejects(leadership.fence({ query() {} }, "a"), /no promise/);
+    const fenced = leadership.fence(() => leadership.sleep(Infinity), "a");
+    await Promise.all([assert.rejects(fenced, StoppedError), answer(grant(2))]);
+  });
+  await expect("candidacies", grant(1, { sql: { a: SQL, b: SQL } }));
+  await Promise.all([led, expect("leave", {})]);
+});
+
+test("an earlier agent gets no new field", async (t) => {
+  const { agent, expect } = await script(t);
+  const failed = assert.rejects(agent.lead({ election: "e" }, () => assert.fail()));
+  assert.equal((await expect("candidacies", 400)).announce, true);
+  assert.equal((await expect("candidacies", grant(1))).announce, undefined);
+  await Promise.all([failed, expect("leave", {}, { stopped: true })]);
+});
+
+test("a job reports each outcome with its token, and registers again", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  const tokens = [];
+  agent.job({ job: "j" }, (run) => {
+    assert.deepEqual([run.job, run.scheduledFor, run.attempt], ["j", new Date(1000), 2]);
+    tokens.push(run.token);
+    if (run.token === 1) throw new Error("boom");
+    if (run.token === 4) void agent.stop();
+  });
+  agent.start();
+  const first = await expect("workers", { ...STANDBY, state: "elected" });
+  await answer(grant(1));
+  await expect("stopped", grant(2, { state: "stopping" }), { token: 1, error: "Error: boom" });
+  await expect("stopped", grant(3), { token: 2 });
+  await expect("stopped", 503, { token: 3, returned: true });
+  await expect("stopped", 404, { token: 3, returned: true });
+  await expect("leave", {}, { stopped: true, token: 3, returned: true });
+  assert.notEqual((await expect("workers", grant(4))).requestId, first.requestId);
+  await expect("leave", {}, { stopped: true, token: 4, returned: true });
+  assert.deepEqual(tokens, [1, 3, 4]);
+});
+
+test("a run that has timed out cannot complete", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  agent.job({ job: "j" }, (run) => run.sleep(Infinity).then(() => run.complete(async () => {})));
+  agent.start();
+  await expect("workers", grant(1));
+  await answer(grant(1, { state: "stopping", reason: "timeout" }));
+  await expect("stopped", { state: "lost" }, { token: 1 });
+  await expect("leave", {});
+});
+
+test("mistakes in the set-up are rejected", async (t) => {
+  const { agent } = await script(t);
+  assert.throws(() => new Agent("localhost:1"), /HTTP URL/);
+  assert.throws(() => new Agent("", "two\nlines"), /control character/);
+  assert.throws(() => agent.start(), /No service/);
+  agent.job({ job: "j" }, assert.fail);
+  assert.throws(() => agent.job({ job: "j" }, assert.fail), /already registered/);
+  agent.start();
+  assert.throws(() => agent.job({ job: "late" }, assert.fail), /has started/);
+});
+
+test("the fakes stop, lose, and complete only after the fence", async () => {
+  const leadership = new FakeLeadership({ stopAfter: 1 });
+  assert.deepEqual([await leadership.sleep(1e9), await leadership.sleep(1e9)], [true, false]);
+  await leadership.fence(assert.fail);
+  leadership.lose();
+  await assert.rejects(leadership.fence(assert.fail), StoppedError);
+  const run = new FakeRun({ job: "invoice" });
+  await assert.rejects(run.complete(assert.fail), /not fenced/);
+  await run.fence(assert.fail);
+  await run.complete(assert.fail);
+  assert.deepEqual([run.completed, run.idempotencyKey], [true, "invoice@2000-01-01T00:00:00Z"]);
+});
+
+test("the version is the package's", () => {
+  assert.equal(VERSION, JSON.parse(readFileSync(new URL("package.json", import.meta.url))).version);
+});

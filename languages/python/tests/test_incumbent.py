@@ -1,0 +1,291 @@
+"""Run with `python3 -m unittest discover -s tests`. Each test scripts the agent's replies."""
+
+import asyncio
+import json
+import logging
+import os
+import queue
+import signal
+import threading
+import unittest
+from contextlib import suppress
+from http.server import BaseHTTPRequestHandler, ThreadingHTTPServer
+from typing import Any
+from unittest import mock
+
+from incumbent import Agent, AgentError, FakeLeadership, FakeRun, Leadership, Run, StoppedError
+
+PATIENCE = 60
+STANDBY = {"id": "c", "state": "standby", "token": None, "reason": None, "problem": None}
+SQL = {"fence": ["lock", "check"], "complete": ["complete"]}
+RUN = {"job": "j", "scheduledForMillis": 1000, "attempt": 2, "idempotencyKey": "k", "manual": False}
+
+logging.getLogger("incumbent").addHandler(logging.NullHandler())
+
+
+def leading(token: int = 1, **fields: object) -> dict[str, Any]:
+    grant = {"state": "leading", "token": token, "grant": "g", "sql": {"db": SQL}, "run": RUN}
+    return STANDBY | grant | {"validMillis": 600_000, "maxWallGainMillis": 60_000} | fields
+
+
+class Handler(BaseHTTPRequestHandler):
+    server: "ScriptedAgent"
+
+    def do_GET(self) -> None:
+        self.reply(self.server.polls[self.path.split("/")[3].split("?")[0]].get())
+
+    def do_POST(self) -> None:
+        call = self.path.split("/")[-1]
+        body = json.loads(self.rfile.read(int(self.headers["Content-Length"])))
+        script = self.server.replies.get(call)
+        reply = script.pop(0) if script else STANDBY
+        if "requestId" in body and isinstance(reply, dict):
+            self.server.polls[body["requestId"]] = queue.Queue()
+            reply = reply | {"id": body["requestId"]}
+        self.server.posts.put((call, body))
+        self.reply(reply)
+
+    def reply(self, reply: object) -> None:
+        with suppress(OSError):
+            self.send_response_only(reply if isinstance(reply, int) else 200)
+            self.end_headers()
+            self.wfile.write(json.dumps(reply).encode())
+
+
+class ScriptedAgent(ThreadingHTTPServer):
+    """A reply is a body or an HTTP status. A poll waits for `answer`."""
+
+    def __init__(self) -> None:
+        super().__init__(("127.0.0.1", 0), Handler)
+        self.replies: dict[str, list[Any]] = {}
+        self.polls: dict[str, queue.Queue[object]] = {}
+        self.posts: queue.Queue[tuple[str, Any]] = queue.Queue()
+        threading.Thread(target=self.serve_forever, args=[0.01], daemon=True).start()
+
+    def answer(self, *replies: object) -> None:
+        for reply in replies:
+            list(self.polls.values())[-1].put(reply)
+
+    def expect(self, call: str) -> Any:
+        actual, body = self.posts.get(timeout=PATIENCE)
+        assert actual == call, (actual, body)
+        return body
+
+
+class AgentCase(unittest.IsolatedAsyncioTestCase):
+    def setUp(self) -> None:
+        self.server = ScriptedAgent()
+        self.url = f"http://127.0.0.1:{self.server.server_port}"
+        with mock.patch.dict(os.environ, INCUMBENT_AGENT=self.url):
+            self.agent = Agent(cancel_after=0)
+        self.sql: list[str] = []
+
+    def tearDown(self) -> None:
+        self.assertTrue(self.agent.stop(PATIENCE))
+        self.server.shutdown()
+        self.server.server_close()
+
+    def elect(self, *replies: object) -> None:
+        self.server.replies["candidacies"] = list(replies or [leading()])
+
+
+class LeadershipTest(AgentCase):
+    def test_fences_only_while_the_lease_is_valid(self) -> None:
+        self.elect()
+        with self.agent.lead("e") as leadership:
+            leadership.fence(self.sql.append)
+        self.assertRaises(StoppedError, leadership.fence, self.sql.append)
+        self.assertEqual(self.sql, ["lock", "check"])
+
+    def test_rejects_a_lease_that_ends_while_the_fence_waits(self) -> None:
+        def wait_for_lock(_: str) -> None:
+            self.server.answer(404)
+            leadership.should_stop(PATIENCE)
+
+        self.elect()
+        with self.agent.lead("e") as leadership:
+            self.assertRaises(StoppedError, leadership.fence, wait_for_lock)
+
+    def test_rejects_an_ambiguous_fence_and_an_asynchronous_cursor(self) -> None:
+        self.elect(leading(sql={"a": SQL, "b": SQL}))
+        with self.agent.lead("e") as leadership:
+            self.assertRaises(ValueError, leadership.fence, self.sql.append)
+            self.assertRaises(ValueError, leadership.fence, self.sql.append, "c")
+            self.assertRaises(TypeError, leadership.fence, mock.AsyncMock(), "a")
+
+    def test_forked_child_reads_the_grant_but_neither_leads_nor_releases(self) -> None:
+        self.elect()
+        with self.agent.lead("e") as leadership:
+            if child := os.fork():
+                self.assertEqual(os.waitpid(child, 0)[1], 0)
+                self.server.expect("candidacies")
+                self.assertTrue(self.server.posts.empty())
+            stops = leadership.should_stop()
+        if not child:
+            os._exit(0 if stops and leadership.grant == "g" else 1)
+        self.assertFalse(stops)
+
+    def test_sends_no_new_field_to_an_earlier_agent(self) -> None:
+        self.elect(400, leading())
+        with self.assertRaises(KeyError), self.agent.lead("e"):
+            raise KeyError
+        self.assertIn("announce", self.server.expect("candidacies"))
+        self.assertNotIn("announce", self.server.expect("candidacies"))
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+
+
+class ServiceTest(AgentCase):
+    def test_reports_each_error_and_backs_off_up_to_a_minute(self) -> None:
+        self.elect(*[leading()] * 8)
+        self.agent.service("e")(mock.Mock(side_effect=ValueError("boom\nrow")))
+        with mock.patch("incumbent._Supervisor._pause") as pause:
+            self.agent.start()
+            for _ in range(8):
+                self.server.expect("candidacies")
+                self.assertEqual(self.server.expect("leave")["error"], "ValueError: boom")
+            self.server.expect("candidacies")
+        self.assertEqual([it.args[0] for it in pause.mock_calls], [1, 2, 4, 8, 16, 32, 60, 60])
+
+    def test_standby_stops_although_its_poll_is_never_answered(self) -> None:
+        self.agent.service("e")(print)
+        self.agent.start()
+        self.server.expect("candidacies")
+        self.assertTrue(self.agent.stop(PATIENCE))
+        self.server.expect("leave")
+
+    def test_leader_stays_valid_until_its_work_has_returned(self) -> None:
+        started, finish = threading.Event(), threading.Event()
+
+        @self.agent.service("e")
+        def work(leadership: Leadership) -> None:
+            started.set()
+            finish.wait()
+            leadership.fence(self.sql.append)
+            leadership.raise_if_stopping()
+
+        self.elect()
+        self.agent.start()
+        self.server.expect("candidacies")
+        started.wait(PATIENCE)
+        self.assertFalse(self.agent.stop(0.05))
+        self.assertTrue(self.server.posts.empty())
+        finish.set()
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+        self.assertEqual(self.sql, ["lock", "check"])
+
+    def test_run_ends_at_sigterm(self) -> None:
+        @self.agent.service("e")
+        async def work(leadership: Leadership) -> None:
+            os.kill(os.getpid(), signal.SIGTERM)
+            await leadership.ashould_stop(PATIENCE)
+
+        self.elect()
+        self.agent.run()
+        self.server.expect("candidacies")
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+        self.assertEqual(signal.getsignal(signal.SIGTERM), signal.SIG_DFL)
+
+    def test_run_raises_a_rejection_and_start_retries_it(self) -> None:
+        self.elect(401, 401)
+        self.agent.service("e")(print)
+        self.assertRaises(AgentError, self.agent.run)
+        self.agent.start()
+        for _ in range(3):
+            self.server.expect("candidacies")
+
+    def test_rejects_mistakes_in_the_set_up(self) -> None:
+        self.assertRaises(ValueError, Agent, "localhost:1")
+        self.assertRaises(ValueError, Agent, self.url, "two\nlines")
+        self.assertRaises(RuntimeError, self.agent.start)
+        self.agent.service("e")(print)
+        self.assertRaises(ValueError, self.agent.service("e"), print)
+        self.agent.start()
+        self.assertRaises(RuntimeError, self.agent.job("late"), print)
+
+    async def test_cancelled_coroutine_cleans_up_before_the_release(self) -> None:
+        started: asyncio.Queue[object] = asyncio.Queue()
+        cursor = mock.AsyncMock()
+
+        @self.agent.service("e")
+        async def work(leadership: Leadership) -> None:
+            try:
+                started.put_nowait(asyncio.get_running_loop())
+                await asyncio.Event().wait()
+            finally:
+                await asyncio.sleep(0.05)
+                await leadership.afence(cursor)
+
+        self.elect()
+        async with self.agent:
+            self.assertIs(await started.get(), asyncio.get_running_loop())
+            self.assertRaises(RuntimeError, self.agent.stop)
+        self.assertEqual(cursor.execute.await_count, 2)
+        self.server.expect("candidacies")
+        self.assertEqual(self.server.expect("leave"), {"stopped": True})
+
+
+class JobTest(AgentCase):
+    def start(self, work: Any) -> Any:
+        self.agent.job("j", timeout=1.5)(work)
+        self.agent.start()
+        return self.server.expect("workers")
+
+    def test_runs_each_token_once_and_reports_its_outcome(self) -> None:
+        work = mock.Mock(side_effect=[None, KeyError(1)])
+        self.assertEqual(self.start(work)["timeoutMillis"], 1500)
+        self.server.answer(STANDBY | {"state": "elected"}, leading(1))
+        self.assertEqual(self.server.expect("stopped"), {"token": 1, "returned": True})
+        self.server.answer(leading(1), leading(2))
+        self.assertEqual(self.server.expect("stopped"), {"token": 2, "error": "KeyError: 1"})
+        self.server.answer(leading(3, state="stopping"))
+        self.assertEqual(self.server.expect("stopped"), {"token": 3})
+        self.assertEqual([it.args[0].token for it in work.mock_calls], [1, 2])
+        self.assertEqual(str(work.call_args.args[0].scheduled_for), "1970-01-01 00:00:01+00:00")
+
+    def test_repeats_an_outcome_only_with_its_token(self) -> None:
+        self.server.replies["stopped"] = [503, 409]
+        self.start(mock.Mock())
+        self.server.answer(leading())
+        self.assertEqual(self.server.expect("stopped"), self.server.expect("stopped"))
+        self.assertEqual(self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True})
+
+    def test_last_run_leaves_with_its_outcome(self) -> None:
+        self.start(lambda _: self.agent.stop())
+        self.server.answer(leading())
+        self.assertEqual(self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True})
+
+    def test_timed_out_run_cannot_complete(self) -> None:
+        def work(run: Run) -> None:
+            self.server.answer(leading(state="stopping", reason="timeout"))
+            run.should_stop(PATIENCE)
+            run.complete(self.sql.append)
+
+        self.start(work)
+        self.server.answer(leading())
+        self.assertEqual(self.server.expect("stopped"), {"token": 1})
+        self.assertEqual(self.sql, [])
+
+    def test_registers_again_after_a_restart_of_the_agent(self) -> None:
+        first = self.start(print)
+        self.server.answer(503, 404)
+        self.server.expect("leave")
+        self.assertNotEqual(self.server.expect("workers")["requestId"], first["requestId"])
+
+
+class FakeTest(unittest.TestCase):
+    def test_leadership_stops_and_loses_on_request(self) -> None:
+        leadership = FakeLeadership(stop_after=2)
+        self.assertFalse(asyncio.run(leadership.ashould_stop(3600)))
+        self.assertEqual([leadership.should_stop(3600) for _ in range(2)], [False, True])
+        leadership.fence(self.fail)
+        leadership.lose()
+        self.assertRaises(StoppedError, leadership.fence, self.fail)
+        self.assertEqual(leadership.fenced, 1)
+
+    def test_run_completes_only_after_the_fence(self) -> None:
+        run = FakeRun("invoice")
+        self.assertRaises(RuntimeError, run.complete, self.fail)
+        run.fence(self.fail)
+        run.complete(self.fail)
+        self.assertTrue(run.completed)
+        self.assertEqual(run.idempotency_key, "invoice@2000-01-01T00:00:00Z")
