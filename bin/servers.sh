@@ -111,6 +111,7 @@ need_servers() {
         for library in pip setuptools wheel psycopg psycopg2 asyncpg pymysql django gunicorn gevent fastapi uvicorn; do
           from_debian "/usr/lib/python3/dist-packages/$library" "python3-$library"
         done
+        from_debian '/usr/lib/python3.*/ensurepip/__init__.py' python3-venv
         # Another Python on the PATH would not find Debian's libraries.
         export INCUMBENT_TEST_PYTHON="${INCUMBENT_TEST_PYTHON:-/usr/bin/python3}"
         from_debian go golang-go

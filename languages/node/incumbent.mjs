@@ -520,7 +520,7 @@ class Candidacy {
     try {
       const valid = AbortSignal.timeout(left);
       this.#reply = await this.#http.retry(`${this.#path}/stopped`, this.outcome, valid);
- this.outcome = {};
+      this.outcome = {};
       return true;
     } catch {
       return false;

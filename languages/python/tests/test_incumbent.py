@@ -247,12 +247,16 @@ class JobTest(AgentCase):
         self.start(mock.Mock())
         self.server.answer(leading())
         self.assertEqual(self.server.expect("stopped"), self.server.expect("stopped"))
-        self.assertEqual(self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True})
+        self.assertEqual(
+            self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True}
+        )
 
     def test_last_run_leaves_with_its_outcome(self) -> None:
         self.start(lambda _: self.agent.stop())
         self.server.answer(leading())
-        self.assertEqual(self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True})
+        self.assertEqual(
+            self.server.expect("leave"), {"stopped": True, "token": 1, "returned": True}
+        )
 
     def test_timed_out_run_cannot_complete(self) -> None:
         def work(run: Run) -> None:

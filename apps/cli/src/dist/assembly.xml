@@ -97,9 +97,16 @@
     <fileSet>
       <directory>${project.basedir}/../../languages</directory>
       <outputDirectory>incumbent-${project.version}/languages</outputDirectory>
-      <includes>
-        <include>*/incumbent.*</include>
-      </includes>
+      <excludes>
+        <exclude>*/node_modules/**</exclude>
+        <exclude>*/build/**</exclude>
+        <exclude>*/dist/**</exclude>
+        <exclude>*/*.egg-info/**</exclude>
+        <exclude>**/__pycache__/**</exclude>
+        <exclude>**/.*_cache/**</exclude>
+        <exclude>node/*.tgz</exclude>
+        <exclude>node/package-lock.json</exclude>
+      </excludes>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>

@@ -25,7 +25,18 @@ class ClientBasicsTest {
   @EnumSource
   void reportsErrorsFindsTheLeaderChecksTheWallClockAndReleases(ClientPrograms program)
       throws Exception {
-    List<String> command = new ArrayList<>(program.install(directory));
+    check(program.install(directory));
+  }
+
+  /** The files in {@code released} are those of 65062365, which users have copied. */
+  @ParameterizedTest
+  @EnumSource
+  void aCopyOfTheReleasedClientKeepsWorking(ClientPrograms program) throws Exception {
+    check(program.install(directory, ClientPrograms.APPS.resolve("released")));
+  }
+
+  private void check(List<String> program) throws Exception {
+    List<String> command = new ArrayList<>(program);
     try (ChildProcesses children = new ChildProcesses(directory);
         LossyProxy proxy = new LossyProxy()) {
       String coordinator = "--coordinator=jdbc:sqlite:" + directory.resolve("elections.db");

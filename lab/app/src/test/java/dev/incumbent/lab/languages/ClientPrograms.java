@@ -4,10 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.testing.ServerProgram;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
@@ -22,46 +24,90 @@ enum ClientPrograms {
   NODE;
 
   static final Path CLIENTS = Path.of("../../languages").toAbsolutePath().normalize();
-  private static final Path APPS = Path.of("src/test/resources/languages");
+  static final Path APPS = Path.of("src/test/resources/languages");
 
   /** Installs the program in that directory, and returns the command that runs it from there. */
   List<String> install(Path directory) throws Exception {
-    copy(APPS, directory);
+    return install(directory, CLIENTS.resolve(name().toLowerCase(Locale.ROOT)));
+  }
+
+  /** Installs it beside a copy of the one-file client in {@code source}. */
+  List<String> install(Path directory, Path source) throws Exception {
+    String extension =
+        switch (this) {
+          case PYTHON -> ".py";
+          case GO -> ".go";
+          case NODE -> ".mjs";
+        };
+    for (Path file :
+        List.of(
+            APPS.resolve("write.sh"),
+            APPS.resolve("app" + extension),
+            source.resolve("incumbent" + extension))) {
+      Files.copy(file, directory.resolve(file.getFileName()));
+    }
     return switch (this) {
-      case PYTHON -> {
-        copy(CLIENTS.resolve("python"), directory);
-        yield List.of(ServerProgram.PYTHON.path().toString(), "app.py");
-      }
-      case NODE -> {
-        copy(CLIENTS.resolve("node"), directory);
-        yield List.of(ServerProgram.NODE.path().toString(), "app.mjs");
-      }
+      case PYTHON -> List.of(ServerProgram.PYTHON.path().toString(), "app.py");
+      case NODE -> List.of(ServerProgram.NODE.path().toString(), "app.mjs");
       case GO -> {
-        copy(CLIENTS.resolve("go"), directory);
         Path client = directory.resolve("incumbent.go");
         Files.writeString(
             client, Files.readString(client).replace("\npackage incumbent\n", "\npackage main\n"));
-        run(directory, ServerProgram.GO.path().toString(), "build", "-o", "app");
+        run(
+            directory,
+            ServerProgram.GO.path().toString(),
+            "build",
+            "-o",
+            "app",
+            "app.go",
+            "incumbent.go");
         yield List.of("./app");
       }
     };
   }
 
-  static void copy(Path from, Path to) throws IOException {
+  /** Copies a directory, without what its tools have generated. */
+  static Path copy(Path from, Path to) throws IOException {
+    Files.createDirectories(to);
     try (Stream<Path> files = Files.list(from)) {
-      for (Path file : files.filter(Files::isRegularFile).toList()) {
-        Files.copy(file, to.resolve(file.getFileName().toString()));
+      for (Path file : files.toList()) {
+        String name = file.getFileName().toString();
+        if (Files.isRegularFile(file)) {
+          Files.copy(file, to.resolve(name));
+        } else if (!name.matches("node_modules|build|dist|__pycache__|.*\\..*")) {
+          copy(file, to.resolve(name));
+        }
       }
     }
+    return to;
+  }
+
+  /** Selects the suite's tools, and keeps them from downloading anything. */
+  static Map<String, String> environment() {
+    return Map.of(
+        "PATH", ServerProgram.NODE.path().getParent() + ":" + System.getenv("PATH"),
+        "GOCACHE", Path.of("target/go-cache").toAbsolutePath().toString(),
+        "GOFLAGS", "-trimpath",
+        "GOPROXY", "off",
+        "CGO_ENABLED", "0",
+        "PIP_NO_INDEX", "1",
+        "PIP_NO_BUILD_ISOLATION", "0", // pip inverts this one
+        "npm_config_offline", "true",
+        "npm_config_audit", "false",
+        "npm_config_update_notifier", "false");
   }
 
   /** Runs a command that must succeed, and returns what it printed. */
   static String run(Path directory, String... command) throws Exception {
     ProcessBuilder builder = new ProcessBuilder(command).directory(directory.toFile());
-    builder.environment().put("GOCACHE", Path.of("target/go-cache").toAbsolutePath().toString());
-    builder.environment().put("CGO_ENABLED", "0");
-    Process process = builder.redirectErrorStream(true).start();
-    String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    builder.environment().putAll(environment());
+    Path log = Files.createTempFile(directory, "output", ".log");
+    Process process = builder.redirectErrorStream(true).redirectOutput(log.toFile()).start();
+    if (!process.waitFor(10, TimeUnit.MINUTES)) {
+      process.descendants().forEach(ProcessHandle::destroyForcibly);
+      process.destroyForcibly();
+    }
+    String output = Files.readString(log);
     assertThat(process.waitFor()).as("%s printed: %s", List.of(command), output).isZero();
     return output;
   }

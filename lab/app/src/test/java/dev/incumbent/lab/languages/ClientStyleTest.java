@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Each client passes its language's formatter, linter and type checker. */
+/** Each client passes its language's formatter, linter and type checker, and its unit tests. */
 @Tag("languages")
 class ClientStyleTest {
   @TempDir Path directory;
@@ -20,7 +20,33 @@ class ClientStyleTest {
     ClientPrograms.copy(ClientPrograms.CLIENTS.resolve("python"), directory);
     run(directory, ServerProgram.RUFF.path().toString(), "format", "--diff");
     run(directory, ServerProgram.RUFF.path().toString(), "check");
-    run(directory, ServerProgram.MYPY.path().toString(), "--strict", "incumbent.py");
+    run(directory, ServerProgram.MYPY.path().toString(), "--strict", "incumbent.py", "tests");
+    run(
+        directory,
+        ServerProgram.PYTHON.path().toString(),
+        "-m",
+        "unittest",
+        "discover",
+        "-s",
+        "tests");
+  }
+
+  /** Django has no type annotations. */
+  @Test
+  void pythonExamples() throws Exception {
+    ClientPrograms.copy(ClientPrograms.CLIENTS.resolve("examples"), directory);
+    run(directory, ServerProgram.RUFF.path().toString(), "format", "--diff");
+    run(directory, ServerProgram.RUFF.path().toString(), "check");
+    run(
+        directory,
+        "env",
+        "MYPYPATH=" + ClientPrograms.CLIENTS.resolve("python"),
+        ServerProgram.MYPY.path().toString(),
+        "--disallow-untyped-defs",
+        "--ignore-missing-imports",
+        "--no-namespace-packages",
+        "django/shop",
+        "fastapi/app.py");
   }
 
   @Test
@@ -29,6 +55,7 @@ class ClientStyleTest {
     Path go = ServerProgram.GO.path();
     assertThat(run(directory, go.resolveSibling("gofmt").toString(), "-d", ".")).isEmpty();
     run(directory, go.toString(), "vet");
+    run(directory, go.toString(), "test");
   }
 
   @Test
@@ -40,5 +67,6 @@ class ClientStyleTest {
     run(directory, modules + "/.bin/prettier", "--check", ".");
     run(directory, modules + "/.bin/eslint", "--max-warnings=0");
     run(directory, modules + "/.bin/tsc");
+    run(directory, "npm", "test");
   }
 }

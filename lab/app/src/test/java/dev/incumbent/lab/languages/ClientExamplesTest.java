@@ -1,0 +1,185 @@
+package dev.incumbent.lab.languages;
+
+import static dev.incumbent.lab.languages.ClientPrograms.CLIENTS;
+import static dev.incumbent.lab.languages.ManualShell.block;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonNull;
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.hosts.Ports;
+import java.net.URI;
+import java.net.http.HttpClient;
+import java.net.http.HttpRequest;
+import java.net.http.HttpResponse;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Comparator;
+import java.util.List;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
+
+/** The programs and commands of the manual, read from its pages. */
+@Tag("languages")
+class ClientExamplesTest {
+  private static final String GUIDE = "docs/guides/other-languages.md";
+  private static final String FRAMEWORKS = "docs/guides/python-frameworks.md";
+
+  @TempDir Path project;
+  private ManualShell shell;
+
+  @BeforeEach
+  void start() throws Exception {
+    shell = new ManualShell(project);
+  }
+
+  @AfterEach
+  void stop() throws Exception {
+    shell.stop();
+  }
+
+  @Test
+  void readmeExampleRejectsAStaleGrantAndContinues() throws Exception {
+    ClientPrograms.copy(CLIENTS, project.resolve("languages"));
+    Files.writeString(project.resolve("app.py"), block("README.md", "In Python", "python"));
+    ChildProcess app = shell.start(shell.setUp(block("README.md", "In Python", "sh")));
+    awaitState("payment", "sent");
+
+    shell.sql("UPDATE incumbent_fence SET grant_id = '' WHERE scope = 'payments'");
+    shell.await("the rejection", () -> shell.incumbent("show payments").out().contains("stale"));
+
+    shell.sql("UPDATE payment SET state = 'due'");
+    awaitState("payment", "sent");
+    assertThat(shell.terminate(app)).isZero();
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void guideExampleSurvivesAnErrorAndARestartOfTheAgent(ClientPackage library) throws Exception {
+    library.install(project);
+    List<String> command = library.compile(project, block(GUIDE, library.name(), "\\w+"));
+    shell.setUp(block(GUIDE, "Install", "sh"));
+    shell.sql("ALTER TABLE shipment RENAME TO away");
+    ChildProcess app = shell.start(String.join(" ", command));
+    shell.await("the error", () -> shell.incumbent("show ship").out().contains("shipment"));
+
+    shell.sql("ALTER TABLE away RENAME TO shipment; INSERT INTO shipment VALUES ('packed')");
+    shipAndInvoice();
+
+    shell.restartAgent();
+    shell.sql("UPDATE shipment SET state = 'packed'");
+    shipAndInvoice();
+    assertReleasesAtSigterm(app);
+  }
+
+  @Test
+  void djangoMigratesPassesItsTestsAndReleasesUnderGunicorn() throws Exception {
+    String gunicorn = setUpExample("django");
+    for (String options : List.of("", " --preload")) {
+      ChildProcess server = shell.start(gunicorn + options);
+      awaitStandbys(1);
+      post();
+      shipAndInvoice();
+      assertReleasesAtSigterm(server);
+    }
+  }
+
+  @Test
+  void fastApiExitsAsAStandbyAndReleasesAsTheLeader() throws Exception {
+    String uvicorn = setUpExample("fastapi");
+    ChildProcess leader = shell.start(uvicorn);
+    post();
+    shipAndInvoice();
+
+    ChildProcess standby = shell.start(uvicorn + " --port " + Ports.free());
+    awaitStandbys(1);
+    shell.terminate(standby);
+    assertReleasesAtSigterm(leader);
+  }
+
+  /** Greenlets, unlike threads, continue in a forked child. */
+  @Test
+  void preloadedGeventWorkersNeitherShareNorEndTheMastersGrant() throws Exception {
+    ClientPackage.PYTHON.install(project);
+    Files.copy(ClientPrograms.APPS.resolve("installed/preloaded.py"), project.resolve("web.py"));
+    shell.setUp(
+        block(GUIDE, "Install", "sh").replace("incumbent agent", "incumbent agent --ttl 60s"));
+    shell.sql("CREATE TABLE done (pid int, token bigint)");
+    ChildProcess master =
+        shell.start(
+            "python3 -m gunicorn -k gevent --preload -w 2 web -b 127.0.0.1:" + shell.webPort);
+
+    awaitStandbys(2);
+    int writes = shell.sql("SELECT 1 FROM done").size();
+    shell.await("more writes", () -> shell.sql("SELECT 1 FROM done").size() > writes + 10);
+
+    assertThat(shell.sql("SELECT DISTINCT pid || ' ' || token FROM done"))
+        .containsExactly(master.pid() + " 1");
+    assertReleasesAtSigterm(master);
+  }
+
+  private String setUpExample(String name) throws Exception {
+    ClientPackage.PYTHON.install(project);
+    ClientPrograms.copy(CLIENTS.resolve("examples/" + name), project);
+    return shell.setUp(block(FRAMEWORKS, name, "sh"));
+  }
+
+  private void post() {
+    HttpClient http = HttpClient.newBuilder().version(HttpClient.Version.HTTP_1_1).build();
+    URI uri = URI.create("http://127.0.0.1:" + shell.webPort + "/shipments");
+    HttpRequest request =
+        HttpRequest.newBuilder(uri).POST(HttpRequest.BodyPublishers.noBody()).build();
+    shell.await(
+        "a shipment is accepted",
+        () ->
+            http.sendAsync(request, HttpResponse.BodyHandlers.discarding())
+                .handle((response, failure) -> failure == null && response.statusCode() == 201)
+                .join());
+  }
+
+  private void shipAndInvoice() {
+    shell.await("shipping", () -> !shell.sql("SELECT state FROM shipment").contains("packed"));
+    shell.await("the job", () -> shell.incumbent("jobs run invoice --wait 0s").exitCode() == 0);
+    awaitState("shipment", "invoiced");
+  }
+
+  private void awaitState(String table, String state) {
+    shell.await(
+        state, () -> shell.sql("SELECT DISTINCT state FROM " + table).equals(List.of(state)));
+  }
+
+  private void awaitStandbys(int count) {
+    shell.await(
+        count + " standbys",
+        () -> {
+          JsonObject election = show();
+          return election.has("queue") && election.getAsJsonArray("queue").size() == count;
+        });
+  }
+
+  private void assertReleasesAtSigterm(ChildProcess app) {
+    // Newer versions of uvicorn raise the signal again after their shutdown.
+    assertThat(shell.terminate(app)).isIn(0, 143);
+    awaitStandbys(0);
+    shell.await("a vacancy", () -> show().get("holder") instanceof JsonNull);
+    JsonObject last =
+        show().getAsJsonArray("history").asList().stream()
+            .map(JsonElement::getAsJsonObject)
+            .max(Comparator.comparingLong(it -> it.get("token").getAsLong()))
+            .orElseThrow();
+    assertThat(last.get("reason").getAsString()).as("%s", last).isEqualTo("resigned");
+  }
+
+  private JsonObject show() {
+    CommandLineRun shown = shell.incumbent("show ship --json");
+    return JsonParser.parseString(shown.out().isBlank() ? "{}" : shown.out()).getAsJsonObject();
+  }
+}

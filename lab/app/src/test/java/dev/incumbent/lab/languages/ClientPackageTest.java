@@ -1,0 +1,130 @@
+package dev.incumbent.lab.languages;
+
+import static dev.incumbent.lab.languages.ClientPrograms.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.agent.AgentProcess;
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.hosts.Ports;
+import dev.incumbent.testing.MysqlServer;
+import dev.incumbent.testing.PostgresServer;
+import dev.incumbent.testing.ServerProgram;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Each installed package satisfies its users' tools, and fences with their database drivers. */
+@Tag("languages")
+class ClientPackageTest {
+  private static final Path PROGRAMS = ClientPrograms.APPS.resolve("installed");
+
+  private static PostgresServer postgres;
+  private static MysqlServer mariadb;
+  private static ChildProcesses children;
+  private static AgentProcess agent;
+
+  @TempDir Path project;
+
+  @BeforeAll
+  static void start(@TempDir Path directory) throws Exception {
+    children = new ChildProcesses(directory);
+    postgres = PostgresServer.begin();
+    mariadb = MysqlServer.mariadb();
+    for (String url : List.of(postgres.url(), mariadb.url())) {
+      CommandLineRun created =
+          CommandLineRun.at(
+              postgres.url(),
+              "fence",
+              "create",
+              "--url=" + url,
+              "--scope=e",
+              "--election=e",
+              "--timeout=60s");
+      assertThat(created.exitCode()).as(created.err()).isZero();
+    }
+    agent =
+        AgentProcess.start(
+            children,
+            Ports.free(),
+            "--coordinator=" + postgres.url(),
+            "--fence=postgres=" + postgres.url(),
+            "--fence=mysql=" + mariadb.url() + "#name=mysql",
+            "--ttl=60s");
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    children.close();
+    postgres.stop();
+    mariadb.stop();
+  }
+
+  @Test
+  void wheelIsTypedAndFences() throws Exception {
+    assertThat(fence(ClientPackage.PYTHON))
+        .containsExactly(
+            "psycopg 25P01 ok IN002",
+            "psycopg2 25P01 ok IN002",
+            "asyncpg 25P01 ok IN002",
+            "pymysql 1305 ok 1231");
+
+    Files.copy(PROGRAMS.resolve("typed.py"), project.resolve("typed.py"));
+    run(
+        project,
+        ServerProgram.MYPY.path().toString(),
+        "--strict",
+        "--python-executable=.venv/bin/python3",
+        "typed.py");
+  }
+
+  @Test
+  void npmPackageSatisfiesStrictTypeScriptAndJestAndFences() throws Exception {
+    assertThat(fence(ClientPackage.NODE))
+        .containsExactly("postgres 25P01 ok IN002", "mysql 1305 ok 1231");
+
+    for (String name : List.of("typed.test.ts", "typed.mts")) {
+      Files.copy(PROGRAMS.resolve("typed.test.ts"), project.resolve(name));
+    }
+    ClientPackage.typeScript(project, "--types node --module node16 typed.test.ts typed.mts");
+    assertThat(
+            run(
+                project,
+                "env",
+                "INCUMBENT_AGENT=" + agent.url(),
+                ServerProgram.JEST.path().toString(),
+                "--no-cache",
+                "--cacheDirectory=cache",
+                "typed.test.js"))
+        .contains("2 passed");
+  }
+
+  @Test
+  void goModuleFences() throws Exception {
+    assertThat(fence(ClientPackage.GO))
+        .containsExactly("postgres 25P01 ok IN002", "mysql 1305 ok 1231");
+  }
+
+  /**
+   * Returns each driver's results in autocommit mode, in a transaction, and after the fence's row
+   * has changed. The lease stays valid, so only the database can reject that.
+   */
+  private List<String> fence(ClientPackage library) throws Exception {
+    library.install(project);
+    List<String> command = new ArrayList<>(List.of("env", "INCUMBENT_AGENT=" + agent.url()));
+    command.addAll(List.of("PGHOST=127.0.0.1", "PGPORT=" + postgres.port(), "PGUSER=postgres"));
+    command.addAll(
+        library.compile(project, Files.readString(PROGRAMS.resolve("fence." + library.extension))));
+    command.addAll(List.of(MysqlServer.USER, MysqlServer.PASSWORD, String.valueOf(mariadb.port())));
+    return run(project, command.toArray(String[]::new))
+        .lines()
+        .filter(it -> !it.contains("incumbent: "))
+        .toList();
+  }
+}

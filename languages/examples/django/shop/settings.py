@@ -1,0 +1,10 @@
+import secrets
+from typing import Any
+
+SECRET_KEY = secrets.token_hex()  # This example signs nothing.
+ALLOWED_HOSTS = ["localhost", "127.0.0.1"]
+INSTALLED_APPS = ["shop"]
+ROOT_URLCONF = "shop.urls"
+DEFAULT_AUTO_FIELD = "django.db.models.BigAutoField"
+USE_TZ = True
+DATABASES: dict[str, Any] = {"default": {"ENGINE": "django.db.backends.postgresql", "NAME": "shop"}}

@@ -1,0 +1,33 @@
+"""Accepts shipments on every replica, and ships them on the leader."""
+
+import psycopg
+from fastapi import FastAPI
+from incumbent import Agent, Leadership, Run
+
+DATABASE = "dbname=shop"
+
+agent = Agent()
+# If your application has a lifespan function, write `async with agent: yield` in it instead.
+app = FastAPI(on_startup=[agent.start], on_shutdown=[agent.astop])
+
+
+@agent.service("ship", fences=["db"])
+async def ship(leadership: Leadership) -> None:
+    while not await leadership.ashould_stop(wait=1):
+        async with await psycopg.AsyncConnection.connect(DATABASE) as db:
+            await leadership.afence(db)
+            await db.execute("UPDATE shipment SET state = 'shipped' WHERE state = 'packed'")
+
+
+@agent.job("invoice", cron="0 2 * * *", zone="UTC", transactional=True)
+async def invoice(run: Run) -> None:
+    async with await psycopg.AsyncConnection.connect(DATABASE) as db:
+        await run.afence(db)
+        await db.execute("UPDATE shipment SET state = 'invoiced' WHERE state = 'shipped'")
+        await run.acomplete(db)
+
+
+@app.post("/shipments", status_code=201)
+async def pack() -> None:
+    async with await psycopg.AsyncConnection.connect(DATABASE) as db:
+        await db.execute("INSERT INTO shipment (state) VALUES ('packed')")
