@@ -19,11 +19,14 @@ final class JobDeployment {
   private final JobSettings settings;
   private final String name;
   private final Set<String> otherApplications = ConcurrentHashMap.newKeySet();
+  private final ScheduleWriteBack writeBack;
+  private boolean hasRestored;
 
   JobDeployment(JobPlan plan, JobSettings settings) {
     this.plan = plan;
     this.settings = settings;
     name = plan.job().name();
+    writeBack = new ScheduleWriteBack(plan.job());
   }
 
   /** Stores the job, and logs its next run. */
@@ -49,7 +52,10 @@ final class JobDeployment {
         .ifPresent(it -> LOG.log(Level.WARNING, "Job '" + name + "': " + it));
   }
 
-  /** Restores a row that was removed, or created while the clock was ahead. */
+  /**
+   * Restores a row that was removed, was created while the clock was ahead, or has another
+   * schedule.
+   */
   void check(Reading reading) throws SQLException {
     warnOfOtherApplication(reading);
     Optional<JobRow> row = reading.row(name);
@@ -57,11 +63,26 @@ final class JobDeployment {
     if (row.isEmpty()) {
       Reading unused = settings.store().autoCommit(this::store);
     } else if (rewound.isPresent()) {
-      boolean unused =
-          settings
-              .store()
-              .autoCommit((table, connection) -> table.updateJob(connection, rewound.get()));
+      boolean unused = update(rewound.get());
+    } else if (settings.cronEnabled()) {
+      restoreSchedule(row.get());
     }
+  }
+
+  private void restoreSchedule(JobRow row) throws SQLException {
+    Optional<JobRow> restored = writeBack.polled(row, System.nanoTime());
+    if (restored.isPresent() && update(restored.get())) {
+      writeBack.reset();
+      LOG.log(
+          hasRestored ? Level.DEBUG : Level.WARNING,
+          "Job '%s' had the schedule '%s' in the table, so this replica stored its own again: '%s'. Unless a deployment is under way or was withdrawn, give all replicas the same schedule."
+              .formatted(name, row.schedule(), restored.get().schedule()));
+      hasRestored = true;
+    }
+  }
+
+  private boolean update(JobRow row) throws SQLException {
+    return settings.store().autoCommit((table, connection) -> table.updateJob(connection, row));
   }
 
   /** Returns the job's row as it then is. Tries again if it was written at the same time. */

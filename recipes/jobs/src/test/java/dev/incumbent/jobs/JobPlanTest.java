@@ -564,4 +564,23 @@ class JobPlanTest {
     assertThat(infoAt(hour(4).plusSeconds(5)).overdue()).isEqualTo(Duration.ofSeconds(5));
     assertThat(infoAt(now).lastSuccess()).contains(hour(3));
   }
+
+  @Test
+  void j4_aWithdrawnCanaryCostsAPausedJobNeitherItsInstantsNorItsSkip() {
+    skip(hour(2));
+    setPaused(true);
+    deploy(cron("30 * * * * *"));
+    now = hour(1).plusSeconds(600);
+    ScheduleWriteBack survivor = new ScheduleWriteBack(HOURLY);
+    long delayNanos = Duration.ofSeconds(10).toNanos();
+
+    assertThat(survivor.polled(row, 0)).isEmpty();
+    assertThat(survivor.polled(row, delayNanos - 1)).isEmpty();
+    row = survivor.polled(row, delayNanos).orElseThrow();
+
+    now = hour(3).plusSeconds(60);
+    deploy(HOURLY.catchUp(1_000));
+    setPaused(false);
+    assertThat(runAt(now)).containsExactly(hour(1), hour(3));
+  }
 }
