@@ -17,6 +17,9 @@ import java.util.Optional;
  *     succeeded since, or the newest entry of the history is a missed one. A cancellation is no
  *     failure
  * @param lastRun the newest entry of the history
+ * @param slow whether the running attempt has taken over 5 minutes, and over three times as long as
+ *     the longest success among the newest 100 runs; false if there is no such success. It is only
+ *     a warning, and stops nothing
  */
 public record JobInfo(
     String name,
@@ -27,4 +30,43 @@ public record JobInfo(
     Duration overdue,
     Optional<Instant> lastSuccess,
     boolean failed,
-    Optional<RunRecord> lastRun) {}
+    Optional<RunRecord> lastRun,
+    boolean slow) {
+  /** A job that is not slow. */
+  public JobInfo(
+      String name,
+      Optional<CronSchedule> schedule,
+      boolean paused,
+      boolean runRequested,
+      Optional<Instant> nextRun,
+      Duration overdue,
+      Optional<Instant> lastSuccess,
+      boolean failed,
+      Optional<RunRecord> lastRun) {
+    this(
+        name,
+        schedule,
+        paused,
+        runRequested,
+        nextRun,
+        overdue,
+        lastSuccess,
+        failed,
+        lastRun,
+        false);
+  }
+
+  JobInfo withSlow(boolean value) {
+    return new JobInfo(
+        name,
+        schedule,
+        paused,
+        runRequested,
+        nextRun,
+        overdue,
+        lastSuccess,
+        failed,
+        lastRun,
+        value);
+  }
+}

@@ -135,8 +135,12 @@ final class JobRunner {
   }
 
   boolean hasTooManyHungThreads() {
+    return hungThreads() >= MAX_HUNG_THREADS;
+  }
+
+  int hungThreads() {
     hung.removeIf(it -> !it.isAlive());
-    return hung.size() >= MAX_HUNG_THREADS;
+    return hung.size();
   }
 
   /** Starts no further attempt, and lets a running one finish. Waits for {@link #checkRow}. */

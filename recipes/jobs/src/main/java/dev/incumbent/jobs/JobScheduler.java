@@ -1,6 +1,8 @@
 package dev.incumbent.jobs;
 
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.Observation;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.jobs.JobCandidate.Kind;
 import dev.incumbent.jobs.JobTable.Reading;
 import java.lang.System.Logger;
@@ -14,6 +16,7 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -54,6 +57,8 @@ final class JobScheduler {
 
   private static final Duration WARN_AFTER = Duration.ofMinutes(1);
   private static final int MAX_ERROR_DELAY_SECONDS = 16;
+  private static final Duration MAX_TICK = Duration.ofSeconds(30);
+  private static final String NO_TABLE = "No job starts here until the job table is available: ";
 
   private record Poll(Reading reading, long nanos) {
     Instant now() {
@@ -70,10 +75,15 @@ final class JobScheduler {
 
   /** Only the polling thread changes it, except for the runner. */
   private static final class Entry {
+    final JobWatch watch;
     volatile JobRunner runner;
     volatile @Nullable JobCandidate candidate;
     long notBeforeNanos = System.nanoTime();
     int errors;
+
+    /** Why the latest campaign failed, unless {@link #latest} has changed since. */
+    Optional<String> error = Optional.empty();
+
     Instant warnedOf = Instant.MIN;
 
     /** The random part of the next lead, from 0 to 1. */
@@ -90,6 +100,7 @@ final class JobScheduler {
 
     Entry(JobRunner runner) {
       this.runner = runner;
+      watch = new JobWatch(runner.name());
     }
   }
 
@@ -105,7 +116,8 @@ final class JobScheduler {
   private volatile Optional<Poll> lastPoll = Optional.empty();
   private volatile boolean stopped;
   private final List<UpcomingJob> upcoming = new ArrayList<>();
-  private boolean pollFails;
+  private volatile Optional<String> pollError = Optional.empty();
+  private volatile OptionalLong tickStartNanos = OptionalLong.empty();
   private int jitterMillis;
 
   JobScheduler(JobSettings settings) {
@@ -167,15 +179,32 @@ final class JobScheduler {
                             JobPlan.info(entry.runner.plan().job().schedule(), row, poll.now())));
   }
 
+  /** Never blocks, so it also reports a poll that does (L-6). */
+  private List<WorkProblem> problems() {
+    boolean isBlocked =
+        tickStartNanos.stream().anyMatch(it -> System.nanoTime() - it > MAX_TICK.toNanos());
+    Optional<String> table =
+        pollError.or(
+            () -> Optional.of(NO_TABLE + "the database does not answer.").filter(it -> isBlocked));
+    return Stream.concat(
+            table.map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, "jobs", it)).stream(),
+            entries.values().stream().flatMap(it -> it.watch.problems().stream()))
+        .toList();
+  }
+
   private void loop() {
-    try {
+    Observation reporting = settings.coordinator().reportProblems(this::problems);
+    try (reporting) {
       while (!stopped) {
         if (settings.coordinator().health().state() == CoordinatorHealth.State.CLOSED) {
           LOG.log(Level.WARNING, "No job runs here any more, because the Incumbent was closed.");
           return;
         }
         wakeUps.drainPermits();
-        sleep(tick());
+        tickStartNanos = OptionalLong.of(System.nanoTime());
+        Duration untilNext = tick();
+        tickStartNanos = OptionalLong.empty();
+        sleep(untilNext);
       }
     } catch (InterruptedException e) {
       LOG.log(Level.WARNING, "No job runs here any more, because the thread was interrupted.");
@@ -210,22 +239,24 @@ final class JobScheduler {
       Poll poll = new Poll(reading, System.nanoTime());
       load.polledIn(poll.nanos() - startNanos);
       lastPoll = Optional.of(poll);
+      polled.forEach(it -> it.watch.checkRollback(reading, poll.nanos()));
       Duration sleep = dispatch(polled, poll);
       for (Entry entry : polled) {
         entry.runner.checkRow(reading);
+        entry.watch.checkSlow(reading, settings.store());
+        entry.watch.checkAbandoned(entry.runner.hungThreads());
       }
-      if (pollFails) {
-        pollFails = false;
+      if (pollError.isPresent()) {
+        pollError = Optional.empty();
         LOG.log(Level.INFO, "The job table is available again.");
       }
       return sleep;
     } catch (SQLException | RuntimeException | Error e) {
-      if (!pollFails && !stopped) {
-        LOG.log(
-            Level.WARNING,
-            "No job starts here until the job table is available: " + JobRunner.describe(e));
+      String detail = NO_TABLE + JobRunner.describe(e);
+      if (pollError.isEmpty() && !stopped) {
+        LOG.log(Level.WARNING, detail);
       }
-      pollFails = true;
+      pollError = Optional.of(detail);
       return settings.pollInterval();
     }
   }
@@ -241,6 +272,7 @@ final class JobScheduler {
         entry.occupiedNanos = now + Math.max(0, candidate.dueNanos() - now);
       } else if (error == null) {
         entry.errors = 0;
+        entry.error = Optional.empty();
       } else {
         backOff(entry, error);
       }
@@ -248,10 +280,11 @@ final class JobScheduler {
   }
 
   private static void backOff(Entry entry, Throwable error) {
-    LOG.log(
-        entry.errors == 0 ? Level.WARNING : Level.DEBUG,
+    String detail =
         "Job '%s' could not be started, and is tried again: %s"
-            .formatted(entry.runner.name(), JobRunner.describe(error)));
+            .formatted(entry.runner.name(), JobRunner.describe(error));
+    LOG.log(entry.errors == 0 ? Level.WARNING : Level.DEBUG, detail);
+    entry.error = Optional.of(detail);
     long seconds = Math.min(1L << Math.min(entry.errors++, 30), MAX_ERROR_DELAY_SECONDS);
     entry.notBeforeNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(seconds);
   }
@@ -271,17 +304,19 @@ final class JobScheduler {
       }
       if (row == null || at.isEmpty() || entry.runner.isRetired()) {
         Optional.ofNullable(candidate).ifPresent(JobCandidate::withdraw);
+        entry.watch.clear(WorkProblem.Kind.CANNOT_START);
         continue;
       }
       if (!row.latest().equals(entry.latest)) {
         entry.latest = row.latest();
         entry.occupied = 0;
+        entry.error = Optional.empty();
       }
+      reportObstacle(entry, row, at.get(), now);
       if (at.get().isAfter(now)) {
         wakeAt = earlier(wakeAt, prepare(entry, row, at.get(), poll));
         continue;
       }
-      warnIfLate(entry, row, at.get(), now);
       if (candidate == null) {
         due.add(new DueJob(entry, at.get(), row));
         continue;
@@ -433,13 +468,24 @@ final class JobScheduler {
     return entries.values().stream().flatMap(it -> Stream.ofNullable(it.candidate));
   }
 
-  /** Once per instant that has not started, and once per run that is in the next one's way. */
-  private void warnIfLate(Entry entry, JobRow row, Instant dueAt, Instant now) {
+  /** An error counts as soon as a run is due, and any other obstacle once the run is late. */
+  private void reportObstacle(Entry entry, JobRow row, Instant dueAt, Instant now) {
+    Optional<String> late = warnIfLate(entry, row, dueAt, now).filter(it -> !row.isRunning());
+    // A standby that has rejoined is not affected by its earlier error.
+    boolean isStandingBy = row.isRunning() && isStuck(entry.candidate);
+    entry.watch.set(
+        WorkProblem.Kind.CANNOT_START,
+        entry.error.filter(it -> !dueAt.isAfter(now) && !isStandingBy).or(() -> late));
+  }
+
+  /**
+   * Returns why the job is late. Logs that once per instant that has not started, and once per run
+   * that is in the next one's way.
+   */
+  private Optional<String> warnIfLate(Entry entry, JobRow row, Instant dueAt, Instant now) {
     Instant since = row.isRunning() ? entry.runner.plan().nextInstant(row, now).orElse(now) : dueAt;
-    if (since.plus(WARN_AFTER).isAfter(now)
-        || dueAt.plus(WARN_AFTER).isAfter(now)
-        || since.equals(entry.warnedOf)) {
-      return;
+    if (since.plus(WARN_AFTER).isAfter(now) || dueAt.plus(WARN_AFTER).isAfter(now)) {
+      return Optional.empty();
     }
     String why;
     if (row.isRunning()) {
@@ -452,12 +498,15 @@ final class JobScheduler {
       why =
           "no replica could lead it; the coordinator is " + settings.coordinator().health().state();
     } else {
-      return;
+      return Optional.empty();
     }
-    entry.warnedOf = since;
-    LOG.log(
-        Level.WARNING,
-        "Job '%s' has been due since %s, but %s.".formatted(entry.runner.name(), since, why));
+    String detail =
+        "Job '%s' has been due since %s, but %s.".formatted(entry.runner.name(), since, why);
+    if (!since.equals(entry.warnedOf)) {
+      entry.warnedOf = since;
+      LOG.log(Level.WARNING, detail);
+    }
+    return Optional.of(detail);
   }
 
   private static boolean isStuck(@Nullable JobCandidate candidate) {

@@ -12,6 +12,7 @@ import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -89,25 +90,33 @@ public final class JobStore {
 
   /** Every job that was deployed and not {@linkplain #remove removed}, by name. */
   public List<JobInfo> list() {
-    Reading reading = read(JobTable::readAll);
-    return reading.rows().values().stream()
-        .map(row -> JobPlan.info(row.parseSchedule(), row, reading.now()))
-        .toList();
+    return read((table, connection) -> describe(table, connection, table.readAll(connection)));
+  }
+
+  private static List<JobInfo> describe(JobTable table, Connection connection, Reading reading)
+      throws SQLException {
+    List<JobInfo> jobs = new ArrayList<>();
+    for (JobRow row : reading.rows().values()) {
+      SlowAttempts.RunHistory history = run -> table.longestSuccess(connection, row.job(), run);
+      boolean slow = new SlowAttempts().isSlow(row, reading.now(), history);
+      jobs.add(JobPlan.info(row.parseSchedule(), row, reading.now()).withSlow(slow));
+    }
+    return List.copyOf(jobs);
   }
 
   /** One job. */
   public JobInfo get(String job) {
     String name = JobDefinition.requireName(job);
-    Reading reading = read((table, connection) -> table.read(connection, name));
-    JobRow row = reading.rows().get(name);
-    if (row == null) {
+    List<JobInfo> found =
+        read((table, connection) -> describe(table, connection, table.read(connection, name)));
+    if (found.isEmpty() || !found.get(0).name().equals(name)) {
       throw new IncumbentException(
           Failure.of(
               FailureCode.NOT_FOUND,
               "There is no job '%s'. The database has these: %s"
                   .formatted(job, read(JobTable::readAll).rows().keySet())));
     }
-    return JobPlan.info(row.parseSchedule(), row, reading.now());
+    return found.get(0);
   }
 
   /**

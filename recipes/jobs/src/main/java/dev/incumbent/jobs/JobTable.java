@@ -12,6 +12,7 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -253,6 +254,16 @@ final class JobTable {
             + " WHERE j.run = 0 AND r.run > 0 ORDER BY r.run DESC",
         JobTable::run,
         limit);
+  }
+
+  Optional<Duration> longestSuccess(Connection connection, String job, long afterRun)
+      throws SQLException {
+    String query =
+        "SELECT finished_at - started_at AS took FROM {table}"
+            + " WHERE job = ? AND run > ? AND state = 'succeeded' ORDER BY took DESC LIMIT 1";
+    return query(connection, query, row -> Duration.ofMillis(row.getLong(1)), job, afterRun)
+        .stream()
+        .findFirst();
   }
 
   Optional<RunRecord> findRun(Connection connection, String job, long number) throws SQLException {

@@ -246,4 +246,34 @@ abstract class JobControlContract extends JobsContract {
 
     Await.until(() -> ended.get() == 2);
   }
+
+  @Test
+  void l6_anAttemptFarLongerThanEveryRecentSuccessIsSlowAndContinues() throws Exception {
+    Jobs jobs = replica("a");
+    CountDownLatch ends = new CountDownLatch(1);
+    jobs.schedule(
+        DAILY,
+        run -> {
+          if (!run.isManual()) {
+            ends.await();
+          }
+        });
+    JobTester.run(jobs, "daily", day(0));
+    JobTester.run(jobs, "daily", day(0));
+    setClock(day(1));
+    awaitRun(jobs, "daily", day(1), RunState.RUNNING);
+
+    setClock(day(1).plus(Duration.ofMinutes(3)));
+    assertThat(jobs.store().get("daily").slow()).as("under five minutes").isFalse();
+    execute("UPDATE incumbent_job SET started_at = finished_at - 3600000 WHERE run = 1");
+    setClock(day(1).plus(Duration.ofHours(2)));
+    assertThat(jobs.store().get("daily").slow()).as("twice the longest").isFalse();
+    setClock(day(1).plus(Duration.ofHours(4)));
+    assertThat(jobs.list()).singleElement().matches(JobInfo::slow);
+    execute("UPDATE incumbent_job SET state = 'failed' WHERE state = 'succeeded'");
+    assertThat(jobs.store().get("daily").slow()).as("without a success").isFalse();
+
+    ends.countDown();
+    assertThat(awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED).attempts()).isOne();
+  }
 }

@@ -3,11 +3,16 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
+import dev.incumbent.election.WorkProblem.Kind;
 import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.testing.Await;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneId;
@@ -15,6 +20,7 @@ import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 import java.util.logging.Logger;
 import org.junit.jupiter.api.AfterEach;
@@ -24,7 +30,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** What an operator finds in the log. */
+/** What an operator finds in the log and in the replica's health. */
 @Tag("h2")
 @Isolated
 class JobLoggingTest {
@@ -96,6 +102,93 @@ class JobLoggingTest {
       assertThat(lines("'billing' is also scheduled by application 'shop'")).hasSize(1);
       assertThat(lines("also scheduled")).hasSize(2);
     }
+  }
+
+  @Test
+  void j4_aReplicaStoresItsScheduleAgainAfterACanaryAndWarns() {
+    try (Jobs stable = start("shop");
+        Jobs withoutCron = builder().cronEnabled(false).build()) {
+      withoutCron.schedule(JOB, run -> {});
+      try (Jobs canary = builder().build()) {
+        canary.schedule(JobDefinition.of("cleanup", "* * * * * *", ZoneId.of("UTC")), run -> {});
+      }
+
+      Await.until(() -> !lines("stored its own again").isEmpty());
+
+      assertThat(stable.store().get("cleanup").schedule()).isEqualTo(JOB.schedule());
+      assertThat(lines("stored its own again")).singleElement().asString().startsWith("WARNING");
+    }
+  }
+
+  @Test
+  void l6_reportsALostPauseAndDoesNotRepairIt() throws SQLException {
+    try (Jobs jobs = start("shop")) {
+      jobs.pause("cleanup");
+      Await.until(() -> jobs.findPolled("cleanup").filter(JobInfo::paused).isPresent());
+
+      execute("UPDATE incumbent_job SET revision = 0, paused = 0");
+
+      awaitProblem(Kind.ROLLED_BACK, "its pause is lost");
+      assertThat(lines("WARNING Job 'cleanup' was rolled back")).hasSize(1);
+      assertThat(jobs.store().get("cleanup").paused()).isFalse();
+    }
+    awaitNoProblem();
+  }
+
+  @Test
+  void l6_reportsWhyNoRunStartsUntilOneDoes() throws SQLException {
+    try (Jobs jobs = start("shop")) {
+      execute("ALTER TABLE incumbent_job RENAME TO moved");
+      awaitProblem(Kind.CANNOT_START, "INCUMBENT_JOB");
+      execute("ALTER TABLE moved RENAME TO incumbent_job");
+      awaitNoProblem();
+
+      execute("ALTER TABLE incumbent_job ADD CONSTRAINT no_runs CHECK (run = 0)");
+      jobs.runNow("cleanup");
+      awaitProblem(Kind.CANNOT_START, "NO_RUNS");
+      execute("ALTER TABLE incumbent_job DROP CONSTRAINT no_runs");
+      awaitNoProblem();
+    }
+  }
+
+  @Test
+  void l6_reportsASlowAttemptAndThenTheThreadThatItLeavesBehind() throws SQLException {
+    Semaphore returns = new Semaphore(1);
+    execute("CREATE TABLE test_clock AS SELECT 0 AS millis");
+    String clock = JobTable.clockOf(SqlDialect.H2) + " + (SELECT millis FROM test_clock)";
+    try (Jobs jobs = builder().clock(clock).build()) {
+      jobs.schedule(JOB, run -> returns.acquireUninterruptibly());
+      JobTester.run(jobs, "cleanup", Instant.EPOCH);
+      jobs.runNow("cleanup");
+      Await.until(returns::hasQueuedThreads);
+
+      execute("UPDATE test_clock SET millis = millis + 3600000");
+      awaitProblem(Kind.SLOW, "far longer");
+      jobs.cancel("cleanup");
+      awaitProblem(Kind.ABANDONED, "1 attempt");
+      returns.release();
+
+      awaitNoProblem();
+      assertThat(lines("far longer")).hasSize(1);
+    }
+  }
+
+  private void execute(String sql) throws SQLException {
+    try (Connection connection = database.getConnection();
+        Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+    }
+  }
+
+  private void awaitProblem(Kind kind, String cause) {
+    Await.until(
+        () ->
+            incumbent.coordinator().problems().stream()
+                .anyMatch(it -> it.kind() == kind && it.cause().contains(cause)));
+  }
+
+  private void awaitNoProblem() {
+    Await.until(() -> incumbent.coordinator().problems().isEmpty());
   }
 
   @Test
