@@ -8,8 +8,10 @@ import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
@@ -28,31 +30,20 @@ final class JobInvariants {
     }
   }
 
-  /** Its instants may run from {@code deployed}, and must from {@code settled}. */
-  private static final class Version {
-    final Optional<CronSchedule> schedule;
-    final Instant deployed;
-
-    /** When the table and all replicas had it. */
-    Instant settled = Instant.MAX;
-
-    Instant replaced = Instant.MAX;
-
-    /** When a later version had settled. */
-    Instant gone = Instant.MAX;
-
-    Version(Optional<CronSchedule> schedule, Instant deployed) {
-      this.schedule = schedule;
-      this.deployed = deployed;
+  /** How many instants the operator's schedules had while faults lasted, and how many were owed. */
+  record Coverage(long instants, long checked) {
+    Coverage plus(Coverage other) {
+      return new Coverage(instants + other.instants, checked + other.checked);
     }
 
-    boolean has(Instant instant) {
-      return schedule.flatMap(it -> it.next(instant.minusSeconds(1))).equals(Optional.of(instant));
+    double percent() {
+      return 100.0 * checked / instants;
     }
   }
 
   private final List<String> trace = new ArrayList<>();
-  private final List<Version> versions = new ArrayList<>();
+  private final ReplicaSchedules schedules = new ReplicaSchedules();
+  private final NavigableMap<Instant, Set<String>> intended = new TreeMap<>();
   private final Map<Instant, RunRecord> scheduledRuns = new HashMap<>();
   private final Set<Instant> completed = new HashSet<>();
   private final Set<Long> runsWhoseCodeRan = new HashSet<>();
@@ -69,6 +60,9 @@ final class JobInvariants {
 
   /** When the job was last resumed without catching up. */
   private Instant droppedUpTo = Instant.MIN;
+
+  /** When the clock last returned from behind, unless a replica has polled since. */
+  private Optional<Instant> unnoticedReturn = Optional.empty();
 
   private boolean hasClockStepped;
   private Optional<RunRecord> latest = Optional.empty();
@@ -92,33 +86,38 @@ final class JobInvariants {
     }
   }
 
-  private Version newest() {
-    return versions.get(versions.size() - 1);
-  }
-
   void deploying(JobDefinition job, Instant time) {
     note(time, "deploying " + job.schedule() + " with catchUp " + job.catchUp());
-    if (!versions.isEmpty()) {
-      newest().replaced = time;
+    intended.put(time, Set.of(JobRow.text(job.schedule())));
+  }
+
+  void running(Instant time, Set<String> replicaSchedules) {
+    note(time, "the replicas have " + replicaSchedules);
+    if (schedules.running(time, replicaSchedules)) {
+      // A schedule that is deployed in the wake of a short jump can lose what the jump has covered.
+      exempt.add(new Span(time, endOfShortJumps));
+      wasDeployedOnWrongClock |= !skew.isZero();
     }
-    versions.add(new Version(job.schedule(), time));
-    // A schedule that is deployed in the wake of a short jump can lose what the jump has covered.
-    exempt.add(new Span(time, endOfShortJumps));
-    wasDeployedOnWrongClock |= !skew.isZero();
   }
 
   boolean isSettled() {
-    return newest().settled.isBefore(Instant.MAX);
+    return schedules.isSettled();
   }
 
-  void settled(Instant time) {
-    if (!isSettled()) {
-      note(time, "the deployment has settled");
-      newest().settled = time;
-      versions.stream()
-          .filter(it -> it != newest() && it.gone.equals(Instant.MAX))
-          .forEach(it -> it.gone = time);
-    }
+  void replicaStarted(Instant readAt, Instant time) {
+    schedules.started(time);
+    schedules.couldStore(readAt, time);
+  }
+
+  /** A replica has finished a poll that was at least 10 s after its poll at {@code earlier}. */
+  void polledAgain(Instant earlier, Instant time) {
+    schedules.couldStore(earlier, time);
+  }
+
+  void polled(JobRow before, JobRow row, Instant now) {
+    check(schedules.mayBeStored(row.schedule()), "J-4: no replica has the table's schedule");
+    Optional<String> lost = new JobRollback(before, row).describe(now);
+    check(lost.isEmpty(), "L-6: no commit was lost, but a replica reports " + lost);
   }
 
   void clockStepped(Instant time, Duration newSkew) {
@@ -126,13 +125,25 @@ final class JobInvariants {
     if (skew.isNegative()) {
       Span open = shownWhileBehind.remove(shownWhileBehind.size() - 1);
       shownWhileBehind.add(new Span(open.from(), time.plus(skew)));
+      unnoticedReturn = Optional.of(time);
     }
     skew = newSkew;
     hasClockStepped |= !skew.isZero();
     if (skew.isNegative()) {
-      shownWhileBehind.add(new Span(time.plus(skew), Instant.MAX));
+      // To the job, two jumps without a poll between them are one, in which time has passed.
+      Instant from =
+          unnoticedReturn
+              .map(it -> shownWhileBehind.get(shownWhileBehind.size() - 1).from())
+              .filter(time.plus(skew)::isAfter)
+              .orElse(time.plus(skew));
+      shownWhileBehind.add(new Span(from, Instant.MAX));
     }
     wasDeployedOnWrongClock |= !skew.isZero() && !isSettled();
+  }
+
+  /** A replica has stored what the clock showed at {@code readAt}, if that was necessary. */
+  void noticedClock(Instant readAt) {
+    unnoticedReturn = unnoticedReturn.filter(readAt::isBefore);
   }
 
   void requested(Instant time, Optional<Instant> instant) {
@@ -201,9 +212,9 @@ final class JobInvariants {
           .map(it -> Instant.ofEpochSecond(Math.max(it.from(), time.getEpochSecond())))
           .forEach(from -> exempt.add(new Span(from, position)));
     }
-    if (position.isBefore(newest().settled) && wasShownWhileBehind(position)) {
+    if (position.isBefore(schedules.settledAt()) && wasShownWhileBehind(position)) {
       // The job has run on a clock that is before the deployment, and takes that one for right.
-      exempt.add(new Span(position, newest().settled));
+      exempt.add(new Span(position, schedules.settledAt()));
     }
   }
 
@@ -244,11 +255,8 @@ final class JobInvariants {
     check(!instant.isAfter(run.startedAt()), "J-4: " + instant + " started early");
     check(!skipped.contains(instant), "J-5: " + instant + " started although it was skipped");
     check(hasClockStepped || instant.isAfter(droppedUpTo), "J-5: " + instant + " was caught up");
-    boolean wasScheduled =
-        versions.stream()
-            .anyMatch(it -> it.has(instant) && new Span(it.deployed, it.gone).contains(instant));
     check(
-        wasScheduled || wasShownWhileBehind(instant) || wasDeployedOnWrongClock,
+        schedules.allows(instant) || wasShownWhileBehind(instant) || wasDeployedOnWrongClock,
         "J-4: " + instant + " ran, but no schedule that was deployed then has it");
   }
 
@@ -300,19 +308,20 @@ final class JobInvariants {
   }
 
   /** From {@code calm} on, no fault has an effect any more, so every instant must succeed. */
-  void finish(JobRow row, Instant calm, Instant end) {
+  Coverage finish(JobRow row, Instant healed, Instant calm, Instant end) {
     check(openRequests == 0 && row.request().isEmpty(), "Request: a requested run never started");
-    Instant limit = end.minus(Duration.ofMinutes(3));
-    for (Version version : versions) {
-      Instant from = version == newest() && calm.isBefore(version.settled) ? calm : version.settled;
-      Instant to = version.replaced.isBefore(limit) ? version.replaced : limit;
-      Optional<CronSchedule> schedule = version.schedule.filter(it -> from.isBefore(to));
-      for (Optional<Instant> due = schedule.flatMap(it -> it.next(from));
-          due.isPresent() && due.get().isBefore(to);
-          due = schedule.orElseThrow().next(due.get())) {
-        checkAccountedFor(due.get(), calm);
-      }
-    }
+    check(schedules.settledAt().isBefore(calm), "J-4: the last deployment never settled");
+    List<Instant> owed = schedules.owedBefore(end.minus(Duration.ofMinutes(3)));
+    owed.forEach(it -> checkAccountedFor(it, calm));
+    List<Instant> all = ReplicaSchedules.instants(intended, healed).toList();
+    return new Coverage(
+        all.size(), all.stream().filter(it -> owed.contains(it) && !isExempt(it)).count());
+  }
+
+  private boolean isExempt(Instant instant) {
+    return wasDeployedOnWrongClock
+        || skipped.contains(instant)
+        || exempt.stream().anyMatch(it -> it.contains(instant));
   }
 
   private void checkAccountedFor(Instant instant, Instant calm) {
@@ -326,9 +335,7 @@ final class JobInvariants {
       check(!run.isOpen(), "J-4: the run for " + instant + " never ended");
     } else {
       check(
-          wasDeployedOnWrongClock
-              || missed.stream().anyMatch(it -> it.contains(instant))
-              || exempt.stream().anyMatch(it -> it.contains(instant)),
+          isExempt(instant) || missed.stream().anyMatch(it -> it.contains(instant)),
           "J-4: " + instant + " was due, and was neither run nor recorded");
     }
   }

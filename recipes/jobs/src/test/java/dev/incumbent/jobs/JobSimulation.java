@@ -2,6 +2,7 @@ package dev.incumbent.jobs;
 
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.SqlDialect;
+import dev.incumbent.jobs.JobInvariants.Coverage;
 import dev.incumbent.jobs.JobPlan.Leader;
 import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobTable.Reading;
@@ -11,22 +12,29 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
+import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Properties;
 import java.util.Queue;
 import java.util.SplittableRandom;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Three replicas of one job in virtual time, on one thread. The decisions are {@link JobPlan}'s,
- * and the SQL is {@link JobTable}'s, on H2 in memory. The election, the fence and the threads are
- * models. {@link JobInvariants} judges what happens.
+ * Three replicas of one job, and sometimes a canary, in virtual time, on one thread. The decisions
+ * are {@link JobPlan}'s, and the SQL is {@link JobTable}'s, on H2 in memory. The election, the
+ * fence and the threads are models. {@link JobInvariants} judges what happens.
  */
 final class JobSimulation {
+  static final String PLAIN_SEEDS = "seeds without clock faults or skips";
+
   private static final String JOB = "job";
   private static final String URL = "jdbc:h2:mem:;QUERY_CACHE_SIZE=32";
   private static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
@@ -58,6 +66,8 @@ final class JobSimulation {
       new PriorityQueue<>(Comparator.comparing(Event::at).thenComparingLong(Event::order));
   private final JobInvariants invariants = new JobInvariants();
   private final Replica[] replicas = new Replica[3];
+  private final List<Replica> running = new ArrayList<>();
+  private final boolean skips;
   private final ClockFaults clockFaults;
   private final JobDefinition options;
   private final boolean transactional;
@@ -75,6 +85,7 @@ final class JobSimulation {
     random = new SplittableRandom(seed);
     clockFaults = pick(List.of(ClockFaults.values()));
     transactional = random.nextBoolean();
+    skips = random.nextInt(3) > 0;
     options =
         JobDefinition.onRequest(JOB)
             .onUnknownOutcome(
@@ -85,10 +96,19 @@ final class JobSimulation {
 
   /** Returns what the seed violates. */
   static Optional<String> violation(long seed) throws SQLException {
+    return violation(seed, new HashMap<>());
+  }
+
+  /** Also adds the seed's coverage to that of its kind of seed. */
+  static Optional<String> violation(long seed, Map<String, Coverage> coverage) throws SQLException {
     try (Connection connection = new org.h2.Driver().connect(URL, new Properties())) {
       JobSimulation simulation = new JobSimulation(seed, connection);
       try {
-        simulation.run();
+        Coverage covered = simulation.run();
+        coverage.merge("all seeds", covered, Coverage::plus);
+        if (simulation.clockFaults == ClockFaults.NONE && !simulation.skips) {
+          coverage.merge(PLAIN_SEEDS, covered, Coverage::plus);
+        }
         return Optional.empty();
       } catch (AssertionError | SQLException | RuntimeException e) {
         return Optional.of(
@@ -98,11 +118,11 @@ final class JobSimulation {
     }
   }
 
-  private void run() throws SQLException {
+  private Coverage run() throws SQLException {
     table.create(connection);
     invariants.deploying(newest, time);
     for (int i = 0; i < replicas.length; i++) {
-      replicas[i] = new Replica(i);
+      replicas[i] = new Replica(i, newest);
     }
     after(seconds(120), this::fault);
     after(Duration.between(time, HEALED), this::heal);
@@ -111,7 +131,8 @@ final class JobSimulation {
       time = event.at();
       event.action().run();
     }
-    invariants.finish(read().rows().get(JOB), HEALED.plus(Duration.ofMinutes(50)), END);
+    return invariants.finish(
+        read().rows().get(JOB), HEALED, HEALED.plus(Duration.ofMinutes(50)), END);
   }
 
   private JobDefinition version(String schedule) {
@@ -170,6 +191,9 @@ final class JobSimulation {
   }
 
   private void skipNext() throws SQLException {
+    if (!skips) {
+      return;
+    }
     try {
       control().skipNext().ifPresent(it -> invariants.skipped(time, it));
     } catch (IncumbentException e) {
@@ -178,7 +202,9 @@ final class JobSimulation {
   }
 
   private void resumeWithoutCatchUp() throws SQLException {
-    if (control().resumeWithoutCatchUp()) {
+    if (!skips) {
+      setPaused(false);
+    } else if (control().resumeWithoutCatchUp()) {
       invariants.resumedWithoutCatchUp(time);
     }
   }
@@ -190,9 +216,13 @@ final class JobSimulation {
     return new JobControl(table, forWriting(), JOB);
   }
 
-  /** All replicas at once, or one after the other. */
+  /** All replicas at once, one after the other, or only a canary that is then withdrawn. */
   private void deploy() {
     if (clockFaults == ClockFaults.BETWEEN_DEPLOYMENTS && !skew.isZero()) {
+      return;
+    }
+    if (random.nextInt(4) == 0) {
+      after(seconds(180), new Replica(replicas.length, version(pick(SCHEDULES)))::stop);
       return;
     }
     newest = version(pick(SCHEDULES));
@@ -207,12 +237,24 @@ final class JobSimulation {
   private void stepClock() {
     if (clockFaults == ClockFaults.NONE
         || !skew.isZero()
-        || (clockFaults == ClockFaults.BETWEEN_DEPLOYMENTS && !invariants.isSettled())) {
+        || (clockFaults == ClockFaults.BETWEEN_DEPLOYMENTS && isDeploying())) {
       return;
     }
     Duration step = pick(List.of(seconds(90), seconds(1_800), seconds(86_400).plusDays(10)));
     setSkew(random.nextBoolean() ? step : step.negated());
     after(seconds(400), () -> setSkew(Duration.ZERO));
+  }
+
+  private boolean isDeploying() {
+    return !invariants.isSettled() || Stream.of(replicas).anyMatch(it -> it.plan.job() != newest);
+  }
+
+  private void reportReplicas() {
+    invariants.running(
+        time,
+        running.stream()
+            .map(it -> JobRow.text(it.plan.job().schedule()))
+            .collect(Collectors.toSet()));
   }
 
   private void setSkew(Duration value) {
@@ -256,22 +298,36 @@ final class JobSimulation {
   /** One process. It follows {@link JobScheduler} and {@link JobRunner}, a round trip at a time. */
   private final class Replica {
     private final int slot;
-    private final JobPlan plan = new JobPlan(newest);
+    private final JobPlan plan;
+    private final ScheduleWriteBack writeBack;
+    private final NavigableSet<Instant> polls = new TreeSet<>();
+    private Optional<JobRow> polled = Optional.empty();
     private boolean alive = true;
     private Instant stalledUntil = START;
     private Instant leaseEnds = Instant.MAX;
 
-    Replica(int slot) {
+    Replica(int slot, JobDefinition job) {
       this.slot = slot;
+      plan = new JobPlan(job);
+      writeBack = new ScheduleWriteBack(job);
+      running.add(this);
+      reportReplicas();
       next(this::deploy);
     }
 
     void restart(Duration downtime) {
-      if (alive) {
+      if (alive && slot < replicas.length) {
+        after(downtime, () -> replicas[slot] = new Replica(slot, newest));
+      }
+      stop();
+    }
+
+    void stop() {
+      if (running.remove(this)) {
         invariants.note(time, "replica " + slot + " crashes");
         alive = false;
         leaseEnds = time.plus(TTL);
-        after(downtime, () -> replicas[slot] = new Replica(slot));
+        reportReplicas();
       }
     }
 
@@ -310,13 +366,18 @@ final class JobSimulation {
       JobRow row = reading.rows().get(JOB);
       if (row == null) {
         table.insertJob(forWriting(), plan.created(0, reading.now()));
+        invariants.replicaStarted(time, time);
         next(this::poll);
         return;
       }
+      Instant readAt = time;
       Optional<JobRow> changed = plan.deployed(row, reading.now());
       next(
           () -> {
             boolean done = changed.isEmpty() || table.updateJob(forWriting(), changed.get());
+            if (done) {
+              invariants.replicaStarted(readAt, time);
+            }
             next(done ? this::poll : this::deploy);
           });
     }
@@ -324,17 +385,19 @@ final class JobSimulation {
     private void poll() throws SQLException {
       Reading reading = read();
       JobRow row = reading.rows().get(JOB);
-      if (row.schedule().equals(JobRow.text(newest.schedule()))
-          && Stream.of(replicas).allMatch(it -> !it.alive || it.plan.job() == newest)) {
-        invariants.settled(time);
-      }
+      invariants.polled(polled.orElse(row), row, reading.now());
+      polled = Optional.of(row);
+      Instant readAt = time;
       Optional<JobRow> rewound = JobPlan.rewound(row, reading.now());
       boolean isDue =
           plan.dueAt(row, reading.now()).filter(it -> !it.isAfter(reading.now())).isPresent();
       next(
           () -> {
-            if (rewound.isPresent()) {
-              table.updateJob(forWriting(), rewound.get());
+            if (rewound.isEmpty() || table.updateJob(forWriting(), rewound.get())) {
+              invariants.noticedClock(readAt);
+            }
+            if (rewound.isEmpty()) {
+              restoreSchedule(row, readAt);
             }
             if (isDue && holder.filter(it -> time.isBefore(it.leaseEnds)).isEmpty()) {
               holder = Optional.of(this);
@@ -345,6 +408,20 @@ final class JobSimulation {
               later(seconds(90), this::poll);
             }
           });
+    }
+
+    private void restoreSchedule(JobRow row, Instant readAt) throws SQLException {
+      boolean hasConflict = read().rows().get(JOB).revision() != row.revision();
+      Optional<JobRow> restored = writeBack.polled(row, Duration.between(START, readAt).toNanos());
+      if (restored.isPresent() && table.updateJob(forWriting(), restored.get())) {
+        invariants.note(time, "replica " + slot + " stores '" + restored.get().schedule() + "'");
+        writeBack.reset();
+      }
+      polls.add(readAt);
+      Instant earlier = polls.floor(readAt.minusSeconds(10));
+      if (earlier != null && !hasConflict) {
+        invariants.polledAgain(earlier, time);
+      }
     }
 
     private void claim(Leader leader) {

@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.params.provider.Arguments.arguments;
 
+import dev.incumbent.jobs.JobInvariants.Coverage;
 import java.io.File;
 import java.lang.reflect.Method;
 import java.net.URL;
@@ -12,7 +13,9 @@ import java.nio.file.Path;
 import java.sql.SQLException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Tag;
@@ -36,18 +39,39 @@ class JobSimulationTest {
   @Test
   @Tag("simulation")
   void manySeedsKeepTheRules() throws SQLException {
-    simulate(1, Long.getLong("jobs.seeds", 300));
+    Map<String, Coverage> coverage = simulate(1, Long.getLong("jobs.seeds", 300));
+
+    coverage.forEach(
+        (seeds, it) ->
+            System.out.printf(
+                "%s: %.1f %% of the %d instants during faults had to be run or recorded%n",
+                seeds, it.percent(), it.instants()));
+    assertThat(coverage.get(JobSimulation.PLAIN_SEEDS).percent()).isGreaterThanOrEqualTo(90);
   }
 
-  private static void simulate(long first, long last) throws SQLException {
+  private static Map<String, Coverage> simulate(long first, long last) throws SQLException {
+    Map<String, Coverage> coverage = new TreeMap<>();
     for (long seed = first; seed <= last; seed++) {
-      assertThat(JobSimulation.violation(seed)).isEmpty();
+      assertThat(JobSimulation.violation(seed, coverage)).isEmpty();
     }
+    return coverage;
   }
 
   static Stream<Arguments> scheduleDefects() {
     String neverDeployed = "no schedule that was deployed then has it";
     return Stream.of(
+        arguments(
+            "the table keeps a schedule that no replica has",
+            "ScheduleWriteBack",
+            "own.equals(row.schedule())",
+            "true",
+            "no replica has the table's schedule"),
+        arguments(
+            "a replica that stores its schedule again forgets the earlier ones",
+            "ScheduleWriteBack",
+            "row.changes()",
+            "ScheduleChanges.NONE",
+            "J-4"),
         arguments(
             "a new schedule inherits the position of a job that is behind",
             "JobPlan",
