@@ -349,6 +349,13 @@ class ClusterJobTest {
             .isEqualTo(Map.of("changed", false));
         assertThatThrownBy(() -> endpoint(replica, "control", "tick", "skip"))
             .hasMessageContaining("no scheduled run");
+        assertThatThrownBy(() -> endpoint(replica, "controlFor", "tick", "run", "yesterday"))
+            .hasMessageContaining("instant is not valid");
+        String past = "2020-01-31T03:00:00Z";
+        assertThatThrownBy(() -> endpoint(replica, "controlFor", "tick", "skip", past))
+            .hasMessageContaining("takes no instant");
+        endpoint(replica, "controlFor", "tick", "run", past);
+        Await.until(() -> entries().contains(past));
       } else {
         assertThatThrownBy(() -> endpoint(replica, "control", "tick", "pause"))
             .hasMessageContaining("control");
@@ -378,7 +385,7 @@ class ClusterJobTest {
   private static Object endpoint(Replica replica, String operation, String... arguments) {
     Map<String, Object> named = new HashMap<>();
     for (int i = 0; i < arguments.length; i++) {
-      named.put(List.of("name", "action").get(i), arguments[i]);
+      named.put(List.of("name", "action", "instant").get(i), arguments[i]);
     }
     return replica.bean(JmxEndpointsSupplier.class).getEndpoints().stream()
         .flatMap(it -> it.getOperations().stream())

@@ -6,6 +6,8 @@ import dev.incumbent.jobs.CronSchedule;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.internal.JobArguments;
+import java.time.Instant;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +71,26 @@ public class ClusterJobsEndpoint {
     return find(change).orElseThrow(() -> badRequest("There is no such job."));
   }
 
+  /** Applies the action {@code run} for a past instant, such as {@code 2026-01-31T03:00:00Z}. */
+  @WriteOperation
+  public Map<String, Object> controlFor(
+      @Selector String name, @Selector String action, @Selector String instant) {
+    if (!action.equals("run")) {
+      throw badRequest("This action takes no instant. Use run, or leave the instant out.");
+    }
+    Instant scheduledFor;
+    try {
+      scheduledFor = JobArguments.parseInstant(instant);
+    } catch (IllegalArgumentException e) {
+      throw badRequest(String.valueOf(e.getMessage()));
+    }
+    if (!find(it -> it.runNow(name, scheduledFor))
+        .orElseThrow(() -> badRequest("There is no such job."))) {
+      throw badRequest("An earlier request is still waiting. Try again when that has started.");
+    }
+    return Map.of("changed", true);
+  }
+
   private static String skip(Jobs jobs, String name) {
     try {
       return jobs.skipNext(name)
@@ -110,6 +132,7 @@ public class ClusterJobsEndpoint {
     job.schedule().map(CronSchedule::expression).ifPresent(it -> json.put("cron", it));
     job.schedule().ifPresent(it -> json.put("zone", it.zone().getId()));
     json.put("paused", job.paused());
+    json.put("slow", job.slow());
     json.put("runRequested", job.runRequested());
     json.put("overdueSeconds", job.overdue().toSeconds());
     job.nextRun().ifPresent(it -> json.put("nextRun", it.toString()));

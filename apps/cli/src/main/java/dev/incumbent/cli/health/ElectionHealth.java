@@ -62,6 +62,7 @@ public record ElectionHealth(
     FAILING,
     FLAPPING,
     RETRYING,
+    SLOW,
     PAUSED,
     NO_STANDBY
   }
@@ -125,6 +126,9 @@ public record ElectionHealth(
               case FAILING -> leader().flatMap(ServiceErrors::of).isPresent();
               case FLAPPING -> recentFailures(now).size() >= FLAPPING_ENDS;
               case RETRYING -> row.filter(it -> !it.failed() && isRetrying(it)).isPresent();
+              case SLOW ->
+                  row.filter(JobInfo::slow).isPresent()
+                      && summary.flatMap(JobSummary::runningOn).isPresent();
               case PAUSED -> conditions.paused() || row.filter(JobInfo::paused).isPresent();
               case NO_STANDBY -> kind == Kind.SERVICE && leader().isPresent() && standbys() == 0;
             };

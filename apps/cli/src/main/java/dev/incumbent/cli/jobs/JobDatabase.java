@@ -7,6 +7,7 @@ import dev.incumbent.cli.health.ElectionHealth;
 import dev.incumbent.cli.health.HealthReport;
 import dev.incumbent.cli.monitor.DatabaseFile;
 import dev.incumbent.client.Daemon;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -114,6 +115,28 @@ public final class JobDatabase {
         options.output().warn("the runs of jobs are unknown: " + cause.getMessage());
       }
       return judged;
+    }
+  }
+
+  /** Says that the job of this election is paused in the table, or that this is unknown. */
+  public Optional<String> describePause(ElectionName election) {
+    if (!election.value().startsWith(HealthReport.JOB_PREFIX)) {
+      return Optional.empty();
+    }
+    String job = election.value().substring(HealthReport.JOB_PREFIX.length());
+    String remedy = ". Run 'incumbent jobs resume " + job + "'";
+    String unknown =
+        "job '" + job + "' may still be paused in its table, which was not read" + remedy;
+    if (source().isEmpty()) {
+      return Optional.of(unknown + " with --url");
+    }
+    try {
+      return read(JobStore::list).stream()
+          .filter(it -> it.name().equals(job) && it.paused())
+          .findAny()
+          .map(it -> "job '" + job + "' is still paused" + remedy);
+    } catch (CompletionException e) {
+      return Optional.of(unknown + (isMissing(e) ? " with --url" : ""));
     }
   }
 

@@ -3,7 +3,12 @@ package dev.incumbent.cli.jobs;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.cli.Waiting;
+import dev.incumbent.cli.health.HealthReport;
 import dev.incumbent.cli.output.Output;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
@@ -13,8 +18,10 @@ import dev.incumbent.jobs.RunState;
 import dev.incumbent.periodic.JobStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
+import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
 import picocli.CommandLine.Option;
 import picocli.CommandLine.Parameters;
@@ -38,17 +45,31 @@ import picocli.CommandLine.Parameters;
       JobsCommand.RemoveJob.class
     })
 public final class JobsCommand {
+  /** Alerts and the dashboard name a job by its election. */
+  public static final class JobNameConverter implements ITypeConverter<String> {
+    @Override
+    public String convert(String name) {
+      return name.replaceFirst("^" + HealthReport.JOB_PREFIX, "");
+    }
+  }
+
   /** What the subcommands share. */
   abstract static class JobsSubcommand {
     @Mixin final JobDatabase database;
     final GlobalOptions options;
+
+    @Parameters(
+        paramLabel = "NAME",
+        converter = JobNameConverter.class,
+        description = "The job, or its election job/NAME.")
+    String job = "";
 
     JobsSubcommand(GlobalOptions options) {
       this.options = options;
       this.database = new JobDatabase(options);
     }
 
-    final void setPaused(String job, boolean paused, Function<JobStore, Boolean> call) {
+    final void setPaused(boolean paused, Function<JobStore, Boolean> call) {
       JobInfo unused = database.read(store -> store.get(job));
       boolean changed = database.write(call);
       String change = paused ? "is paused; a running attempt continues" : "is resumed";
@@ -67,9 +88,6 @@ public final class JobsCommand {
   @Command(name = "history", description = "Lists a job's runs, newest first.")
   public static final class ShowHistory extends JobsSubcommand implements Runnable {
     private static final int MAX_LIMIT = 100_000;
-
-    @Parameters(paramLabel = "NAME", description = "The job.")
-    private String job = "";
 
     @Option(names = "--limit", paramLabel = "N", description = "List at most N runs. Default: 20.")
     private int limit = 20;
@@ -102,9 +120,6 @@ public final class JobsCommand {
         "Its replica interrupts it at the next poll. Later scheduled runs are not affected."
       })
   public static final class CancelJob extends JobsSubcommand implements Runnable {
-    @Parameters(paramLabel = "NAME", description = "The job.")
-    private String job = "";
-
     public CancelJob(GlobalOptions options) {
       super(options);
     }
@@ -133,9 +148,6 @@ public final class JobsCommand {
   /** {@code jobs skip}. */
   @Command(name = "skip", description = "Skips a job's next scheduled run. This cannot be undone.")
   public static final class SkipJob extends JobsSubcommand implements Runnable {
-    @Parameters(paramLabel = "NAME", description = "The job.")
-    private String job = "";
-
     public SkipJob(GlobalOptions options) {
       super(options);
     }
@@ -165,16 +177,13 @@ public final class JobsCommand {
   /** {@code jobs pause}. */
   @Command(name = "pause", description = "Suspends a job's scheduled runs and retries.")
   public static final class PauseJob extends JobsSubcommand implements Runnable {
-    @Parameters(paramLabel = "NAME", description = "The job.")
-    private String job = "";
-
     public PauseJob(GlobalOptions options) {
       super(options);
     }
 
     @Override
     public void run() {
-      setPaused(job, true, store -> store.pause(job));
+      setPaused(true, store -> store.pause(job));
     }
   }
 
@@ -183,9 +192,6 @@ public final class JobsCommand {
       name = "resume",
       description = "Resumes a paused job. By default, it runs once if it missed any runs.")
   public static final class ResumeJob extends JobsSubcommand implements Runnable {
-    @Parameters(paramLabel = "NAME", description = "The job.")
-    private String job = "";
-
     @Option(names = "--no-catch-up", description = "Drop the scheduled runs that are due.")
     private boolean noCatchUp;
 
@@ -195,8 +201,24 @@ public final class JobsCommand {
 
     @Override
     public void run() {
-      setPaused(
-          job, false, store -> noCatchUp ? store.resumeWithoutCatchUp(job) : store.resume(job));
+      setPaused(false, store -> noCatchUp ? store.resumeWithoutCatchUp(job) : store.resume(job));
+      if (options.namesCoordinator()) {
+        warnIfPaused(new ElectionName(HealthReport.JOB_PREFIX + job));
+      }
+    }
+
+    private void warnIfPaused(ElectionName election) {
+      Output output = options.output();
+      try (Coordinator coordinator = options.connectToInspect()) {
+        if (Waiting.on(coordinator.elections().find(election, Freshness.LINEARIZABLE))
+            .value()
+            .filter(it -> it.view().conditions().paused())
+            .isPresent()) {
+          output.warn("its election is still paused. Run 'incumbent resume " + election + "'");
+        }
+      } catch (CompletionException | IllegalArgumentException e) {
+        output.warn("the coordinator cannot be read, so '" + election + "' may still be paused");
+      }
     }
   }
 
@@ -205,9 +227,6 @@ public final class JobsCommand {
       name = "remove",
       description = "Deletes a retired job and its history. A replica that has it adds it again.")
   public static final class RemoveJob extends JobsSubcommand implements Runnable {
-    @Parameters(paramLabel = "NAME", description = "The job.")
-    private String job = "";
-
     public RemoveJob(GlobalOptions options) {
       super(options);
     }

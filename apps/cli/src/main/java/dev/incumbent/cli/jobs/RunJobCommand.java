@@ -10,14 +10,16 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.periodic.JobSchedule;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionException;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
-import picocli.CommandLine.Parameters;
 
 /** {@code jobs run}: requests an extra run, and waits until a replica has started it. */
 @Command(
@@ -32,9 +34,6 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
   /** A fast job may have run again by the time of the next poll. */
   private static final int SEARCHED_RUNS = 10;
 
-  @Parameters(paramLabel = "NAME", description = "The job.")
-  private String job = "";
-
   @Option(
       names = "--wait",
       paramLabel = "D",
@@ -42,16 +41,42 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
       description = "How long to wait for the start. With 0, only queue the request. Default: 10s.")
   private Duration wait = Duration.ofSeconds(10);
 
+  @Option(
+      names = "--for",
+      paramLabel = "INSTANT",
+      description = {
+        "The past instant that the run is for, as 'jobs history' prints it. Default: now.",
+        "It runs even if that instant has already succeeded."
+      })
+  private @Nullable String scheduledFor;
+
   public RunJobCommand(GlobalOptions options) {
     super(options);
   }
 
   @Override
   public Integer call() throws InterruptedException {
-    long known = database.read(store -> store.get(job)).lastRun().map(RunRecord::number).orElse(0L);
-    boolean isNew = database.write(store -> store.runNow(job));
+    Optional<Instant> instant = Optional.ofNullable(scheduledFor).map(JobArguments::parseInstant);
+    JobInfo before = database.read(store -> store.get(job));
+    long known = before.lastRun().map(RunRecord::number).orElse(0L);
+    boolean isNew =
+        database.write(
+            store -> instant.isPresent() ? store.runNow(job, instant.get()) : store.runNow(job));
+    if (!isNew && instant.isPresent()) {
+      throw CommandFailedException.of(
+          Failure.of(
+              FailureCode.COMPARE_FAILED,
+              "no run for %s was requested, because an earlier request of job '%s' is still waiting. Try again when that has started"
+                  .formatted(instant.get(), job)));
+    }
     if (!isNew) {
       options.output().aside("an earlier request is still waiting, and stands for this one too");
+    } else if (instant.isEmpty()) {
+      JobArguments.failedInstant(before)
+          .map(
+              "this run is for the present time. To make up for the last one, use --for %s"
+                  ::formatted)
+          .ifPresent(options.output()::aside);
     }
     Optional<RunRecord> run = wait.isZero() ? Optional.empty() : awaitStart(known);
     JsonObject object = new JsonObject();
@@ -95,7 +120,10 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
   private CommandFailedException notStarted(JobInfo info) {
     String why =
         info.lastRun()
-            .filter(it -> it.state() == RunState.RUNNING)
+            .filter(
+                it ->
+                    it.state() == RunState.RUNNING
+                        || (it.state() == RunState.RETRYING && scheduledFor != null))
             .map(it -> "It starts after run " + it.number() + ", which has not ended")
             .orElse(
                 "Check that an application with this job is running and can reach its coordinator");

@@ -49,6 +49,7 @@ record Concern(
     FAILING("Failing", false),
     FLAPPING("Flapping", false),
     RETRYING("Retrying", false),
+    SLOW("Slow", false),
     PAUSED("Paused", false),
     SECURITY("Security", false),
     MEMBERSHIP("Membership", false),

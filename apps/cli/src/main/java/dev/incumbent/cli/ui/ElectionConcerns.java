@@ -8,7 +8,10 @@ import dev.incumbent.cli.output.ShellWords;
 import dev.incumbent.cli.ui.Concern.Remedy;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.internal.JobArguments;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.PeriodicRun;
@@ -66,6 +69,7 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
               "A run has failed, and is being retried"
                   + error(election.job().flatMap(JobSummary::lastResult).orElseThrow()),
               jobs("See its attempts", "history"));
+      case SLOW -> slow();
       case PAUSED -> paused();
       case NO_STANDBY ->
           concern(
@@ -195,6 +199,15 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
         command("Read the service's log. For the hosts and the times", "show", ""));
   }
 
+  private Concern slow() {
+    return concern(
+        Problem.SLOW,
+        "The attempt on %s has been running far longer than any recent success."
+            .formatted(election.job().flatMap(JobSummary::runningOn).orElseThrow()),
+        jobs("Compare it with earlier runs", "history"),
+        jobs("If it is stuck, end it without a retry", "cancel"));
+  }
+
   private Concern paused() {
     return election.view().conditions().paused()
         ? concern(
@@ -208,19 +221,30 @@ record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Ins
   }
 
   private Remedy runAgain() {
-    return election.row().isPresent()
-        ? jobs("Fix the cause, then run it now", "run")
-        : run(
-            "Fix the cause, then run it now with its usual options",
-            "--force <options> -- <command>");
+    if (election.row().isEmpty()) {
+      return run(
+          "Fix the cause, then run it now with its usual options",
+          "--force <options> -- <command>");
+    }
+    JobInfo job = election.row().get();
+    boolean mayHaveRun = job.lastRun().filter(it -> it.state() == RunState.UNKNOWN).isPresent();
+    String advice =
+        mayHaveRun
+            ? "If it had no effect, run that instant"
+            : "Fix the cause, then run that instant";
+    return JobArguments.failedInstant(job)
+        .map(it -> jobs(advice, "run", "--for", it.toString()))
+        .orElseGet(
+            () -> jobs("Find the failed instant, to pass it to 'jobs run --for'", "history"));
   }
 
   /** The command {@code incumbent jobs VERB NAME}, with the options that find the table. */
-  Remedy jobs(String advice, String verb) {
+  Remedy jobs(String advice, String verb, String... arguments) {
     JobSource table = source.orElseThrow();
     String options =
         Stream.concat(
-                table.arguments().stream().map(ShellWords::quote),
+                Stream.concat(Stream.of(arguments), table.arguments().stream())
+                    .map(ShellWords::quote),
                 table.needsUrl() ? Stream.of("--url <jdbc-url>") : Stream.empty())
             .collect(Collectors.joining(" "));
     return Remedy.of(advice, "jobs " + verb, election.row().orElseThrow().name(), options);

@@ -90,6 +90,39 @@ class JobsCommandTest {
   }
 
   @Test
+  void runsAPastInstantAndNeverDropsThatRequestSilently() {
+    deploy();
+    assertFails(jobs("run invoices --for 2020-02-29"), ExitCode.BAD_INPUT, "not valid");
+    assertFails(jobs("run invoices --for 2999-01-01T00:00Z"), ExitCode.BAD_INPUT, "future");
+
+    assertThat(jobs("run job/invoices --for 2020-02-29T04:00+01:00 --wait 60s").out())
+        .contains("job 'invoices' has started: run 1  2020-02-29T03:00:00Z");
+
+    jobs.close();
+    jobs.runNow("invoices");
+    assertFails(jobs("run invoices --for 2020-02-29T03:00Z"), ExitCode.NO, "earlier request");
+  }
+
+  @Test
+  void eachResumeSaysWhatIsStillPaused() {
+    String uri = url + ";USER=app;PASSWORD=" + PASSWORD;
+    deploy();
+    jobs("pause job/invoices");
+    assertThat(CommandLineRun.at(uri, "resume", "job/invoices").err()).contains("is still paused");
+    jobs("run invoices --wait 60s");
+
+    CommandLineRun resumed = CommandLineRun.at(uri, "resume", "job/invoices");
+    assertThat(resumed.out()).contains("only the election");
+    assertThat(resumed.err()).contains("is still paused. Run 'incumbent jobs resume invoices'");
+
+    assertThat(CommandLineRun.at(uri, "pause", "job/invoices").exitCode()).isZero();
+    assertThat(CommandLineRun.at(uri, "jobs", "resume", "job/invoices").err())
+        .contains("is still paused. Run 'incumbent resume job/invoices'");
+    assertThat(CommandLineRun.at(uri, "resume", "job/invoices").err()).doesNotContain("paused");
+    assertThat(CommandLineRun.at(uri, "jobs", "resume", "invoices").err()).doesNotContain("paused");
+  }
+
+  @Test
   void cancelsSkipsAndResumesWithoutCatchingUp() throws InterruptedException {
     deploy();
     CountDownLatch started = new CountDownLatch(1);

@@ -65,7 +65,8 @@ class DashboardJobsTest {
         assertThat(commands)
             .containsExactly(
                 "incumbent jobs history invoices",
-                "incumbent jobs run export",
+                "incumbent jobs run export --for "
+                    + application.jobs.history("export", 1).get(0).scheduledFor(),
                 "incumbent jobs resume export");
         assertThat(attention + ui.awaitData("election?name=job/export", "\"runs\":[{"))
             .contains("no luck", "\"runner\":\"replica\"")
@@ -161,7 +162,9 @@ class DashboardJobsTest {
       String url = viewer.formatted(proxy.port());
       try (RunningUi ui = new RunningUi(uri, "100ms", "60s", "--url", url)) {
         assertThat(commands(ui.awaitData("attention", JOBS.formatted("live"))))
-            .containsExactly("incumbent jobs run export --url <jdbc-url>");
+            .singleElement()
+            .asString()
+            .matches("incumbent jobs run export --for \\S+Z --url <jdbc-url>");
         proxy.cut();
         assertThat(ui.awaitData("attention", JOBS.formatted("lost")))
             .contains("no luck")

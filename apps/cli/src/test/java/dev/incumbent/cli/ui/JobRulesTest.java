@@ -171,4 +171,41 @@ class JobRulesTest {
     assertThat(concerns(failed, election()).get(0).detail())
         .isEqualTo("The latest run on anna failed: " + "x".repeat(300) + "…");
   }
+
+  @Test
+  void advisesARunOnlyForTheInstantThatFailed() {
+    RunRecord failed = run(RunState.FAILED, ofMinutes(9), 1);
+    assertThat(
+            concerns(job(HOURLY, ZERO, true, failed), election())
+                .get(0)
+                .remedies()
+                .get(0)
+                .command())
+        .startsWith("incumbent jobs run invoices --for " + failed.scheduledFor());
+    RunRecord later = run(RunState.RUNNING, ZERO, 0);
+    assertThat(
+            concerns(job(HOURLY, ZERO, true, later), election()).get(0).remedies().get(0).command())
+        .startsWith("incumbent jobs history invoices");
+  }
+
+  @Test
+  void aSlowAttemptIsAWarningWhileItsReplicaIsAlive() {
+    Optional<RunRecord> run = Optional.of(run(RunState.RUNNING, ofHours(3), 0));
+    JobInfo slow =
+        new JobInfo(
+            "invoices",
+            Optional.empty(),
+            false,
+            false,
+            Optional.empty(),
+            ofHours(3),
+            Optional.empty(),
+            false,
+            run,
+            true);
+    assertThat(kinds(slow, election().led(100)))
+        .containsExactly(Kind.SLOW)
+        .noneMatch(it -> it.critical);
+    assertThat(kinds(slow, election().led(61_000))).containsExactly(Kind.OVERDUE);
+  }
 }

@@ -1,4 +1,4 @@
-/** The agent's access to jobs. Not a supported API. */
+/** What the agent, the command line and the starter need of jobs. Not a supported API. */
 @NullMarked
 package dev.incumbent.jobs.internal;
 
