@@ -1,9 +1,11 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.fence.jdbc.FencedDataSource;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.concurrent.Callable;
 import javax.sql.DataSource;
 
 /** A borrowed connection that returns to its pool as it came, and without a transaction. */
@@ -39,6 +41,16 @@ final class JobConnection implements AutoCloseable {
       try (connection) {
         throw e;
       }
+    }
+  }
+
+  static <T> T withoutFence(Callable<T> work) throws SQLException {
+    try {
+      return FencedDataSource.withoutFence(work);
+    } catch (SQLException | RuntimeException e) {
+      throw e;
+    } catch (Exception e) {
+      throw new IllegalStateException(e);
     }
   }
 

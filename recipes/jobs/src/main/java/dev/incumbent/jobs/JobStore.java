@@ -56,7 +56,7 @@ public final class JobStore {
   private volatile @Nullable JobTable table;
 
   JobStore(DataSource database, Optional<String> schema, Optional<String> clock) {
-    this.database = database instanceof FencedDataSource fenced ? fenced.unfenced() : database;
+    this.database = database;
     this.schema = schema;
     this.clock = clock;
   }
@@ -345,10 +345,14 @@ public final class JobStore {
     return known;
   }
 
+  /** Not through {@code unfenced()}, so that the fence notices a vanished primary (L-7). */
   <T> T autoCommit(TableWork<T> work) throws SQLException {
-    try (JobConnection borrowed = JobConnection.open(database, true, NETWORK_TIMEOUT_MILLIS)) {
-      return work.run(table(borrowed.get()), borrowed.get());
-    }
+    return JobConnection.withoutFence(
+        () -> {
+          try (var borrowed = JobConnection.open(database, true, NETWORK_TIMEOUT_MILLIS)) {
+            return work.run(table(borrowed.get()), borrowed.get());
+          }
+        });
   }
 
   /** Runs bookkeeping in a transaction that is fenced by the calling thread's leadership. */

@@ -1,6 +1,5 @@
 package dev.incumbent.jobs;
 
-import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.SqlFence;
@@ -478,19 +477,13 @@ final class JobTable {
   }
 
   private static void executeUnfenced(Connection connection, String sql) throws SQLException {
-    try {
-      boolean unused =
-          FencedDataSource.withoutFence(
-              () -> {
-                try (Statement statement = connection.createStatement()) {
-                  return statement.execute(sql);
-                }
-              });
-    } catch (SQLException | RuntimeException e) {
-      throw e;
-    } catch (Exception e) {
-      throw new IllegalStateException(e);
-    }
+    boolean unused =
+        JobConnection.withoutFence(
+            () -> {
+              try (Statement statement = connection.createStatement()) {
+                return statement.execute(sql);
+              }
+            });
   }
 
   /** Whether a text is too long for its column, or is not in the database's encoding. */

@@ -24,6 +24,7 @@ final class BorrowedConnection implements AutoCloseable {
 
   private List<String> undo = List.of();
   private boolean ended;
+  private Runnable afterClose = () -> {};
 
   private BorrowedConnection(Connection connection, boolean autocommitBefore) {
     this.connection = connection;
@@ -62,6 +63,24 @@ final class BorrowedConnection implements AutoCloseable {
     }
   }
 
+  /** The same for a connection that is watched until it is closed. */
+  static BorrowedConnection of(
+      WatchedConnection watched, DialectSource dialects, boolean autocommit) throws SQLException {
+    Runnable release = watched::exit;
+    watched.enter();
+    try {
+      BorrowedConnection borrowed = of(watched.connection(), dialects, autocommit);
+      borrowed.afterClose = release;
+      release = borrowed::close;
+      FenceDialect unused = dialects.of(borrowed.connection);
+      watched.identify();
+      return borrowed;
+    } catch (SQLException | RuntimeException e) {
+      release.run();
+      throw e;
+    }
+  }
+
   Connection connection() {
     return connection;
   }
@@ -90,8 +109,9 @@ final class BorrowedConnection implements AutoCloseable {
       }
     } catch (SQLException e) {
       breakOff(e);
+    } finally {
+      closeQuietly();
     }
-    closeQuietly();
   }
 
   /** A pool's validation query may have started a transaction whose snapshot is too old. */
@@ -131,6 +151,8 @@ final class BorrowedConnection implements AutoCloseable {
       connection.close();
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "A connection could not be closed", e);
+    } finally {
+      afterClose.run();
     }
   }
 }

@@ -89,7 +89,8 @@ final class ChangeRun {
     try {
       changing.get(CANCEL_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
-      attempt.abort();
+      // Some drivers wait for the blocked thread.
+      threads.execute(attempt::abort);
       throw outOfTime("no response");
     }
   }

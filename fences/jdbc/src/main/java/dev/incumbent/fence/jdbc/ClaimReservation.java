@@ -3,7 +3,6 @@ package dev.incumbent.fence.jdbc;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.util.concurrent.Executor;
-import javax.sql.DataSource;
 
 /**
  * Connections that are reserved for claims. See {@link FencedDataSource#reserveClaimConnections}.
@@ -22,7 +21,8 @@ public final class ClaimReservation implements AutoCloseable {
     this.eviction = eviction;
   }
 
-  static ClaimReservation take(DataSource pool, Executor threads) throws SQLException {
+  static ClaimReservation take(ReservedConnection.ConnectionSupplier pool, Executor threads)
+      throws SQLException {
     ReservedConnection change = ReservedConnection.take(pool, threads, RENEWAL);
     try {
       return new ClaimReservation(change, ReservedConnection.take(pool, threads, RENEWAL));

@@ -36,6 +36,7 @@ import org.jspecify.annotations.Nullable;
 final class ConnectionTransaction {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
 
+  private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
 
@@ -73,8 +74,9 @@ final class ConnectionTransaction {
 
   private volatile boolean closed;
 
-  ConnectionTransaction(Connection target, ElectionRows rows) {
-    this.target = target;
+  ConnectionTransaction(WatchedConnection watched, ElectionRows rows) {
+    this.watched = watched;
+    this.target = watched.connection();
     this.rows = rows;
   }
 
@@ -122,11 +124,12 @@ final class ConnectionTransaction {
       return held;
     }
     writer = worker;
+    watched.beginTransaction(worker);
     boolean adopts = row == null && hasUnfencedWork;
     try {
       ElectionRow free = row == null ? rows.take(target, worker) : row;
       row = free;
-      LockedFence lock = free.fence().hold(target, mayBeReadOnly);
+      LockedFence lock = free.fence().hold(watched, mayBeReadOnly);
       if (adopts) {
         free.fence().requireClaimVisible(target);
       }
@@ -314,7 +317,7 @@ final class ConnectionTransaction {
     }
     LockedFence lock = lock(worker);
     try {
-      Objects.requireNonNull(row).fence().commit(target, lock);
+      Objects.requireNonNull(row).fence().commit(watched, lock);
       reset();
     } catch (SQLException | IncumbentException e) {
       throw failed(e);
@@ -396,6 +399,7 @@ final class ConnectionTransaction {
     if (row != null) {
       rows.giveBack(row);
     }
+    watched.endTransaction();
     row = null;
     held = null;
     mustCheckAgain = false;

@@ -1,8 +1,10 @@
 package dev.incumbent.fence.jdbc;
 
+import java.sql.Connection;
 import java.sql.SQLException;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -14,6 +16,7 @@ import org.jspecify.annotations.Nullable;
 final class FenceDatabase {
   private final JdbcFenceConfig config;
   private final DialectSource dialects;
+  private final FailoverWatch failover;
   private final ClaimSurvey survey;
 
   /** Each ends when it has had nothing to do for a minute. */
@@ -25,10 +28,15 @@ final class FenceDatabase {
     this.config = config;
     this.dialects = new DialectSource(config.schema());
     this.survey = new ClaimSurvey(config, dialects, threads);
+    this.failover = new FailoverWatch(config, dialects, threads);
   }
 
   DialectSource dialects() {
     return dialects;
+  }
+
+  FailoverWatch failover() {
+    return failover;
   }
 
   ClaimSurvey survey() {
@@ -43,23 +51,31 @@ final class FenceDatabase {
     if (openReservation() != null) {
       throw new IllegalStateException("Connections for claims are already reserved.");
     }
-    ClaimReservation created = ClaimReservation.take(config.claims(), threads);
+    ClaimReservation created =
+        ClaimReservation.take(() -> failover.connect(config.claims()), threads);
     reservation = created;
     return created;
+  }
+
+  /** A watched connection in autocommit mode. */
+  BorrowedConnection borrow(DataSource source) throws SQLException {
+    return borrow(failover.connect(source));
+  }
+
+  private BorrowedConnection borrow(Connection taken) throws SQLException {
+    return BorrowedConnection.of(failover.watch(taken), dialects, true);
   }
 
   /** A connection on which to raise a row. */
   BorrowedConnection borrowForChange() throws SQLException, InterruptedException {
     ClaimReservation open = openReservation();
-    return BorrowedConnection.of(
-        open == null ? config.claims().getConnection() : open.change().borrow(), dialects, true);
+    return open == null ? borrow(config.claims()) : borrow(open.change().borrow());
   }
 
   /** A connection on which to end the sessions that hold a row. */
   BorrowedConnection borrowForEviction() throws SQLException, InterruptedException {
     ClaimReservation open = openReservation();
-    return BorrowedConnection.of(
-        open == null ? config.claims().getConnection() : open.eviction().borrow(), dialects, true);
+    return open == null ? borrow(config.claims()) : borrow(open.eviction().borrow());
   }
 
   private @Nullable ClaimReservation openReservation() {

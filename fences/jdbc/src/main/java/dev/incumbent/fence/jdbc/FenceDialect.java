@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.SQLException;
@@ -132,6 +133,16 @@ sealed interface FenceDialect
   /** Whether the transaction of a {@link CommitInDoubt} is known to have been rolled back. */
   default boolean wasRolledBack(Connection other, String transaction) throws SQLException {
     return false;
+  }
+
+  /** Whether another server can take over the database's address. */
+  default boolean canFailOver() {
+    return false;
+  }
+
+  /** Asks which server this is. The query waits for no lock. */
+  default ServerIdentity identify(Connection connection) throws SQLException {
+    return new ServerIdentity("", true);
   }
 
   /** The number by which this database knows the connection's session. */

@@ -43,9 +43,11 @@ final class FenceRowCheck {
    * @param mayBeReadOnly whether a command may have made the transaction read-only
    * @throws SQLException if the row could not be locked or read: nothing is known about the writer
    */
-  LockedFence hold(Connection connection, FencedWriter writer, Hold how, boolean mayBeReadOnly)
+  LockedFence hold(WatchedConnection watched, FencedWriter writer, Hold how, boolean mayBeReadOnly)
       throws SQLException {
+    Connection connection = watched.connection();
     FenceDialect dialect = dialects.of(connection);
+    watched.identify();
     String unless = survey.noIdleLimitCondition(connection);
     long idleMillis = writer.identity().requireMillisLeft("nothing was written");
     LockedFence held;

@@ -29,6 +29,7 @@ final class FencedConnection {
   private static final Set<String> WRITES_ROW = Set.of("insertRow", "updateRow", "deleteRow");
   private static final Set<String> FETCHES = Set.of("next", "getMoreResults");
 
+  private final WatchedConnection watched;
   private final Connection target;
   private final ElectionRows rows;
   private final ConnectionTransaction transaction;
@@ -37,13 +38,14 @@ final class FencedConnection {
   /** The leadership under which the connection was taken. */
   private final @Nullable FencedWriter owner;
 
-  private FencedConnection(Connection target, ElectionRows rows) {
-    this.target = target;
+  private FencedConnection(WatchedConnection watched, ElectionRows rows) {
+    this.watched = watched;
+    this.target = watched.connection();
     this.rows = rows;
-    this.transaction = new ConnectionTransaction(target, rows);
+    this.transaction = new ConnectionTransaction(watched, rows);
     rows.transactions().add(transaction);
     this.owner = threadsWriter(null);
-    InvocationHandler calls = (proxy, method, args) -> callConnection(method, args);
+    InvocationHandler calls = watching((proxy, method, args) -> callConnection(method, args));
     // Code that runs outside a leadership may cast a connection to an interface of its driver.
     this.fenced =
         owner == null
@@ -55,8 +57,27 @@ final class FencedConnection {
                     calls);
   }
 
-  static Connection around(Connection target, ElectionRows rows) {
+  static Connection around(WatchedConnection target, ElectionRows rows) {
     return new FencedConnection(target, rows).fenced;
+  }
+
+  /** Whether the calling thread is a leader's, or works without the fence on purpose. */
+  static boolean isThreadWatched() {
+    return CurrentLeadership.find().isPresent() || FenceOptOut.covers(Optional.empty());
+  }
+
+  private InvocationHandler watching(InvocationHandler calls) {
+    return (proxy, method, args) -> {
+      if (owner == null && transaction.writer() == null && !isThreadWatched()) {
+        return calls.invoke(proxy, method, args);
+      }
+      watched.enter();
+      try {
+        return calls.invoke(proxy, method, args);
+      } finally {
+        watched.exit();
+      }
+    };
   }
 
   /** The calling thread's leadership, else the fallback; null if the thread has opted out. */
@@ -156,7 +177,7 @@ final class FencedConnection {
 
   private Statement fence(Statement statement, String prepared, PendingBatch batch) {
     return DriverProxy.before(
-        Statement.class, statement, new StatementCalls(statement, prepared, batch));
+        Statement.class, statement, watching(new StatementCalls(statement, prepared, batch)));
   }
 
   /** Every path from a driver's object back to its connection leads to the fenced one. */
@@ -408,6 +429,9 @@ final class FencedConnection {
         } else {
           requireFenceable(sql);
         }
+      }
+      if (writer == null && isThreadWatched()) {
+        watched.identifyBefore(commands.get(0));
       }
       if (writer == null || settings == commands.size()) {
         return DriverProxy.pass(statement, method, args);

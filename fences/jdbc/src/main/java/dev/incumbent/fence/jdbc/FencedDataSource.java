@@ -165,13 +165,19 @@ public final class FencedDataSource implements DataSource {
 
   @Override
   public Connection getConnection() throws SQLException {
-    return FencedConnection.around(LeaderConnections.register(application.getConnection()), rows);
+    return fenced(
+        FencedConnection.isThreadWatched()
+            ? table.failover().connect(application)
+            : application.getConnection());
   }
 
   @Override
   public Connection getConnection(String username, String password) throws SQLException {
-    return FencedConnection.around(
-        LeaderConnections.register(application.getConnection(username, password)), rows);
+    return fenced(application.getConnection(username, password));
+  }
+
+  private Connection fenced(Connection taken) throws SQLException {
+    return FencedConnection.around(table.failover().watch(LeaderConnections.register(taken)), rows);
   }
 
   @Override

@@ -17,35 +17,44 @@ final class FencedTransaction {
   private static final int LOOKS = 3;
 
   private final JdbcFenceConfig config;
+  private final FenceDatabase database;
   private final DialectSource dialects;
   private final FenceRowCheck check;
   private final FencedWriter writer;
 
   FencedTransaction(
-      JdbcFenceConfig config, DialectSource dialects, FenceRowCheck check, FencedWriter writer) {
+      JdbcFenceConfig config, FenceDatabase database, FenceRowCheck check, FencedWriter writer) {
     this.config = config;
-    this.dialects = dialects;
+    this.database = database;
+    this.dialects = database.dialects();
     this.check = check;
     this.writer = writer;
   }
 
   <T> T run(SqlWork<T> work) throws SQLException {
     requireTimeLeft("nothing was written");
-    try (BorrowedConnection borrowed = BorrowedConnection.of(config.writes(), dialects, false)) {
-      T result = run(borrowed.connection(), work);
-      borrowed.hasCommitted();
-      return result;
+    try {
+      FailoverWatch failover = database.failover();
+      return run(failover.watch(failover.connect(config.writes())), work);
     } catch (SQLException e) {
       // The connection is back in its pool by now: looking at the fence takes another one.
       throw explained(e);
     }
   }
 
-  private <T> T run(Connection connection, SqlWork<T> work) throws SQLException {
-    LockedFence held = check.hold(connection, writer, FenceDialect::hold, false);
-    T result = work.run(GuardedConnection.around(connection));
-    commit(connection, held);
-    return result;
+  private <T> T run(WatchedConnection watched, SqlWork<T> work) throws SQLException {
+    try (BorrowedConnection borrowed = BorrowedConnection.of(watched, dialects, false)) {
+      watched.beginTransaction(writer);
+      try {
+        LockedFence held = check.hold(watched, writer, FenceDialect::hold, false);
+        T result = work.run(GuardedConnection.around(watched.connection()));
+        commit(watched, held);
+        borrowed.hasCommitted();
+        return result;
+      } finally {
+        watched.endTransaction();
+      }
+    }
   }
 
   /**
@@ -54,7 +63,7 @@ final class FencedTransaction {
    *
    * @param mayBeReadOnly whether a command may have made it so, of which the driver does not know
    */
-  LockedFence hold(Connection connection, boolean mayBeReadOnly) throws SQLException {
+  LockedFence hold(WatchedConnection connection, boolean mayBeReadOnly) throws SQLException {
     return check.hold(
         connection,
         writer,
@@ -80,10 +89,11 @@ final class FencedTransaction {
   }
 
   /** Commits the transaction in which the row was locked, if it still is and there is time. */
-  void commit(Connection connection, LockedFence held) throws SQLException {
+  void commit(WatchedConnection watched, LockedFence held) throws SQLException {
+    Connection connection = watched.connection();
     requireTimeLeft("the transaction was rolled back");
     requireStillHeld(connection, held);
-    if (!commit(dialects.of(connection), connection, held)) {
+    if (!commit(dialects.of(connection), watched, held)) {
       throw endedEarly();
     }
   }
@@ -100,12 +110,18 @@ final class FencedTransaction {
     check.requireOwn(read(connection), writer, Optional.of(cause));
   }
 
-  private boolean commit(FenceDialect dialect, Connection connection, LockedFence held)
+  private boolean commit(FenceDialect dialect, WatchedConnection watched, LockedFence held)
       throws SQLException {
     try {
-      return dialect.commit(connection, held);
+      return dialect.commit(watched.connection(), held);
+    } catch (CommitInDoubt e) {
+      // A new primary cannot tell what the old one did.
+      if (watched.wasAborted()) {
+        throw unknown(e.loss());
+      }
+      throw e;
     } catch (SQLException e) {
-      if (e instanceof CommitInDoubt || SqlStates.surelyRolledBack(e)) {
+      if (SqlStates.surelyRolledBack(e)) {
         throw e;
       }
       throw unknown(e);
@@ -164,7 +180,7 @@ final class FencedTransaction {
    */
   private <T> Optional<T> ask(SqlWork<Optional<T>> question, Exception reason) {
     for (int attempt = 1; ; attempt++) {
-      try (BorrowedConnection borrowed = BorrowedConnection.of(config.writes(), dialects, true)) {
+      try (BorrowedConnection borrowed = database.borrow(config.writes())) {
         return question.run(borrowed.connection());
       } catch (SQLException e) {
         if (attempt == LOOKS || !(SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e))) {

@@ -187,7 +187,7 @@ public final class JdbcFence implements Fence {
 
   /** Returns once what the step created or found is durable. */
   private <T> T setUp(SqlWork<T> step) throws SQLException {
-    try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
+    try (BorrowedConnection borrowed = database.borrow(config.claims())) {
       Connection connection = borrowed.connection();
       try (Statement statement = UnnamedStatements.create(connection)) {
         T result = step.run(connection);
@@ -219,7 +219,7 @@ public final class JdbcFence implements Fence {
 
   /** Reads the committed fence row without locking it, so the result may already be out of date. */
   public Optional<FenceRecord> findRecord() throws SQLException {
-    try (BorrowedConnection borrowed = BorrowedConnection.of(config.claims(), dialects, true)) {
+    try (BorrowedConnection borrowed = database.borrow(config.claims())) {
       return dialects.table(borrowed.connection()).read(borrowed.connection(), config.scope());
     }
   }
@@ -335,7 +335,11 @@ public final class JdbcFence implements Fence {
    *     as {@code StaleTokenException} instead.
    */
   public <T> T transaction(FencedWriter writer, SqlWork<T> work) throws SQLException {
-    return new FencedTransaction(config, dialects, check, writer).run(work);
+    return new FencedTransaction(config, database, check, writer).run(work);
+  }
+
+  FailoverWatch failover() {
+    return database.failover();
   }
 
   FenceDialect dialect(Connection connection) throws SQLException {
@@ -356,7 +360,7 @@ public final class JdbcFence implements Fence {
     JdbcFenceConfig scoped = config.withScope(scope);
     FenceRowCheck other =
         new FenceRowCheck(FenceRefusals.unclaimed(writer.space().election()), scoped, database);
-    return new FencedTransaction(scoped, dialects, other, writer);
+    return new FencedTransaction(scoped, database, other, writer);
   }
 
   /**
@@ -380,6 +384,12 @@ public final class JdbcFence implements Fence {
               "false, because the fence row must stay locked until the commit")
           .toException();
     }
-    check.hold(connection, writer, FenceDialect::hold, false);
+    WatchedConnection watched = failover().watch(connection);
+    watched.enter();
+    try {
+      check.hold(watched, writer, FenceDialect::hold, false);
+    } finally {
+      watched.exit();
+    }
   }
 }

@@ -24,11 +24,13 @@ import org.jspecify.annotations.Nullable;
  * <p>Not guaranteed: anything about a connection that was taken without the {@link
  * CurrentLeadership}, or from {@link FencedDataSource#unfenced}.
  *
- * <p>Threads: thread-safe. {@link #cancelStatements} and {@link #abort} call the driver, and block
- * for as long as it does.
+ * <p>Threads: thread-safe. {@link #cancelStatements} and {@link #abort} wait at most two seconds
+ * for each connection, because the server may have vanished.
  */
 public final class LeaderConnections {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
+
+  private static final long CANCEL_MILLIS = 1_000;
 
   /** An entry lasts as long as a thread can still use its leadership. */
   private static final Map<Leadership, LeaderConnections> TRACKED =
@@ -72,7 +74,8 @@ public final class LeaderConnections {
 
   /** Cancels the statements that are running. Their connections stay usable. */
   public void cancelStatements() {
-    snapshot().forEach(TrackedConnection::cancel);
+    snapshot().forEach(TrackedConnection::startCancellation);
+    snapshot().forEach(TrackedConnection::awaitCancellation);
   }
 
   /**
@@ -81,7 +84,8 @@ public final class LeaderConnections {
    */
   public void abort() {
     aborted = true;
-    snapshot().forEach(TrackedConnection::abort);
+    List<Thread> aborts = snapshot().stream().map(it -> start(it::abort)).toList();
+    aborts.forEach(it -> await(it, 2 * CANCEL_MILLIS));
   }
 
   private List<TrackedConnection> snapshot() {
@@ -97,12 +101,33 @@ public final class LeaderConnections {
         "08003");
   }
 
-  /** Its monitor keeps the connection from returning to the pool during a cancellation. */
+  private static Thread start(Runnable task) {
+    Thread thread = new Thread(task, "incumbent-cancel");
+    thread.setDaemon(true);
+    thread.start();
+    return thread;
+  }
+
+  /** Returns whether the thread has ended. A worker that was given up is already interrupted. */
+  private static boolean await(Thread thread, long millis) {
+    boolean interrupted = Thread.interrupted();
+    try {
+      thread.join(millis);
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+    return !thread.isAlive();
+  }
+
   private final class TrackedConnection implements InvocationHandler {
     private final Connection target;
     private final Set<Statement> statements =
         Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private boolean released;
+    private volatile @Nullable Thread cancellation;
 
     TrackedConnection(Connection target) {
       this.target = target;
@@ -113,7 +138,8 @@ public final class LeaderConnections {
         throws Throwable {
       String name = method.getName();
       if (name.equals("close")) {
-        return release() ? DriverProxy.pass(target, method, args) : null;
+        close();
+        return null;
       }
       if (aborted && method.getDeclaringClass() != Object.class) {
         return switch (name) {
@@ -143,11 +169,30 @@ public final class LeaderConnections {
       return isFirst;
     }
 
-    /** Does not ask whether a statement is closed: in some drivers that waits for its execution. */
-    synchronized void cancel() {
-      if (released) {
-        return;
+    /** A cancellation that is still on its way must not hit the connection's next user. */
+    private void close() throws SQLException {
+      if (release()) {
+        try (target) {
+          if (!awaitCancellation()) {
+            target.abort(Runnable::run);
+          }
+        }
       }
+    }
+
+    synchronized void startCancellation() {
+      if (!released && (cancellation == null || !cancellation.isAlive())) {
+        cancellation = start(this::cancel);
+      }
+    }
+
+    boolean awaitCancellation() {
+      Thread running = cancellation;
+      return running == null || await(running, CANCEL_MILLIS);
+    }
+
+    /** Does not ask whether a statement is closed: in some drivers that waits for its execution. */
+    private void cancel() {
       for (Statement statement : statements.toArray(new Statement[0])) {
         try {
           statement.cancel();
@@ -159,7 +204,8 @@ public final class LeaderConnections {
 
     /** A server does not notice a closed socket while it runs a statement, so that ends first. */
     void abort() {
-      cancel();
+      startCancellation();
+      awaitCancellation();
       if (release()) {
         try (target) {
           target.abort(Runnable::run);

@@ -5,6 +5,7 @@ import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.FenceDialect.RaiseOutcome;
+import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import java.lang.System.Logger;
@@ -110,6 +111,13 @@ final class MysqlFenceDialect implements FenceDialect {
   static final String IS_WRITABLE =
       "CAST(@@GLOBAL.read_only AS CHAR) IN ('0', 'OFF')"
           + " AND CAST(@@GLOBAL.innodb_read_only AS CHAR) IN ('0', 'OFF')";
+
+  /** Both times are those of the statement's start, so their difference is constant. */
+  private static final String IDENTITY =
+      "SELECT CONCAT_WS(' ', @@hostname, @@port, @@server_id,"
+          + " CAST(UNIX_TIMESTAMP() - VARIABLE_VALUE AS SIGNED)) FROM %s.global_status"
+          + " WHERE VARIABLE_NAME = 'UPTIME' AND "
+          + IS_WRITABLE;
 
   private static final String HOLD =
       "SELECT "
@@ -217,6 +225,27 @@ final class MysqlFenceDialect implements FenceDialect {
       try (ResultSet rows = statement.executeQuery(SEVERAL)) {
         return rows.next() ? version + OF_SEVERAL : version;
       }
+    }
+  }
+
+  @Override
+  public boolean canFailOver() {
+    return true;
+  }
+
+  /** A proxy that rejects the query leaves the server unknown, and the transaction usable. */
+  @Override
+  public ServerIdentity identify(Connection connection) throws SQLException {
+    String query = IDENTITY.formatted(isMariadb ? "information_schema" : "performance_schema");
+    try {
+      return new ServerIdentity(
+          String.join("", UnnamedStatements.column(connection, query)), false);
+    } catch (SQLException e) {
+      if (SqlStates.isConnectionLost(e)) {
+        throw e;
+      }
+      LOG.log(Level.DEBUG, "The database server did not identify itself", e);
+      return new ServerIdentity("", false);
     }
   }
 

@@ -4,6 +4,7 @@ import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
 import dev.incumbent.fence.jdbc.FenceDialect.RaiseOutcome;
+import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
 import dev.incumbent.fencing.GrantId;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
@@ -79,6 +80,11 @@ final class PostgresFenceDialect implements FenceDialect {
       "SELECT "
           + FenceTable.COLUMNS
           + ", current_setting('transaction_read_only')::boolean FROM {table} WHERE scope = ?";
+
+  private static final String IDENTITY =
+      "SELECT CASE WHEN pg_is_in_recovery() THEN '' ELSE"
+          + " (extract(epoch FROM pg_postmaster_start_time()) * 1000000)::bigint::text END,"
+          + " pg_backend_pid()";
 
   private static final String HAS_NUMBER = "SELECT pg_current_xact_id_if_assigned() IS NOT NULL";
 
@@ -196,6 +202,21 @@ final class PostgresFenceDialect implements FenceDialect {
         ResultSet rows = statement.executeQuery("SELECT version()")) {
       rows.next();
       return rows.getString(1);
+    }
+  }
+
+  @Override
+  public boolean canFailOver() {
+    return true;
+  }
+
+  @Override
+  public ServerIdentity identify(Connection connection) throws SQLException {
+    try (Statement statement = UnnamedStatements.create(connection);
+        ResultSet rows = statement.executeQuery(IDENTITY)) {
+      rows.next();
+      return new ServerIdentity(
+          rows.getString(1), UnnamedStatements.isDirect(connection, rows.getInt(2)));
     }
   }
 

@@ -13,7 +13,6 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
-import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -31,7 +30,11 @@ final class ReservedConnection {
   /** HikariCP validates only a connection that has been idle for more than 500 ms. */
   private static final long UNVALIDATED_MILLIS = 600;
 
-  private final DataSource pool;
+  interface ConnectionSupplier {
+    Connection getConnection() throws SQLException;
+  }
+
+  private final ConnectionSupplier pool;
   private final Executor threads;
   private final CountDownLatch closed = new CountDownLatch(1);
 
@@ -40,12 +43,12 @@ final class ReservedConnection {
 
   private @Nullable Connection idle;
 
-  private ReservedConnection(DataSource pool, Executor threads) {
+  private ReservedConnection(ConnectionSupplier pool, Executor threads) {
     this.pool = pool;
     this.threads = threads;
   }
 
-  static ReservedConnection take(DataSource pool, Executor threads, Duration renewal)
+  static ReservedConnection take(ConnectionSupplier pool, Executor threads, Duration renewal)
       throws SQLException {
     ReservedConnection reserved = new ReservedConnection(pool, threads);
     reserved.offer(pool.getConnection());

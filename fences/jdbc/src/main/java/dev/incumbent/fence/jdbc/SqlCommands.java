@@ -51,7 +51,15 @@ final class SqlCommands {
   private static final Pattern ROLLBACK_TO =
       command("ROLLBACK(?:\\s+(?:WORK|TRANSACTION))?\\s+TO(?:\\s+SAVEPOINT)?" + SAVEPOINT_NAME);
 
+  private static final Pattern BEFORE_QUERIES =
+      command("(?:SET|LOCK|BEGIN|START|XA|COMMIT|END|ABORT|ROLLBACK)\\b");
+
   private SqlCommands() {}
+
+  /** Whether an earlier query in the same transaction leaves the statement's effect unchanged. */
+  static boolean mayFollowQuery(String sql) {
+    return !BEFORE_QUERIES.matcher(sql).lookingAt();
+  }
 
   static boolean beginsTransaction(String sql) {
     return BEGIN.matcher(sql).lookingAt();

@@ -52,7 +52,7 @@ final class ReservedConnectionTest {
 
   @Test
   void servesAWaiterFromThePoolOrTheReserveWhicheverIsFirst() throws Exception {
-    ReservedConnection reserved = ReservedConnection.take(pool, threads, NEVER);
+    ReservedConnection reserved = ReservedConnection.take(pool::getConnection, threads, NEVER);
     Step reopen = pool.shut();
     Connection first = reserved.borrow();
     Future<Connection> second = threads.submit(reserved::borrow);
@@ -68,7 +68,7 @@ final class ReservedConnectionTest {
 
   @Test
   void replacesADeadConnectionAndReportsThePoolsFailure() throws Exception {
-    ReservedConnection reserved = ReservedConnection.take(pool, threads, NEVER);
+    ReservedConnection reserved = ReservedConnection.take(pool::getConnection, threads, NEVER);
     opened.get(0).close();
     isDown = true;
     assertThatThrownBy(reserved::borrow).isInstanceOf(SQLException.class).hasMessage("down");
@@ -83,7 +83,8 @@ final class ReservedConnectionTest {
 
   @Test
   void exchangesItsConnectionRegularly() throws Exception {
-    ReservedConnection reserved = ReservedConnection.take(pool, threads, Duration.ofMillis(5));
+    ReservedConnection reserved =
+        ReservedConnection.take(pool::getConnection, threads, Duration.ofMillis(5));
     Await.until("the first has gone back", () -> opened.get(0).isClosed());
     closeAndAwaitRelease(reserved);
   }

@@ -49,6 +49,11 @@ public final class TcpProxy implements AutoCloseable {
     silent = true;
   }
 
+  /** Silences the open connections permanently, as if their server's host had vanished. */
+  public synchronized void strandConnections() {
+    links.forEach(link -> link.stranded = true);
+  }
+
   /** Forwards further requests, but silently drops all replies. */
   public void swallowReplies() {
     swallowRepliesAfter(0);
@@ -143,6 +148,7 @@ public final class TcpProxy implements AutoCloseable {
     private final Socket server;
     private final AtomicInteger ended = new AtomicInteger();
     private volatile boolean left;
+    private volatile boolean stranded;
 
     Link(Socket client, Socket server) throws IOException {
       this.client = client;
@@ -169,14 +175,14 @@ public final class TcpProxy implements AutoCloseable {
         OutputStream out = to.getOutputStream();
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
           TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-          torn = torn || !isHeard(buffer, read, replies);
+          torn = torn || stranded || !isHeard(buffer, read, replies);
           if (!torn) {
             out.write(buffer, 0, read);
           }
         }
         end(to);
       } catch (IOException | InterruptedException e) {
-        if (!silent) {
+        if (!silent && !stranded) {
           reset();
         }
       }
@@ -184,7 +190,7 @@ public final class TcpProxy implements AutoCloseable {
 
     /** One side has said all; while the wire is silent, the other does not get to know. */
     private void end(Socket to) throws IOException {
-      if (!silent) {
+      if (!silent && !stranded) {
         to.shutdownOutput();
         if (ended.incrementAndGet() == 2) {
           close();

@@ -1,0 +1,136 @@
+package dev.incumbent.fence.jdbc;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.Executor;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.locks.LockSupport;
+import javax.sql.DataSource;
+
+/**
+ * Frees work that waits for a primary that has vanished without closing its connections (L-7).
+ * While a call is overdue, it asks on another connection which server is the primary now. A probe
+ * that fails, hangs or reaches a standby proves nothing.
+ *
+ * <p>Threads: thread-safe. Its loop runs only while there are calls, and never calls a driver.
+ */
+final class FailoverWatch {
+  static final long PATIENCE_NANOS = TimeUnit.SECONDS.toNanos(10);
+
+  private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
+  private static final int PROBE_SECONDS = 5;
+
+  /** A login cannot be aborted, so probes can pile up. Each delays the next by another second. */
+  private static final int MAX_PROBES = 32;
+
+  /** Something that waits for the database. */
+  interface Waiter {
+    boolean isOverdue(long nowNanos);
+
+    default boolean isAbandoned(long nowNanos) {
+      return false;
+    }
+
+    default void abortIfAbandoned() {}
+
+    default void abortIfReplaced(String primary, long askedNanos) {}
+  }
+
+  private final JdbcFenceConfig config;
+  private final ServerIdentities servers;
+  private final Executor threads;
+  private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
+  private final AtomicBoolean running = new AtomicBoolean();
+  private final AtomicInteger probes = new AtomicInteger();
+
+  FailoverWatch(JdbcFenceConfig config, DialectSource dialects, Executor threads) {
+    this.config = config;
+    this.threads = threads;
+    this.servers = new ServerIdentities(dialects);
+  }
+
+  WatchedConnection watch(Connection connection) {
+    return new WatchedConnection(connection, this, servers);
+  }
+
+  /** Takes a connection. A pool that is full of dead ones makes this call overdue too. */
+  Connection connect(DataSource source) throws SQLException {
+    long startNanos = System.nanoTime();
+    Waiter waiter = nowNanos -> nowNanos - startNanos >= PATIENCE_NANOS;
+    add(waiter);
+    try {
+      return source.getConnection();
+    } finally {
+      remove(waiter);
+    }
+  }
+
+  void add(Waiter waiter) {
+    if (servers.canFailOver()) {
+      waiters.add(waiter);
+      start();
+    }
+  }
+
+  void remove(Waiter waiter) {
+    waiters.remove(waiter);
+  }
+
+  private void start() {
+    if (!running.get() && !waiters.isEmpty() && running.compareAndSet(false, true)) {
+      threads.execute(this::loop);
+    }
+  }
+
+  private void loop() {
+    try {
+      int secondsToProbe = 0;
+      do {
+        LockSupport.parkNanos(TimeUnit.SECONDS.toNanos(1));
+        long now = System.nanoTime();
+        waiters.stream()
+            .filter(it -> it.isAbandoned(now))
+            .forEach(it -> threads.execute(it::abortIfAbandoned));
+        if (--secondsToProbe <= 0
+            && probes.get() < MAX_PROBES
+            && waiters.stream().anyMatch(it -> it.isOverdue(now))) {
+          int unanswered = probes.getAndIncrement();
+          secondsToProbe = PROBE_SECONDS + unanswered;
+          threads.execute(() -> probe(unanswered > 0));
+        }
+      } while (!waiters.isEmpty());
+    } finally {
+      running.set(false);
+      start();
+    }
+  }
+
+  private void probe(boolean bypassPool) {
+    long askedNanos = System.nanoTime();
+    DataSource source = config.claims();
+    try (Connection connection =
+        bypassPool ? HikariPools.connectDirectly(source) : source.getConnection()) {
+      String primary = servers.probe(connection, PROBE_SECONDS * 1_000);
+      if (primary.isEmpty()) {
+        return;
+      }
+      waiters.stream()
+          .filter(it -> it.isOverdue(askedNanos))
+          .forEach(it -> threads.execute(() -> it.abortIfReplaced(primary, askedNanos)));
+      if (servers.takeChange()) {
+        HikariPools.renew(config.writes());
+        HikariPools.renew(source);
+      }
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
+    } finally {
+      probes.decrementAndGet();
+    }
+  }
+}

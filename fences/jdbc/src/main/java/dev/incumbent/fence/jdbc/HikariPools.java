@@ -1,0 +1,45 @@
+package dev.incumbent.fence.jdbc;
+
+import com.zaxxer.hikari.HikariDataSource;
+import com.zaxxer.hikari.pool.HikariPool;
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * HikariCP after a silent failover: calls that hang can hold all of its connections, and it takes
+ * five seconds to find each idle one dead. Other data sources are used as they are.
+ */
+final class HikariPools {
+  private HikariPools() {}
+
+  /** Opens a connection as the pool itself would. */
+  static Connection connectDirectly(DataSource source) throws SQLException {
+    HikariDataSource hikari = find(source);
+    if (hikari == null || !(hikari.getHikariPoolMXBean() instanceof HikariPool pool)) {
+      return source.getConnection();
+    }
+    DataSource driver = pool.getUnwrappedDataSource();
+    return hikari.getUsername() == null
+        ? driver.getConnection()
+        : driver.getConnection(hikari.getUsername(), hikari.getPassword());
+  }
+
+  /** Replaces the idle connections now, and the others when they are returned. */
+  static void renew(DataSource source) {
+    HikariDataSource hikari = find(source);
+    if (hikari != null && hikari.getHikariPoolMXBean() != null) {
+      hikari.getHikariPoolMXBean().softEvictConnections();
+    }
+  }
+
+  private static @Nullable HikariDataSource find(DataSource source) {
+    try {
+      HikariDataSource hikari = source.unwrap(HikariDataSource.class);
+      return hikari == null || hikari.isClosed() ? null : hikari;
+    } catch (SQLException | RuntimeException | NoClassDefFoundError e) {
+      return null;
+    }
+  }
+}
