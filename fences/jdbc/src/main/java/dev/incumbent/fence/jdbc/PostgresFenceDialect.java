@@ -136,6 +136,9 @@ final class PostgresFenceDialect implements FenceDialect {
    * on this table is never a holder, regardless of the ids, which a pooler could mix up.
    *
    * <p>Each holder is checked again just before its turn: by then it may serve another scope.
+   *
+   * <p>A holder that also queues has locked the row first, as 65062365 does. The row shows only one
+   * such holder at a time, and they can reconnect faster, so all queued writers are ended with it.
    */
   private static final String END_HOLDERS =
       """
@@ -160,9 +163,15 @@ final class PostgresFenceDialect implements FenceDialect {
         SELECT DISTINCT ON (pid) pid, waiter FROM chain, fence
          WHERE is_holder AND pid NOT IN (claim, pg_backend_pid())
            AND pid = ANY (ARRAY(SELECT pid FROM lock WHERE granted))
+      ), queued AS (
+        SELECT pid FROM lock WHERE locktype = 'advisory' AND mode = 'ShareLock' AND NOT granted
       )
       SELECT pid, CASE WHEN pid <> 0 THEN pg_terminate_backend(pid) END FROM holder
-       WHERE pid = ANY (pg_blocking_pids(waiter))\
+       WHERE pid = ANY (pg_blocking_pids(waiter))
+      UNION ALL
+      SELECT pid, pg_terminate_backend(pid) FROM queued
+       WHERE (SELECT min(waiter) FROM holder JOIN queued USING (pid)) = ANY (pg_blocking_pids(pid))
+         AND pid NOT IN (SELECT pid FROM holder)\
       """
           .replace("{key}", FenceQueue.KEY);
 

@@ -12,6 +12,7 @@ import dev.incumbent.testing.Await;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.SQLException;
+import java.util.List;
 import java.util.OptionalLong;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -120,6 +121,29 @@ final class PostgresFenceQueueTest {
       db.claim("ship", 3);
 
       assertThatThrownBy(write::get).hasCauseInstanceOf(SQLException.class);
+    }
+  }
+
+  @Test
+  void evictsAllWritersInTheReverseOrderInOneRound() throws Exception {
+    db.run("ALTER ROLE " + db.name() + " SET deadlock_timeout = '1h'");
+    try (Connection one = open(1, "SET deadlock_timeout = '1h';" + OLD_CHECK);
+        Connection two = open(1, "SET deadlock_timeout = '1h';" + OLD_CHECK);
+        Connection evictor = db.connect()) {
+      Future<?> claim = claimPatiently();
+      awaitWaiters("transactionid", 1);
+      for (Connection old : List.of(one, two)) {
+        Future<?> unused = threads.submit(() -> old.createStatement().execute(INSERT));
+      }
+      awaitWaiters("advisory", 2);
+      String claimer =
+          "SELECT pid FROM pg_locks WHERE relation = 'incumbent_fence'::regclass"
+              + " AND mode = 'RowExclusiveLock'";
+      int waiting = Integer.parseInt(db.column(claimer).get(0));
+
+      assertThat(SqlDialect.POSTGRESQL.dialect().endHolders(evictor, waiting, "ship", 2))
+          .hasSize(2);
+      claim.get();
     }
   }
 
