@@ -69,6 +69,7 @@
     <module>lab/app</module>
     <module>testing/breaks</module>
     <module>testing/coordinators</module>
+    <module>lab/database</module>
     <module>lab/peers</module>
     <module>examples</module>
     <module>examples/spring-job</module>

@@ -151,7 +151,8 @@ need_servers() {
         from_debian /usr/include/stdio.h libc6-dev
         ;;
       long)
-        need_servers postgresql etcd lab
+        need_servers postgresql mariadb etcd lab
+        from_debian mariadb-dump mariadb-client
         from_debian '/usr/lib/*/faketime/libfaketime.so.1' libfaketime
         from_debian ip iproute2
         from_debian iptables iptables

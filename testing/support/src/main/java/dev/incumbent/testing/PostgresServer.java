@@ -84,9 +84,21 @@ public final class PostgresServer implements StoreServer {
 
   /** Another server, with all that this one has now and nothing that it is told later. */
   public PostgresServer lagging() throws Exception {
+    return baseBackup();
+  }
+
+  /** Starts a streaming standby from a base backup, which also works after a promotion. */
+  public PostgresServer standbyFromBackup() throws Exception {
+    return baseBackup("--write-recovery-conf", "--no-sync");
+  }
+
+  private PostgresServer baseBackup(String... options) throws Exception {
     Path copy = newFolder();
     String from = "host=127.0.0.1 port=%d user=postgres".formatted(port);
-    run(program("pg_basebackup", "--pgdata=" + copy, "--dbname=" + from, "--checkpoint=fast"));
+    List<String> command =
+        program("pg_basebackup", "--pgdata=" + copy, "--dbname=" + from, "--checkpoint=fast");
+    command.addAll(List.of(options));
+    run(command);
     return new PostgresServer(copy, settings);
   }
 
@@ -189,6 +201,14 @@ public final class PostgresServer implements StoreServer {
   public void restart() throws Exception {
     end("QUIT");
     start();
+  }
+
+  /** Crashes the server if it is running, and deletes its data. */
+  public void destroy() throws Exception {
+    if (guard.isAlive()) {
+      end("QUIT");
+    }
+    run(List.of("rm", "-rf", data.toString()));
   }
 
   private void end(String signal) throws Exception {

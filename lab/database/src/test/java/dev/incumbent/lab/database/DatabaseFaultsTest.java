@@ -1,0 +1,45 @@
+package dev.incumbent.lab.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.lab.database.Plan.Step;
+import java.util.List;
+import java.util.Optional;
+import java.util.Random;
+import java.util.SplittableRandom;
+import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** The seeded run. It takes the properties {@code seed}, {@code setup} and {@code faults}. */
+@Tag("long")
+class DatabaseFaultsTest {
+  @Test
+  @Timeout(value = 2, unit = TimeUnit.HOURS)
+  void workResumesAfterEveryFault() throws Exception {
+    long seed = Long.parseLong(System.getProperty("seed", "0"));
+    Setup setup =
+        property("setup")
+            .map(Setup::valueOf)
+            .orElse(Setup.values()[Math.floorMod(seed, Setup.values().length)]);
+    // Random alone starts similarly for similar seeds.
+    Random random = new Random(new SplittableRandom(seed).nextLong());
+    List<Step> steps = property("faults").map(Plan::parse).orElseGet(() -> Plan.of(setup, random));
+    assertThat(steps)
+        .flatMap(Step::faults)
+        .allMatch(it -> it.appliesTo(setup), "applies to " + setup);
+
+    try (Deployment deployment = new Deployment(setup, "seed-" + seed)) {
+      FaultRun run = new FaultRun(deployment);
+      for (Step step : steps) {
+        run.apply(step, random);
+      }
+      assertThat(run.violations()).isEmpty();
+    }
+  }
+
+  private static Optional<String> property(String name) {
+    return Optional.ofNullable(System.getProperty(name));
+  }
+}

@@ -1,0 +1,200 @@
+package dev.incumbent.lab.database;
+
+import dev.incumbent.lab.database.Deployment.Replica;
+import dev.incumbent.testing.Await;
+import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.util.ArrayList;
+import java.util.EnumSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
+import java.util.concurrent.FutureTask;
+import org.springframework.jdbc.support.JdbcUtils;
+
+/** What can go wrong. Injecting a fault returns the action that ends it. */
+enum Fault {
+  SWITCHOVER,
+  CRASH,
+  LOST_COMMITS,
+  BLACK_HOLE,
+  SPLIT_BRAIN,
+  PARTITION,
+  RESTART,
+  RESTORE,
+  MAX_CONNECTIONS,
+  READ_ONLY,
+  LOCKED_LEDGER,
+  LOCKED_INCUMBENT_TABLE,
+  ROTATED_USER,
+  EXHAUSTED_POOL,
+  KILLED_REPLICA,
+  PAUSED_REPLICA,
+  REDEPLOYED_REPLICA;
+
+  /** The faults on the application's side. Each can accompany a fault of the database. */
+  static final List<Fault> OF_APPLICATION =
+      List.copyOf(EnumSet.range(ROTATED_USER, REDEPLOYED_REPLICA));
+
+  /** How much a lagging standby or a backup lacks. */
+  private static final long LOST_MILLIS = 2 * Shop.JOB_PERIOD_MILLIS;
+
+  private static final long GRACE_MILLIS = 3_000;
+
+  interface Repair {
+    void run() throws Exception;
+  }
+
+  boolean appliesTo(Setup setup) {
+    return setup.isPostgres()
+        || !Set.of(SWITCHOVER, LOST_COMMITS, SPLIT_BRAIN, RESTART).contains(this);
+  }
+
+  boolean losesCommits() {
+    return this == LOST_COMMITS || this == RESTORE;
+  }
+
+  Repair inject(Deployment deployment, Random random) throws Exception {
+    Database database = deployment.database;
+    Replica victim = deployment.workerOf(Plan.pick(Shop.WORK, random));
+    return switch (this) {
+      case SWITCHOVER -> between(database.primary()::stop, deployment::failOver);
+      case CRASH -> between(database::crash, deployment::failOver);
+      case LOST_COMMITS -> loseCommits(deployment);
+      case BLACK_HOLE -> blackHole(deployment);
+      case SPLIT_BRAIN ->
+          between(() -> deployment.split(victim), () -> deployment.endSplit(victim));
+      case PARTITION -> between(victim.address()::fallSilent, victim.address()::mend);
+      case RESTART -> between(database.primary()::stop, database.primary()::start);
+      case RESTORE -> restore(deployment);
+      case MAX_CONNECTIONS -> takeAllConnections(deployment);
+      case READ_ONLY ->
+          between(() -> database.setReadOnly(true), () -> database.setReadOnly(false));
+      case LOCKED_LEDGER -> lock(database, "ledger");
+      case LOCKED_INCUMBENT_TABLE -> lock(database, incumbentTable(deployment.setup, random));
+      case ROTATED_USER -> rotateUser(deployment);
+      case EXHAUSTED_POOL ->
+          exhaustPools(random.nextBoolean() ? deployment.replicas : List.of(victim));
+      case KILLED_REPLICA -> kill(deployment, victim);
+      case PAUSED_REPLICA ->
+          between(() -> victim.process().signal("STOP"), () -> victim.process().signal("CONT"));
+      case REDEPLOYED_REPLICA -> redeploy(deployment, victim);
+    };
+  }
+
+  private static Repair between(Repair start, Repair end) throws Exception {
+    start.run();
+    return end;
+  }
+
+  private static Repair loseCommits(Deployment deployment) throws Exception {
+    Postgres postgres = deployment.postgres();
+    postgres.setSynchronous(false);
+    postgres.standby().stop();
+    Thread.sleep(LOST_MILLIS);
+    postgres.crash();
+    postgres.standby().start();
+    return deployment::failOver;
+  }
+
+  /** The primary's host vanishes. Its connections are never reset, even after the failover. */
+  private static Repair blackHole(Deployment deployment) {
+    // Aim at a running job, unless another fault keeps it from running.
+    long giveUpMillis = System.currentTimeMillis() + 2 * Shop.JOB_PERIOD_MILLIS;
+    Await.until(
+        () ->
+            System.currentTimeMillis() > giveUpMillis
+                || deployment.database.runningStatements().stream()
+                    .anyMatch(it -> it.endsWith(Shop.TRANSACTIONAL_JOB + "'")));
+    deployment.network.link().fallSilent();
+    return () -> {
+      deployment.database.crash();
+      deployment.failOver();
+    };
+  }
+
+  /** Restores a dump into the same server, as the manual says, while the replicas keep running. */
+  private static Repair restore(Deployment deployment) throws Exception {
+    Path dump = deployment.directory.resolve("dump.sql");
+    deployment.database.dump(dump);
+    Thread.sleep(LOST_MILLIS);
+    deployment.network.link().cut();
+    return () -> {
+      deployment.database.restore(dump);
+      deployment.database.execute("UPDATE incumbent_fence SET grant_id = ''");
+      deployment.network.link().mend();
+    };
+  }
+
+  /** The replicas lose their connections, and another client takes every slot. */
+  private static Repair takeAllConnections(Deployment deployment) throws Exception {
+    String url = deployment.database.url(deployment.database.primary().port());
+    List<Connection> taken = new ArrayList<>();
+    deployment.network.link().cut();
+    Thread.sleep(GRACE_MILLIS);
+    try {
+      while (true) {
+        taken.add(DriverManager.getConnection(url, Database.VIEWER, Database.PASSWORD));
+      }
+    } catch (SQLException e) {
+      // "Too many connections", in PostgreSQL and in MariaDB.
+      if (!"53300".equals(e.getSQLState()) && e.getErrorCode() != 1040) {
+        throw e;
+      }
+    }
+    deployment.network.link().mend();
+    return () -> taken.forEach(JdbcUtils::closeConnection);
+  }
+
+  private static String incumbentTable(Setup setup, Random random) {
+    List<String> tables = List.of("incumbent_job", "incumbent_fence", "incumbent_election");
+    return Plan.pick(setup.hasCluster() ? tables.subList(0, 2) : tables, random);
+  }
+
+  /** A migration blocks others also while it waits for its lock, perhaps for the whole fault. */
+  private static Repair lock(Database database, String table) throws SQLException {
+    Connection migration = database.connect();
+    migration.setAutoCommit(false);
+    Statement statement = migration.createStatement();
+    var locking = new FutureTask<>(() -> statement.execute(database.lockStatement(table)));
+    new Thread(locking, "migration").start();
+    return () -> {
+      try (migration) {
+        if (locking.isDone()) {
+          locking.get();
+        } else {
+          statement.cancel();
+        }
+      }
+    };
+  }
+
+  private static Repair rotateUser(Deployment deployment) throws Exception {
+    String old = deployment.rotateUser();
+    Thread.sleep(GRACE_MILLIS);
+    deployment.database.dropUser(old);
+    return () -> {};
+  }
+
+  private static Repair exhaustPools(List<Replica> replicas) {
+    replicas.forEach(it -> it.process().say("exhaust"));
+    return () -> replicas.forEach(it -> it.process().say("release"));
+  }
+
+  private static Repair kill(Deployment deployment, Replica victim) {
+    victim.process().crash();
+    deployment.replicas.remove(victim);
+    return () -> deployment.awaitStart(deployment.launchReplica());
+  }
+
+  private static Repair redeploy(Deployment deployment, Replica old) throws Exception {
+    deployment.awaitStart(deployment.launchReplica());
+    old.process().signal("TERM");
+    deployment.replicas.remove(old);
+    return () ->
+        Await.until(old.process().name() + " has shut down", () -> !old.process().isAlive());
+  }
+}

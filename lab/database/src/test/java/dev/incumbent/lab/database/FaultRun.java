@@ -1,0 +1,190 @@
+package dev.incumbent.lab.database;
+
+import dev.incumbent.lab.database.Fault.Repair;
+import dev.incumbent.lab.database.Ledger.Entry;
+import dev.incumbent.lab.database.Monitor.Report;
+import dev.incumbent.lab.database.Monitor.Sample;
+import dev.incumbent.lab.database.Plan.Step;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.StandardOpenOption;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.StringJoiner;
+import java.util.TreeMap;
+import java.util.stream.IntStream;
+
+/** Applies faults to a deployment, checks the rules after each, and prints the recovery times. */
+final class FaultRun {
+  /** Backoffs double while a fault lasts, so a step also gets its own duration. */
+  private static final Duration RECOVER_WITHIN = Duration.ofMinutes(2);
+
+  /** Gaps are compared in this unit, so that the first of the ordinary ones counts. */
+  private static final long GAP_UNIT_MILLIS = 4_000;
+
+  private static final Map<String, String> KINDS =
+      new TreeMap<>(
+          Map.of(
+              "service",
+              Shop.SERVICE,
+              "shards",
+              Shop.GROUP,
+              "transactional job",
+              Shop.TRANSACTIONAL_JOB,
+              "plain job",
+              Shop.PLAIN_JOB));
+
+  private final Deployment deployment;
+  private final Monitor monitor;
+  private final List<Sample> samples = new ArrayList<>();
+  private final Set<String> violations = new LinkedHashSet<>();
+  private Ledger ledger = Ledger.EMPTY;
+  private boolean commitsWereLost;
+
+  /** Starts the deployment, and waits until all its work runs. */
+  FaultRun(Deployment deployment) throws Exception {
+    this.deployment = deployment;
+    this.monitor = deployment.monitor;
+    print(deployment.setup + ", with logs in " + deployment.directory.toAbsolutePath());
+    deployment.start();
+    awaitRecovery(RECOVER_WITHIN);
+  }
+
+  Set<String> violations() {
+    return violations;
+  }
+
+  void apply(Step step, Random random) throws Exception {
+    deployment.database.replicate();
+    print(step.toString());
+    samples.clear();
+    int earlierCommits = monitor.committed().size();
+    long startMillis = System.currentTimeMillis();
+    Deque<Repair> repairs = new ArrayDeque<>();
+    for (Fault fault : step.faults()) {
+      repairs.push(fault.inject(deployment, random));
+    }
+    long endMillis = System.currentTimeMillis() + step.duration().toMillis();
+    while (System.currentTimeMillis() < endMillis) {
+      observe();
+    }
+    for (Repair repair : repairs) {
+      repair.run();
+    }
+    long repairedMillis = System.currentTimeMillis();
+    boolean losesCommits = step.faults().stream().anyMatch(Fault::losesCommits);
+    commitsWereLost |= losesCommits;
+    awaitRecovery(RECOVER_WITHIN.plus(step.duration()));
+
+    List<Entry> durable =
+        monitor.committed().stream()
+            .skip(earlierCommits)
+            .filter(it -> !losesCommits || it.atMillis() > repairedMillis)
+            .toList();
+    ledger = ledger.reread(deployment.database);
+    record(Checker.tokens(ledger.entries()));
+    record(Checker.durability(durable, ledger.entries()));
+    Shop.JOBS.forEach(job -> record(Checker.instants(job, ledger)));
+    printTimes(startMillis, repairedMillis);
+  }
+
+  /** Waits until all work has run again, with no problem reported in the meantime. */
+  private void awaitRecovery(Duration limit) throws Exception {
+    long healthySince = System.currentTimeMillis();
+    long deadline = healthySince + limit.toMillis();
+    while (true) {
+      Sample sample = observe();
+      List<String> leftovers = Checker.leftovers(sample, commitsWereLost);
+      if (!leftovers.isEmpty()) {
+        healthySince = sample.atMillis();
+      }
+      long recently = sample.atMillis() - 2 * Shop.JOB_PERIOD_MILLIS;
+      if (Checker.progress(monitor.committed(), Math.max(healthySince, recently)).isEmpty()) {
+        return;
+      }
+      if (sample.atMillis() > deadline) {
+        record(Checker.progress(monitor.committed(), recently));
+        record(leftovers);
+        deployment.dumpThreads();
+        observe();
+        throw new AssertionError("no recovery in " + limit.toSeconds() + " s: " + violations);
+      }
+    }
+  }
+
+  private Sample observe() throws Exception {
+    Thread.sleep(1_000);
+    deployment.requireNoExit();
+    Sample sample = monitor.sample();
+    samples.add(sample);
+    Files.writeString(
+        deployment.directory.resolve("reports.log"),
+        Instant.ofEpochMilli(sample.atMillis()) + " " + sample.reports() + "\n",
+        StandardOpenOption.CREATE,
+        StandardOpenOption.APPEND);
+    record(Checker.silence(monitor.committed(), samples));
+    return sample;
+  }
+
+  private void record(List<String> found) {
+    for (String violation : found) {
+      if (violations.add(violation)) {
+        print("  VIOLATION " + violation);
+      }
+    }
+  }
+
+  private void printTimes(long startMillis, long repairedMillis) {
+    StringJoiner times = new StringJoiner(", ");
+    KINDS.forEach(
+        (kind, prefix) -> {
+          long resumed =
+              Shop.WORK.stream()
+                  .filter(it -> it.startsWith(prefix))
+                  .mapToLong(it -> resumedAt(it, repairedMillis))
+                  .max()
+                  .orElseThrow();
+          times.add(kind + " " + Math.round((resumed - repairedMillis) / 1e3) + " s");
+        });
+    print(
+        "  repaired after %d s; resumed: %s; load %.0f; reported %s"
+            .formatted(
+                (repairedMillis - startMillis) / 1_000,
+                times,
+                ManagementFactory.getOperatingSystemMXBean().getSystemLoadAverage(),
+                samples.stream()
+                    .flatMap(it -> it.reports().stream())
+                    .map(Report::problem)
+                    .distinct()
+                    .toList()));
+  }
+
+  /** The end of the longest gap between successful calls that lasted beyond the repair. */
+  private long resumedAt(String work, long repairedMillis) {
+    List<Long> calls =
+        monitor.committed().stream()
+            .filter(it -> it.work().equals(work))
+            .map(Entry::atMillis)
+            .toList();
+    return IntStream.range(1, calls.size())
+        .boxed()
+        .filter(i -> calls.get(i) >= repairedMillis)
+        .max(Comparator.comparingLong(i -> (calls.get(i) - calls.get(i - 1)) / GAP_UNIT_MILLIS))
+        .map(calls::get)
+        .orElseThrow();
+  }
+
+  private static void print(String line) {
+    System.out.println(Instant.now().truncatedTo(ChronoUnit.SECONDS) + " " + line);
+  }
+}

@@ -1,0 +1,146 @@
+package dev.incumbent.lab.database;
+
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.PostgresServer;
+import dev.incumbent.testing.ServerProgram;
+import java.sql.SQLException;
+import java.util.List;
+
+/** A PostgreSQL primary with a streaming standby, which is synchronous between faults. */
+final class Postgres extends Database {
+  private PostgresServer primary =
+      PostgresServer.begin(List.of("synchronous_commit=on", "max_connections=80"));
+  private PostgresServer standby;
+  private PostgresServer former;
+
+  Postgres() throws Exception {
+    execute(
+        "CREATE ROLE shop IN ROLE pg_signal_backend",
+        "CREATE ROLE " + VIEWER + " LOGIN IN ROLE pg_read_all_data",
+        "GRANT ALL ON SCHEMA public TO shop",
+        "SET ROLE shop",
+        Ledger.TABLE);
+  }
+
+  @Override
+  PostgresServer primary() {
+    return primary;
+  }
+
+  PostgresServer standby() {
+    return standby;
+  }
+
+  @Override
+  String url(int port) {
+    return "jdbc:postgresql://127.0.0.1:" + port + "/postgres";
+  }
+
+  @Override
+  String sleepFunction() {
+    return "pg_sleep";
+  }
+
+  @Override
+  List<String> runningStatements() throws SQLException {
+    return query("SELECT query FROM pg_stat_activity WHERE state = 'active'");
+  }
+
+  @Override
+  void createUser(String name) throws SQLException {
+    execute("CREATE ROLE " + name + " LOGIN IN ROLE shop");
+  }
+
+  @Override
+  void dropUser(String name) throws SQLException {
+    execute("DROP ROLE " + name);
+  }
+
+  @Override
+  void shareTables(String owner) throws SQLException {
+    // One at a time: REASSIGN OWNED would deadlock with the application.
+    for (String table :
+        query("SELECT tablename FROM pg_tables WHERE tableowner = '" + owner + "'")) {
+      execute("ALTER TABLE " + table + " OWNER TO shop");
+    }
+  }
+
+  @Override
+  void setReadOnly(boolean readOnly) throws SQLException {
+    set("default_transaction_read_only", readOnly ? "on" : "off");
+  }
+
+  void setSynchronous(boolean synchronous) throws SQLException {
+    set("synchronous_standby_names", synchronous ? "*" : "");
+    List<String> expected = List.of(synchronous ? "sync" : "async");
+    String state = "SELECT sync_state FROM pg_stat_replication WHERE state = 'streaming'";
+    Await.until("the standby is " + expected, () -> query(state).equals(expected));
+    // A synchronous commit proves that the standby has all earlier ones.
+    execute("COMMENT ON ROLE shop IS 'replicated'");
+  }
+
+  private void set(String name, String value) throws SQLException {
+    execute("ALTER SYSTEM SET " + name + " = '" + value + "'", "SELECT pg_reload_conf()");
+  }
+
+  @Override
+  String lockStatement(String table) {
+    return "LOCK TABLE " + table;
+  }
+
+  @Override
+  List<String> dumpCommand() {
+    return client("pg_dump", "--clean");
+  }
+
+  @Override
+  List<String> restoreCommand() {
+    return client("psql", "-XvON_ERROR_STOP=1");
+  }
+
+  private List<String> client(String program, String option) {
+    return List.of(
+        ServerProgram.INITDB.path().resolveSibling(program).toString(),
+        option,
+        "postgresql://postgres@127.0.0.1:" + primary.port() + "/postgres");
+  }
+
+  @Override
+  void crash() throws Exception {
+    primary.destroy();
+  }
+
+  /** Promotes the standby, whether or not the primary has stopped. */
+  @Override
+  void failOver() throws SQLException {
+    former = primary;
+    primary = standby;
+    standby = null;
+    execute("SELECT pg_promote()");
+  }
+
+  void destroyFormerPrimary() throws Exception {
+    if (former != null) {
+      former.destroy();
+      former = null;
+    }
+  }
+
+  @Override
+  void replicate() throws Exception {
+    destroyFormerPrimary();
+    if (standby == null) {
+      standby = primary.standbyFromBackup();
+      setSynchronous(true);
+    }
+  }
+
+  @Override
+  void close() throws Exception {
+    destroyFormerPrimary();
+    primary.destroy();
+    if (standby != null) {
+      standby.destroy();
+    }
+  }
+}

@@ -1,0 +1,70 @@
+package dev.incumbent.lab.database;
+
+import com.fasterxml.jackson.databind.ObjectMapper;
+import com.zaxxer.hikari.HikariDataSource;
+import dev.incumbent.lab.harness.StdinCommands;
+import java.sql.Connection;
+import java.sql.SQLException;
+import java.util.concurrent.CountDownLatch;
+import javax.sql.DataSource;
+import org.springframework.boot.actuate.health.HealthEndpoint;
+import org.springframework.context.ApplicationContext;
+
+/** Runs inside a replica. It prints the health every second, and takes commands on stdin. */
+final class ShopControl {
+  static final ObjectMapper JSON = new ObjectMapper();
+
+  private static final int REQUESTS = 20;
+
+  private final HealthEndpoint health;
+  private final HikariDataSource pool;
+  private CountDownLatch released = new CountDownLatch(0);
+
+  ShopControl(ApplicationContext application) throws SQLException {
+    health = application.getBean(HealthEndpoint.class);
+    pool = application.getBean(DataSource.class).unwrap(HikariDataSource.class);
+  }
+
+  static void print(String kind, Object value) {
+    System.out.println(kind + " " + JSON.valueToTree(value));
+  }
+
+  void serve() throws InterruptedException {
+    StdinCommands.readBeside(System.in, this::execute, () -> Runtime.getRuntime().halt(0));
+    while (true) {
+      print("health", health.healthForPath("incumbent"));
+      Thread.sleep(1_000);
+    }
+  }
+
+  private void execute(String[] command) {
+    switch (command[0]) {
+      case "user" -> {
+        pool.getHikariConfigMXBean().setUsername(command[1]);
+        pool.getHikariPoolMXBean().softEvictConnections();
+      }
+      case "exhaust" -> {
+        CountDownLatch end = new CountDownLatch(1);
+        released = end;
+        for (int i = 0; i < REQUESTS; i++) {
+          new Thread(() -> holdConnection(end), "slow-request").start();
+        }
+      }
+      case "release" -> released.countDown();
+      default -> throw StdinCommands.unknown(command[0]);
+    }
+  }
+
+  private void holdConnection(CountDownLatch end) {
+    while (end.getCount() > 0 && !pool.isClosed()) {
+      try (Connection connection = pool.getConnection()) {
+        end.await();
+        Database.execute(connection, "SELECT 1");
+      } catch (SQLException e) {
+        // The request has failed, and the next one arrives.
+      } catch (InterruptedException e) {
+        return;
+      }
+    }
+  }
+}

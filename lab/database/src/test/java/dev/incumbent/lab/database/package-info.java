@@ -1,0 +1,5 @@
+/**
+ * The database fault run. {@code FaultRun} applies a seeded {@code Plan} to a {@code Deployment},
+ * and {@code Checker} judges the result. See docs/internals/faults.md.
+ */
+package dev.incumbent.lab.database;
