@@ -39,6 +39,16 @@ public interface Candidacy extends AutoCloseable {
   CompletionStage<Void> handOverAfter(Duration delay, CandidateName successor);
 
   /**
+   * Keeps this candidate's {@link Preference} from requesting a hand-over for the given time, for
+   * example before you hand over because its work keeps failing. It remains a candidate with its
+   * priority, so it is still elected if the election becomes vacant. A later call never shortens
+   * the time. It has no effect without a preference, or in the default implementation.
+   *
+   * @param delay 0 to 365 days, on the client's monotonic clock
+   */
+  default void deferPreference(Duration delay) {}
+
+  /**
    * Replaces the metadata that observers see for this candidate, whether it is waiting or leading,
    * now or later. Wait for one update to complete before you start the next, because concurrent
    * updates can take effect in either order.

@@ -118,8 +118,21 @@ final class ClientCandidacy implements Candidacy {
 
   @Override
   public CompletionStage<Void> handOverAfter(Duration delay, CandidateName successor) {
-    Objects.requireNonNull(delay, "delay");
+    requireInRange(delay);
     Objects.requireNonNull(successor, "successor");
+    return calls
+        .change(call -> new ClientEvent.HandOver(call, resources.id(), successor, delay.toNanos()))
+        .thenAccept(noted -> {});
+  }
+
+  @Override
+  public void deferPreference(Duration delay) {
+    requireInRange(delay);
+    resources.tell().accept(new ClientEvent.DeferPreference(resources.id(), delay.toNanos()));
+  }
+
+  private static void requireInRange(Duration delay) {
+    Objects.requireNonNull(delay, "delay");
     if (delay.isNegative() || delay.compareTo(MAX_DELAY) > 0) {
       throw new IllegalArgumentException(
           "delay "
@@ -128,9 +141,6 @@ final class ClientCandidacy implements Candidacy {
               + MAX_DELAY.toMillis()
               + " ms");
     }
-    return calls
-        .change(call -> new ClientEvent.HandOver(call, resources.id(), successor, delay.toNanos()))
-        .thenAccept(noted -> {});
   }
 
   @Override

@@ -44,6 +44,7 @@ import org.jspecify.annotations.Nullable;
 final class LastingCandidacy implements Candidacy {
   private static final Logger LOG = System.getLogger(Incumbent.class.getName());
   private static final int CLOSED_AT_ONCE = 1_000;
+  private static final Duration MAX_DELAY = Duration.ofDays(365);
 
   private final Coordinator coordinator;
   private final CampaignConfig config;
@@ -57,6 +58,7 @@ final class LastingCandidacy implements Candidacy {
   private Optional<Candidacy> standing = Optional.empty();
   private Optional<EndReason> lastEnd = Optional.empty();
   private Optional<Bytes> metadata = Optional.empty();
+  private long preferenceNanos = System.nanoTime();
   private boolean closed;
   private volatile boolean rejoins;
 
@@ -120,6 +122,7 @@ final class LastingCandidacy implements Candidacy {
       standing = Optional.of(begun);
     }
     metadata().ifPresent(begun::updateMetadata);
+    config.preference().ifPresent(it -> deferPreference(Duration.ZERO));
     overdue.ifPresent(OverdueWatch::check);
     var unused =
         begun
@@ -224,6 +227,22 @@ final class LastingCandidacy implements Candidacy {
                 CompletableFuture.failedStage(
                     new UnavailableException(
                         Failure.of(FailureCode.UNAVAILABLE, this + " is not the leader"))));
+  }
+
+  @Override
+  public void deferPreference(Duration delay) {
+    if (Objects.requireNonNull(delay, "delay").isNegative() || delay.compareTo(MAX_DELAY) > 0) {
+      throw new IllegalArgumentException("delay " + delay + " is out of range: expected 0 to 365d");
+    }
+    Duration left = extendDeferral(delay);
+    standing().ifPresent(it -> it.deferPreference(left));
+  }
+
+  /** Returns the time that is left, which also applies to the following candidacies. */
+  private synchronized Duration extendDeferral(Duration delay) {
+    long nowNanos = System.nanoTime();
+    preferenceNanos = nowNanos + Math.max(delay.toNanos(), preferenceNanos - nowNanos);
+    return Duration.ofNanos(preferenceNanos - nowNanos);
   }
 
   @Override

@@ -117,6 +117,45 @@ final class IncumbentTest {
     };
   }
 
+  private static LeadOptions preferred(int priority, int afterSeconds) {
+    return LeadOptions.defaults()
+        .priority(priority)
+        .campaign(it -> it.preferred(Duration.ofSeconds(afterSeconds), Duration.ofSeconds(1)));
+  }
+
+  private void serve(Leadership leadership, String name) throws InterruptedException {
+    tell(name);
+    leadership.stopSignal().await();
+  }
+
+  @Test
+  void aDeferredPreferenceStaysDeferredAfterItsWorkHasFailed() throws Exception {
+    CountDownLatch fail = new CountDownLatch(1);
+    Incumbent broken = replicas.add("a", Duration.ofSeconds(30));
+    Candidacy candidacy =
+        broken.lead(
+            "mail",
+            preferred(9, 0),
+            leadership -> {
+              tell("a");
+              fail.await();
+              throw new IllegalStateException("no mail server");
+            });
+    assertThat(next()).isEqualTo("a");
+    replicas.add("b", Duration.ofSeconds(30)).lead("mail", it -> serve(it, "b"));
+    awaitQueue(broken, "mail");
+
+    candidacy.deferPreference(Duration.ofHours(1));
+    fail.countDown();
+
+    assertThat(next()).isEqualTo("b");
+    awaitQueue(broken, "mail");
+    replicas.add("c", Duration.ofSeconds(30)).lead("mail", preferred(5, 2), it -> serve(it, "c"));
+    assertThat(next()).as("the later, weaker preference").isEqualTo("c");
+    assertThatThrownBy(() -> candidacy.deferPreference(Duration.ofSeconds(-1)))
+        .isInstanceOf(IllegalArgumentException.class);
+  }
+
   @Test
   void keepsTheNoteOfWorkThatThrows() throws Exception {
     Incumbent replica = replicas.add("a");

@@ -173,6 +173,10 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
                         new ClientAction.Fail(event.call(), HandOverRequests.notLed(operation()))));
   }
 
+  void deferPreference(long delayNanos) {
+    takeover.defer(delayNanos);
+  }
+
   void checked(ClientEvent.Checked event) {
     health.checked(event.check(), event.failure());
   }

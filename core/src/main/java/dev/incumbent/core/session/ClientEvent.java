@@ -60,6 +60,8 @@ public sealed interface ClientEvent {
 
     R handOver(HandOver event);
 
+    R deferPreference(DeferPreference event);
+
     R leave(Leave event);
 
     R close(Close event);
@@ -297,6 +299,14 @@ public sealed interface ClientEvent {
     @Override
     public <R> R match(Cases<R> cases) {
       return cases.handOver(this);
+    }
+  }
+
+  /** A user keeps a candidacy from taking over from a lower priority for some time. */
+  record DeferPreference(long candidacy, long delayNanos) implements ClientEvent {
+    @Override
+    public <R> R match(Cases<R> cases) {
+      return cases.deferPreference(this);
     }
   }
 

@@ -206,6 +206,12 @@ public final class ClientProtocol {
     }
 
     @Override
+    public Boolean deferPreference(ClientEvent.DeferPreference event) {
+      candidacies.find(event.candidacy()).ifPresent(it -> it.deferPreference(event.delayNanos()));
+      return true;
+    }
+
+    @Override
     public Boolean checked(ClientEvent.Checked event) {
       Optional<CandidacyProtocol> candidacy = candidacies.find(event.candidacy());
       candidacy.ifPresent(it -> it.checked(event));

@@ -34,12 +34,20 @@ final class PriorityTakeover {
   private Optional<Operation.Campaign> existing = Optional.empty();
   private boolean first;
   private long round;
+  private long notBeforeNanos;
 
   PriorityTakeover(
       CandidacyContext context, long candidacy, Optional<PreferenceSettings> settings) {
     this.context = context;
     this.candidacy = candidacy;
     this.settings = settings;
+    notBeforeNanos = context.step().nanos();
+  }
+
+  /** Only queries the holder for this long, also after rejoining the queue. */
+  void defer(long delayNanos) {
+    long nowNanos = context.step().nanos();
+    notBeforeNanos = nowNanos + Math.max(delayNanos, notBeforeNanos - nowNanos);
   }
 
   /** Starts when the candidate has joined the queue. */
@@ -62,8 +70,10 @@ final class PriorityTakeover {
   private void ask() {
     round++;
     Operation.Campaign campaign = existing.orElseThrow();
+    Optional<FencingToken> against =
+        seen.filter(it -> context.step().nanos() - notBeforeNanos >= 0);
     context.submit(
-        new Operation.Prefer(campaign.election(), campaign.candidate(), seen),
+        new Operation.Prefer(campaign.election(), campaign.candidate(), against),
         new PreferenceAnswer(round));
   }
 

@@ -114,6 +114,19 @@ final class PreferenceRulesTest {
   }
 
   @Test
+  void aDeferredPreferenceOnlyQueriesUntilTheLongestDelayHasPassed() {
+    ClientRig rig = waiting(1_000, 10_000);
+    rig.tell(new ClientEvent.DeferPreference(1, 25_000 * MILLI));
+    rig.tell(new ClientEvent.DeferPreference(1, 0));
+
+    for (long against : new long[] {0, 0, 7}) {
+      noted(rig, 7);
+      rig.keepAlive(10_000);
+      assertThat(last(rig)).isEqualTo(prefer(against));
+    }
+  }
+
+  @Test
   void oneWithoutAPreferenceNeverAsks() {
     ClientRig rig = ClientRig.waiting(CandidacySettings.defaults());
 

@@ -166,6 +166,24 @@ class CampaignTest {
   }
 
   @Test
+  void aPreferredReplicaWhoseJobKeepsThrowingIsOnlyAStandbyWhileItBacksOff() {
+    List<Class<?>> beans = List.of(Failing.class, Preferred.class, Replica.Scheduling.class);
+    String quiet = "logging.level.org.springframework=off";
+    try (Replica broken = start(beans, "a", "broken=true", "priority=9", "after=0", quiet)) {
+      Await.until(() -> broken.leads("job"));
+      try (Replica healthy = start(beans, "b", "broken=false", "priority=0", "after=0", quiet)) {
+        Await.until(() -> healthy.bean(Failing.class).runs() > 0);
+        // Its preference comes due after that of the broken replica.
+        try (Replica later = start(beans, "c", "broken=false", "priority=5", "after=2", quiet)) {
+          Await.until(() -> later.leads("job") || broken.leads("job"));
+          assertThat(broken.leads("job")).isFalse();
+        }
+      }
+      Await.until(() -> broken.leads("job"));
+    }
+  }
+
+  @Test
   void aMessageListenerGetsAWarningThatNamesTheAlternative() {
     start(List.of(Orders.class), "a").close();
     assertThat(log.text())
@@ -247,6 +265,15 @@ class CampaignTest {
     @Bean
     LeadOptions options() {
       return LeadOptions.defaults().campaign(it -> it.onlyIfVacant());
+    }
+  }
+
+  static class Preferred {
+    @Bean
+    LeadOptions options(@Value("${priority}") int priority, @Value("${after}") int afterSeconds) {
+      return LeadOptions.defaults()
+          .priority(priority)
+          .campaign(it -> it.preferred(Duration.ofSeconds(afterSeconds), Duration.ofSeconds(1)));
     }
   }
 

@@ -19,6 +19,7 @@ import dev.incumbent.error.PermissionDeniedException;
 import dev.incumbent.internal.ServiceErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -305,6 +306,10 @@ final class ElectionCampaign implements AsyncLeaderTask {
       published =
           candidacy.thenCompose(it -> it.updateMetadata(metadata)).thenApply(done -> metadata);
     }
+  }
+
+  void deferPreference(Duration delay) {
+    var unused = candidacy.thenAccept(it -> it.deferPreference(delay));
   }
 
   /** A read that fails is empty; the client logs the outage. */

@@ -251,6 +251,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
                 properties.maxFailures(),
                 election,
                 successor);
+            leading.deferPreference(failures.backoff(method.name()));
             leading.handOver(successor);
           }
         });

@@ -50,6 +50,11 @@ final class FailureStreaks {
     return true;
   }
 
+  /** The length of the job's latest backoff; zero if it has succeeded since. */
+  synchronized Duration backoff(String job) {
+    return Duration.ofNanos(streaks.getOrDefault(job, new Streak()).backoffNanos);
+  }
+
   private static final class Streak {
     long failures;
     long handedOverNanos;
