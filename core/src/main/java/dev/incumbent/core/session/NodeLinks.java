@@ -5,6 +5,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
@@ -90,6 +91,14 @@ final class NodeLinks {
 
   List<NodeLink> allUp() {
     return byAddress.values().stream().filter(NodeLink::isUp).toList();
+  }
+
+  /**
+   * Whether this is a second route to the main node. The node would take an attachment on it for
+   * the session's newest, and ignore the main stream.
+   */
+  boolean isSpare(NodeLink link) {
+    return leader.spares.contains(link);
   }
 
   boolean anyUp() {
@@ -230,6 +239,7 @@ final class NodeLinks {
 
   /** Closes every stream and reconnects, because a stream carries at most one session. */
   void dropAll(String why) {
+    leader.spares.clear();
     new ArrayList<>(byAddress.values())
         .stream().filter(l -> !l.isWaiting()).forEach(l -> drop(l, why));
   }
@@ -384,6 +394,12 @@ final class NodeLinks {
     }
 
     private final TreeMap<String, Long> namedTerms = new TreeMap<>();
+
+    /**
+     * The main node's other streams. It reports only changes, so it will not repeat itself there.
+     */
+    private final ArrayDeque<NodeLink> spares = new ArrayDeque<>();
+
     private long term = -1;
     private Optional<String> address = Optional.empty();
     private Optional<NodeLink> main = Optional.empty();
@@ -420,7 +436,9 @@ final class NodeLinks {
         term = message.term();
         forgetLeader();
       }
+      spares.remove(link);
       if (message.ready()) {
+        main.filter(m -> m != link).ifPresent(spares::push);
         main = Optional.of(link);
       } else if (main.filter(m -> m == link).isPresent()) {
         forgetLeader();
@@ -450,6 +468,7 @@ final class NodeLinks {
     }
 
     private void forgetLeader() {
+      spares.clear();
       main = Optional.empty();
       address = Optional.empty();
     }
@@ -457,8 +476,10 @@ final class NodeLinks {
     /** Handles a lost stream. Returns whether it was the main node's. */
     boolean gone(NodeLink link, boolean noneUp) {
       boolean wasMain = main.filter(m -> m == link).isPresent();
+      spares.remove(link);
       if (wasMain) {
-        forgetLeader();
+        main = Optional.ofNullable(spares.poll());
+        address = Optional.empty();
       }
       if (noneUp) {
         namedTerms.clear();

@@ -102,7 +102,7 @@ final class SessionProtocol {
     } else {
       return;
     }
-    links.allUp().forEach(this::attach);
+    links.allUp().stream().filter(it -> !links.isSpare(it)).forEach(this::attach);
     atMain();
   }
 
