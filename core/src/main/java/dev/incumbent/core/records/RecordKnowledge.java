@@ -29,6 +29,9 @@ final class RecordKnowledge {
   private Optional<KnownRecord> known = Optional.empty();
   private Optional<RecordState> doubted = Optional.empty();
 
+  /** The event number of the last read's reply. No change of server precedes the first read. */
+  private long answeredStamp = Long.MAX_VALUE;
+
   /**
    * The last record with a pause or resumption that a rollback undid while this client was idle. An
    * observer may be unable to write, so it reports the store's record, and keeps this one until the
@@ -121,16 +124,21 @@ final class RecordKnowledge {
   }
 
   /**
-   * Restarts the timers if this read follows a gap or comes from a different server.
+   * Restarts the timers if this read follows a gap or a change of server.
    *
    * @param failedCalls how many store calls have failed so far
    * @param patienceNanos the longest time since the previous read that is not a gap
    */
-  void answeredBy(Optional<String> server, long failedCalls, long patienceNanos) {
+  void answeredBy(
+      Optional<String> server, ServerChanges servers, long failedCalls, long patienceNanos) {
     if (continuity.isAnother(server)) {
-      rollbacks.serverChanged(step.nanos());
+      servers.confirm();
+    }
+    if (servers.changedAfter(answeredStamp)) {
+      rollbacks.serverChanged(servers.sinceNanos());
       state().ifPresent(this::guard);
     }
+    answeredStamp = step.stamp();
     if (!continuity.seen(server, step.nanos(), failedCalls, patienceNanos)) {
       deadlines = new ObservedDeadlines();
     }

@@ -269,7 +269,7 @@ final class RecordSync {
         askedNanos = OptionalLong.of(sentNanos);
       }
       knowledge.answeredBy(
-          sighting.server(), calls.failures(), polls.intervalNanos() + longestCallNanos());
+          sighting.server(), calls.servers(), calls.failures(), polls.intervalNanos() + longestCallNanos());
       wasRead(sighting.stored(), stamp);
     }
 

@@ -122,7 +122,11 @@ final class RenewalRounds {
     }
     asking = true;
     askAtNanos = OptionalLong.empty();
-    calls.ping(new Asking());
+    if (syncs.anyActive()) {
+      calls.ping(new Asking());
+    } else {
+      calls.pingOrProbe(new Asking());
+    }
   }
 
   /** A ping in flight. */

@@ -48,7 +48,7 @@ final class RollbackGuard {
         || best.lastMark().flatMap(read::has).filter(has -> !has).isPresent();
   }
 
-  /** Records that a different server of the store is now replying. */
+  /** Records the time of the reply, for any record, that showed the latest change of server. */
   void serverChanged(long nanos) {
     anotherSinceNanos = OptionalLong.of(nanos);
   }

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Consumer;
 
 /**
  * Tracks the store calls that have no result yet. A result that arrives after the call timed out is
@@ -60,6 +61,7 @@ final class StoreCallTable {
   private final TreeMap<Long, Open<Naming>> namings = new TreeMap<>();
   private final StoreDenials denials;
   private final CallWindow window;
+  private final ServerChanges servers;
   private final ArrayDeque<StoreEvent.Failed> withheld = new ArrayDeque<>();
   private Optional<Pause> pause = Optional.empty();
   private long last;
@@ -70,6 +72,11 @@ final class StoreCallTable {
     this.window = new CallWindow(step, callTimeout.toNanos());
     this.step = step;
     this.denials = new StoreDenials(step);
+    this.servers = new ServerChanges(step);
+  }
+
+  ServerChanges servers() {
+    return servers;
   }
 
   CallWindow window() {
@@ -120,7 +127,25 @@ final class StoreCallTable {
   }
 
   void read(ElectionName election, Reading sink) {
-    readings.put(++last, new Open<>(step.stamp(), StoreDenials.readOf(election), sink));
+    read(election, StoreDenials.readOf(election), sink::read, sink);
+  }
+
+  private void read(ElectionName election, String what, Consumer<Sighting> reply, Sink sink) {
+    long stamp = step.stamp();
+    Reading reading =
+        new Reading() {
+          @Override
+          public void read(Sighting sighting) {
+            servers.replied(election, sighting.server(), stamp);
+            reply.accept(sighting);
+          }
+
+          @Override
+          public void failed(Failure failure) {
+            sink.failed(failure);
+          }
+        };
+    readings.put(++last, new Open<>(stamp, what, reading));
     start(new StoreAction.Read(last, election));
   }
 
@@ -138,6 +163,14 @@ final class StoreCallTable {
   void ping(Listing sink) {
     listings.put(++last, new Open<>(step.stamp(), "ping", sink));
     start(new StoreAction.ListNames(last, "", "", 1, true));
+  }
+
+  /** A ping for a session that follows no record, which also notices a change of server. */
+  void pingOrProbe(Listing sink) {
+    servers
+        .takeProbe()
+        .ifPresentOrElse(
+            it -> read(it, "ping", sighting -> sink.listed(List.of()), sink), () -> ping(sink));
   }
 
   void identified(StoreEvent.Identified event) {
@@ -165,6 +198,9 @@ final class StoreCallTable {
   void failed(StoreEvent.Failed event) {
     failures++;
     long call = event.call();
+    if (event.denied() && readings.containsKey(call)) {
+      servers.denied();
+    }
     boolean writes = settings.containsKey(call);
     boolean deniedLogin = event.denied() && namings.containsKey(call);
     pauseFor(deniedLogin ? LOGIN_PAUSE : event.retryAfter(), event.failure());

@@ -9,6 +9,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
@@ -202,9 +203,18 @@ final class StoreClient {
   }
 
   long campaign(String candidate, int priority, boolean onlyIfVacant) {
+    return campaign(StoreWorld.ELECTION, candidate, priority, onlyIfVacant);
+  }
+
+  long campaignIn(String election) {
+    return campaign(new ElectionName(election), name, 0, false);
+  }
+
+  private long campaign(
+      ElectionName election, String candidate, int priority, boolean onlyIfVacant) {
     return request(
         new Operation.Campaign(
-            StoreWorld.ELECTION,
+            election,
             new CandidateName(candidate),
             priority,
             Revocation.AFTER_LEASE,

@@ -23,7 +23,8 @@ class StoreMutationsTest {
             ofTurns(),
             ofRecords(),
             ofLengths(),
-            ofFailovers())
+            ofFailovers(),
+            ofServerChanges())
         .flatMap(it -> it);
   }
 
@@ -261,7 +262,7 @@ class StoreMutationsTest {
         arguments(
             "S-2: does not care which server answers",
             tests,
-            mutation(tests, "ReadContinuity", "&& !now.equals(server)", "&& server.isEmpty()"),
+            mutation(tests, "ServerChanges", "return confirmedStamp > stamp;", "return false;"),
             "s2_countsALeaseAnewWhenAnotherServerAnswers"),
         arguments(
             "S-2: goes on counting though the storage may have failed over",
@@ -282,6 +283,37 @@ class StoreMutationsTest {
                 "anotherSinceNanos = OptionalLong.of(nanos);",
                 "anotherSinceNanos = OptionalLong.empty();"),
             "s2_grantsNothingForALeaseAfterAnotherServerAnsweredThoughNobodySeemsToLead"));
+  }
+
+  private static Stream<Arguments> ofServerChanges() {
+    Class<?> tests = StoreServerChangesTest.class;
+    String seeds = "s2_leasesNeverOverlapWhileServersComeAndGo";
+    return Stream.of(
+        arguments(
+            "S-2: counts from the first change of server",
+            tests,
+            mutation(tests, "ServerChanges", "sinceNanos = step.nanos();", "sinceNanos = confirmedStamp == 0 ? step.nanos() : sinceNanos;"),
+            seeds),
+        arguments(
+            "S-2: ignores a server that only other records have shown",
+            tests,
+            mutation(tests, "RecordKnowledge", "servers.changedAfter(answeredStamp)", "continuity.isAnother(server)"),
+            seeds),
+        arguments(
+            "S-2: ignores a change of one record's server",
+            tests,
+            mutation(tests, "ReadContinuity", "&& !now.equals(server)", "&& server.isEmpty()"),
+            seeds),
+        arguments(
+            "S-2: takes a late reply for a server's return",
+            tests,
+            mutation(tests, "ServerChanges", "inDoubt = sentStamp < sinceStamp;", "inDoubt = false;"),
+            "s2_aFormerServersLateReplyDoesNotDateItsReturn"),
+        arguments(
+            "L-1: counts from each record's next read",
+            tests,
+            mutation(tests, "RecordKnowledge", "servers.sinceNanos()", "step.nanos()"),
+            "l1_anIdleSessionDoesNotWaitForAnEarlierRestart"));
   }
 
   private static SeededMutation mutation(Class<?> tests, String name, String sound, String broken) {

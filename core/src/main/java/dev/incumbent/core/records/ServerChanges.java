@@ -1,0 +1,72 @@
+package dev.incumbent.core.records;
+
+import dev.incumbent.election.ElectionName;
+import java.util.Optional;
+
+/**
+ * Tracks which server replies to the reads of all records, and since when.
+ *
+ * <p>Guarantees (S-2): a lease that an earlier server acknowledged began before {@link
+ * #sinceNanos}, unless two servers accept writes. A server that returns counts from its return.
+ */
+final class ServerChanges {
+  private final RecordStep step;
+  private Optional<String> server = Optional.empty();
+  private Optional<ElectionName> lastRead = Optional.empty();
+  private long sinceNanos;
+  private long sinceStamp;
+  private long confirmedStamp;
+  private boolean inDoubt = true;
+  private boolean readSincePing;
+
+  ServerChanges(RecordStep step) {
+    this.step = step;
+  }
+
+  /** Records the reply to a read that started at this event number. */
+  void replied(ElectionName election, Optional<String> now, long sentStamp) {
+    boolean differs = !now.equals(server);
+    if (differs || inDoubt) {
+      // This may be a former server's late reply, so the next reply restarts the time too.
+      inDoubt = sentStamp < sinceStamp;
+      sinceNanos = step.nanos();
+      sinceStamp = differs ? step.stamp() : sinceStamp;
+    }
+    if (differs && lastRead.equals(Optional.of(election))) {
+      confirm();
+    }
+    server = now;
+    lastRead = Optional.of(election);
+    readSincePing = true;
+  }
+
+  /** When the reply arrived that showed the latest change. */
+  long sinceNanos() {
+    return sinceNanos;
+  }
+
+  /**
+   * Records that one record came from two servers. Only that affects records whose server looks
+   * unchanged, or an adapter that spreads records over servers could never grant anything.
+   */
+  void confirm() {
+    confirmedStamp = sinceStamp;
+  }
+
+  /** Whether a confirmed change was seen after this event number. */
+  boolean changedAfter(long stamp) {
+    return confirmedStamp > stamp;
+  }
+
+  /** The record that an idle client reads instead of every second ping, which shows no server. */
+  Optional<ElectionName> takeProbe() {
+    Optional<ElectionName> probe = lastRead.filter(it -> server.isPresent() && !readSincePing);
+    readSincePing = probe.isPresent();
+    return probe;
+  }
+
+  /** Stops probing until a read succeeds, because the record may be the one that is denied. */
+  void denied() {
+    lastRead = Optional.empty();
+  }
+}
