@@ -1,6 +1,9 @@
 package dev.incumbent.core.records;
 
+import dev.incumbent.election.ElectionName;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
+import java.util.List;
 
 /**
  * Limits the reads and writes in flight, so that renewals do not queue behind them in the store.
@@ -15,6 +18,10 @@ import java.util.ArrayDeque;
  * a failure. A store that batches therefore gets many calls at a time, and one with two connections
  * gets few.
  *
+ * <p>A long wait is a gap in a record's reads, which restarts its timers ({@link ReadContinuity}).
+ * A record whose timer must run out therefore gets a <i>pass</i>, and does not wait either. The
+ * limit also bounds the passes, so that many dead leaders do not flood the store.
+ *
  * <p>At most one entry per election waits, plus the reads that {@link StoreReads} has accepted.
  */
 final class CallWindow {
@@ -25,6 +32,7 @@ final class CallWindow {
   private final RecordStep step;
   private final long timeoutNanos;
   private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final List<ElectionName> passes = new ArrayList<>();
   private int size = INITIAL_SIZE;
   private int inFlight;
 
@@ -43,6 +51,18 @@ final class CallWindow {
   /** Whether a call may start now without overtaking another. */
   boolean hasRoom() {
     return inFlight < size && waiting.isEmpty();
+  }
+
+  /** Takes, keeps or returns the election's pass. Returns whether it has one now. */
+  boolean updatePass(ElectionName election, boolean wanted) {
+    int rank = passes.indexOf(election);
+    // The limit oscillates. The oldest passes must outlast that, or no timer would ever run out.
+    if (!wanted || rank >= 2 * size) {
+      passes.remove(election);
+    } else if (rank < 0 && passes.size() < size) {
+      passes.add(election);
+    }
+    return passes.contains(election);
   }
 
   /** Runs {@code turn} when there is room for one call. {@code turn} may leave the room unused. */

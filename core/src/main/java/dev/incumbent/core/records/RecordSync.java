@@ -31,7 +31,7 @@ import java.util.OptionalLong;
  *
  * <p>{@link PollSchedule} decides when to read, {@link RecordKnowledge} what to accept, and {@link
  * Participation} what to write. A call waits for room in the {@link CallWindow}, unless a leader
- * needs it for a renewal or a request.
+ * needs it for a renewal or a request, or the record has a pass.
  */
 final class RecordSync {
   /** Is notified of accepted records and completed calls. */
@@ -64,10 +64,12 @@ final class RecordSync {
   private final StoreRetryTimer writeRetries;
   private final StaleReadGuard staleReads;
   private final RecordKnowledge knowledge;
+  private final MissedRenewal missed = new MissedRenewal();
   private Optional<Participation> part = Optional.empty();
   private boolean observed;
   private boolean busy;
   private boolean queued;
+  private boolean hasPass;
   private Turn turn = Turn.NONE;
   private Optional<CallWindow.Slot> slot = Optional.empty();
 
@@ -145,6 +147,7 @@ final class RecordSync {
   /** Handles the store's notification that the record has changed. */
   void notified() {
     polls.notified();
+    missed.notified(step.nanos());
   }
 
   /** This process's timers for the record's lease, or fresh ones if it knows a different lease. */
@@ -196,7 +199,7 @@ final class RecordSync {
       return OptionalLong.of(staleReads.atNanos());
     }
     if (queued && !isUrgent()) {
-      return OptionalLong.empty();
+      return missed.atNanos().stream().filter(it -> it - step.nanos() > 0).findFirst();
     }
     OptionalLong poll = polls.nextPollNanos(isActive());
     Optional<KnownRecord> known = knowledge.known();
@@ -211,7 +214,9 @@ final class RecordSync {
   void step() {
     Turn given = turn;
     turn = Turn.NONE;
-    if (busy || readRetries.isWaiting() || writeRetries.isWaiting() || staleReads.isWaiting()) {
+    boolean backsOff = readRetries.isWaiting() || writeRetries.isWaiting();
+    hasPass = calls.window().updatePass(name, !backsOff && awaitsTimer());
+    if (busy || backsOff || staleReads.isWaiting()) {
       return;
     }
     Optional<KnownRecord> known = knowledge.known();
@@ -233,7 +238,21 @@ final class RecordSync {
   }
 
   private boolean isUrgent() {
-    return part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
+    return hasPass || part.filter(it -> it.isUrgent(knowledge.known())).isPresent();
+  }
+
+  /** Whether this client waits for the end of a lease, a withdrawal, a delay or another's turn. */
+  private boolean awaitsTimer() {
+    if (state().isEmpty()
+        || part.filter(it -> it.isActive() && it.reported().held().isEmpty()).isEmpty()) {
+      return false;
+    }
+    RecordState state = state().get();
+    if (state.lease().isEmpty()) {
+      return state.isOpen() ? !state.turns().isEmpty() : !state.delays().isEmpty();
+    }
+    return state.withdrawn().isPresent()
+        || missed.atNanos().stream().anyMatch(it -> it - step.nanos() <= 0);
   }
 
   private void admit() {
@@ -269,8 +288,12 @@ final class RecordSync {
         askedNanos = OptionalLong.of(sentNanos);
       }
       knowledge.answeredBy(
-          sighting.server(), calls.servers(), calls.failures(), polls.intervalNanos() + longestCallNanos());
+          sighting.server(),
+          calls.servers(),
+          calls.failures(),
+          polls.intervalNanos() + longestCallNanos());
       wasRead(sighting.stored(), stamp);
+      missed.wasRead(state().flatMap(RecordState::lease), sentNanos, step.nanos());
     }
 
     @Override

@@ -140,6 +140,7 @@ final class RecordSyncs implements RecordSync.Listener {
       List<RecordSync> idle = all().stream().filter(it -> !it.isActive()).toList();
       for (RecordSync sync : idle.subList(0, Math.max(0, idle.size() - IDLE_KEPT))) {
         byName.remove(sync.name());
+        calls.window().updatePass(sync.name(), false);
         set(sync.name(), OptionalLong.empty());
       }
       forgetAbove = byName.size() + IDLE_KEPT;
