@@ -18,9 +18,10 @@ import java.util.TreeSet;
  * grace period, on one server and with no failed call in between. So a restart or failover of the
  * store, or a reset that hits every client, proves nothing, and the lease decides.
  *
- * <p>A lock belongs to a process, not to an election. A released lock is therefore probed for 10 s
- * after its last election, so that the process's other elections can be joined and taken over. The
- * grace period starts again for them, because a live holder may just have regained its lock.
+ * <p>A lock belongs to a process, not to an election. A lock that was seen held is therefore probed
+ * for 10 s after its last election, so that the process's other elections can be joined and taken
+ * over, even if another client noticed the crash first. The grace period starts again for them,
+ * because a live holder may just have regained its lock.
  *
  * <p>NOT guaranteed: that the holder is dead. S-3 decides, as for every {@code ON_SUSPICION} end.
  */
@@ -30,7 +31,7 @@ final class CrashDetector {
   /** The time in which a live holder reconnects, or withdraws its lock from the record. */
   static final long GRACE_NANOS = 120_000_000;
 
-  /** How long a released lock is still probed after its last election. */
+  /** How long a lock is still probed after its last election. */
   static final long LINGER_NANOS = 10_000_000_000L;
 
   private static final long RETRY_NANOS = 1_000_000_000;
@@ -123,7 +124,7 @@ final class CrashDetector {
 
   private boolean isUnneeded(Evidence seen) {
     return seen.elections.isEmpty()
-        && (seen.freeSinceNanos.isEmpty() || step.nanos() - seen.unwatchedNanos >= LINGER_NANOS);
+        && (!seen.seenHeld || step.nanos() - seen.unwatchedNanos >= LINGER_NANOS);
   }
 
   OptionalLong wakeAt() {

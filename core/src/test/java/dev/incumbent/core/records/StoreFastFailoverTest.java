@@ -27,7 +27,7 @@ final class StoreFastFailoverTest {
   private static final long LINGER_MILLIS = CrashDetector.LINGER_NANOS / StoreWorld.MILLI;
   private static final long FAST_MILLIS = 180;
 
-  private final StoreWorld world = new StoreWorld();
+  private StoreWorld world = new StoreWorld();
 
   private static Operation.Campaign campaign(ElectionName election, String name, boolean fast) {
     return new Operation.Campaign(
@@ -155,6 +155,44 @@ final class StoreFastFailoverTest {
     StoreClient standby = survivorOfAnotherElection();
     world.run(LINGER_MILLIS - 100);
     assertThat(endAfterJoining(standby)).contains(EndReason.CRASHED);
+  }
+
+  @Test
+  void l1_aSurvivorOfAnySpeedRepairsAnotherElectionWithoutWaitingForTheLease() {
+    for (int seed = 0; seed < 40; seed++) {
+      world = new StoreWorld(seed * 7919L);
+      StoreClient leader = leader();
+      leader.request(campaign(new ElectionName("slot"), "leader", true));
+      List<StoreClient> survivors = List.of(world.client("one"), world.client("two"));
+      for (StoreClient survivor : survivors) {
+        survivor.open();
+        survivor.campaignIn("slot");
+        world.run(100);
+      }
+      StoreClient slow = survivors.get(world.random().nextInt(2));
+      slow.callsTake(1 + world.random().nextInt(400));
+      world.run(world.random().nextInt(400));
+      kill(leader);
+      world.run(world.random().nextInt(50));
+      slow.stop();
+      world.run(world.random().nextInt(500));
+      slow.callsTake(1);
+      slow.resume();
+      world.run(500);
+
+      assertThat(endAfterJoining(slow)).as("seed %d", seed).contains(EndReason.CRASHED);
+    }
+  }
+
+  @Test
+  void aLiveHoldersLockIsProbedForTenSecondsAfterItsLastElection() {
+    StoreClient leader = leader();
+    StoreClient standby = standby();
+    leader.release(leader.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(LINGER_MILLIS + 100);
+    long probes = standby.probes();
+    world.run(1_000);
+    assertThat(standby.probes()).isEqualTo(probes);
   }
 
   @Test

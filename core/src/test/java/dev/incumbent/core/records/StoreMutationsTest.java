@@ -24,7 +24,8 @@ class StoreMutationsTest {
             ofRecords(),
             ofLengths(),
             ofFailovers(),
-            ofServerChanges())
+            ofServerChanges(),
+            ofSlowStandbys())
         .flatMap(it -> it);
   }
 
@@ -292,12 +293,20 @@ class StoreMutationsTest {
         arguments(
             "S-2: counts from the first change of server",
             tests,
-            mutation(tests, "ServerChanges", "sinceNanos = step.nanos();", "sinceNanos = confirmedStamp == 0 ? step.nanos() : sinceNanos;"),
+            mutation(
+                tests,
+                "ServerChanges",
+                "sinceNanos = step.nanos();",
+                "sinceNanos = confirmedStamp == 0 ? step.nanos() : sinceNanos;"),
             seeds),
         arguments(
             "S-2: ignores a server that only other records have shown",
             tests,
-            mutation(tests, "RecordKnowledge", "servers.changedAfter(answeredStamp)", "continuity.isAnother(server)"),
+            mutation(
+                tests,
+                "RecordKnowledge",
+                "servers.changedAfter(answeredStamp)",
+                "continuity.isAnother(server)"),
             seeds),
         arguments(
             "S-2: ignores a change of one record's server",
@@ -307,13 +316,35 @@ class StoreMutationsTest {
         arguments(
             "S-2: takes a late reply for a server's return",
             tests,
-            mutation(tests, "ServerChanges", "inDoubt = sentStamp < sinceStamp;", "inDoubt = false;"),
+            mutation(
+                tests, "ServerChanges", "inDoubt = sentStamp < sinceStamp;", "inDoubt = false;"),
             "s2_aFormerServersLateReplyDoesNotDateItsReturn"),
         arguments(
             "L-1: counts from each record's next read",
             tests,
             mutation(tests, "RecordKnowledge", "servers.sinceNanos()", "step.nanos()"),
             "l1_anIdleSessionDoesNotWaitForAnEarlierRestart"));
+  }
+
+  private static Stream<Arguments> ofSlowStandbys() {
+    Class<?> locks = StoreFastFailoverTest.class;
+    Class<?> many = StoreManyStandbysTest.class;
+    return Stream.of(
+        arguments(
+            "L-1: forgets a lock that it has not yet seen free",
+            locks,
+            mutation(locks, "CrashDetector", "!seen.seenHeld", "seen.freeSinceNanos.isEmpty()"),
+            "l1_aSurvivorOfAnySpeedRepairsAnotherElectionWithoutWaitingForTheLease"),
+        arguments(
+            "L-1: queues the reads of a lease that has missed a renewal",
+            many,
+            mutation(many, "CallWindow", "return passes.contains(election);", "return false;"),
+            "l1_takesOverWhenARecordsNotificationsStop"),
+        arguments(
+            "L-1: lets any number of records skip the window",
+            many,
+            mutation(many, "CallWindow", "return passes.contains(election);", "return wanted;"),
+            "l1_takesOverAllElectionsOfADeadProcessWithoutFloodingTheStore"));
   }
 
   private static SeededMutation mutation(Class<?> tests, String name, String sound, String broken) {

@@ -50,6 +50,9 @@ final class ModelElections {
   /** Makes listings omit the shards and all histories, which is what a slots-only check sees. */
   boolean listsOnlyHeldSlots;
 
+  /** Makes a client forget a lock as soon as it stops probing, unless it has seen it free. */
+  boolean forgetsHeldLocks;
+
   ModelElections(VirtualTime time, Kind kind) {
     this.time = time;
     this.kind = kind;

@@ -13,7 +13,6 @@ import java.lang.System.Logger.Level;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Queue;
@@ -26,6 +25,9 @@ import java.util.function.Supplier;
 /** One process with a production {@link ShardMember}: its clock, connection, lease and work. */
 final class ModelProcess implements ShardHost {
   private record Observer(Set<String> elections, Runnable changed) {}
+
+  /** A liveness lock that was seen held, as of the last probe for an election. */
+  private record SeenLock(long probedNanos, boolean free) {}
 
   final ShardConfig config;
   final long ttl;
@@ -43,7 +45,7 @@ final class ModelProcess implements ShardHost {
   private final List<ModelCandidacy> candidacies = new ArrayList<>();
   private final List<Observer> observers = new ArrayList<>();
   private final Map<String, Long> watchedSince = new HashMap<>();
-  private final Set<ModelProcess> seenAlive = new HashSet<>();
+  private final Map<ModelProcess, SeenLock> locks = new HashMap<>();
   private final List<Runnable> unnoticedEnds = new ArrayList<>();
   private Runnable step = () -> {};
   private boolean stepIsDue;
@@ -162,12 +164,20 @@ final class ModelProcess implements ShardHost {
   }
 
   boolean probeFindsCrash(ModelProcess holder) {
-    if (!holder.isCut()) {
-      seenAlive.add(holder);
+    locks.values().removeIf(this::isForgotten);
+    if (!holder.isCut() || locks.containsKey(holder)) {
+      locks.put(holder, new SeenLock(time.now(), holder.isCut()));
     }
     return holder.isCut()
         && time.now() - holder.cutNanos > 120 * MILLI
-        && seenAlive.contains(holder);
+        && locks.containsKey(holder);
+  }
+
+  /** L-1: evidence lasts for 10 s after the lock's last election, and until a call fails. */
+  private boolean isForgotten(SeenLock lock) {
+    boolean lingers = lock.free() || !elections.forgetsHeldLocks;
+    return lock.probedNanos() < cutNanos
+        || time.now() - lock.probedNanos() > (lingers ? 10_000 : 100) * MILLI;
   }
 
   private CompletionStage<?> work(Shard shard) {

@@ -268,6 +268,9 @@ final class ShardSimulation {
   void repairCrash() {
     time.pass(3 * SECOND);
     apply("crash", pick(live()), ModelProcess::crash);
+    if (elections.kind == Kind.FAST_FAILOVER) {
+      apply("delay the survivor", pick(live()), it -> it.pause(time.upTo(SECOND / 2)));
+    }
     long limitNanos =
         switch (elections.kind) {
           case FENCED_CLUSTER, FAST_FAILOVER -> 3 * SECOND;

@@ -43,6 +43,21 @@ class ShardSimulationTest {
   }
 
   @Test
+  void l1_detectsASlowSurvivorThatForgetsTheLock() {
+    assertThatThrownBy(
+            () -> {
+              for (long seed = Kind.FAST_FAILOVER.ordinal();
+                  seed < 100;
+                  seed += Kind.values().length) {
+                ShardSimulation simulation = new ShardSimulation(seed);
+                simulation.elections.forgetsHeldLocks = true;
+                simulation.run();
+              }
+            })
+        .hasMessageStartingWith("the repair of a crash");
+  }
+
+  @Test
   void h3_aNewCountWaitsForTheLongerOldTtlAfterFastFailover() {
     ShardSimulation simulation = new ShardSimulation(Kind.FAST_FAILOVER, 8, 6 * TTL);
     List<ModelProcess> old = settle(simulation, 2);
