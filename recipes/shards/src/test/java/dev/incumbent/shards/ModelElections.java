@@ -103,7 +103,9 @@ final class ModelElections {
     }
 
     void campaign(ModelCandidacy candidacy) {
-      if (candidacy.role == ShardHost.Role.SLOT && (holder != null || paused)) {
+      // An onlyIfVacant candidate is granted or rejected, and never waits.
+      if (candidacy.role == ShardHost.Role.SLOT
+          && (holder != null || paused || !isLive(candidacy.process))) {
         candidacy.process.receive(candidacy::rejected);
         return;
       }

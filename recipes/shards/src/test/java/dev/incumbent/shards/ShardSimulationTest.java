@@ -30,6 +30,11 @@ class ShardSimulationTest {
   }
 
   @Test
+  void aMemberThatPausesDuringItsCampaignForASlotStillGetsOne() {
+    new ShardSimulation(813).run();
+  }
+
+  @Test
   void h3_detectsMembersThatCheckOnlyTheHeldSlots() {
     assertThatThrownBy(
             () -> {
