@@ -76,6 +76,21 @@ final class StoreManyStandbysTest {
   }
 
   @Test
+  void s2_aStallStillRestartsALeaseThatHasMissedARenewal() {
+    StoreClient standby = candidate("standby");
+    leader.stop();
+    world.run(TTL / 2);
+    standby.stop();
+    world.run(TTL);
+    standby.resume();
+
+    world.run(TTL - 1);
+
+    assertThat(standby.holds()).isEmpty();
+    assertLeadsWithin(100, standby);
+  }
+
+  @Test
   void l4_passesOverADeadWaiter() {
     candidate("dead").stop();
     StoreClient standby = overloadedStandby();
