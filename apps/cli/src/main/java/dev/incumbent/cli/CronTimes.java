@@ -27,7 +27,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
   private static Optional<JobSchedule.Cron> parse(
       String expression, ZoneId zone, boolean adjustedForDst, Instant start) {
     try {
-      CronSchedule schedule = CronSchedule.parse(expression, zone);
+      CronSchedule schedule = CronSchedule.parseStored(expression, zone);
       return Optional.of(new CronTimes(adjustedForDst ? schedule.adjustForDst() : schedule, start));
     } catch (IllegalArgumentException e) {
       return Optional.empty();

@@ -70,11 +70,25 @@ public final class CronSchedule {
   }
 
   /**
-   * Parses an expression.
+   * Parses an expression. Ranges of days, months and weekdays may wrap, as in {@code NOV-FEB}.
    *
    * @throws IllegalArgumentException if it is malformed, or matches no date
    */
   public static CronSchedule parse(String expression, ZoneId zone) {
+    return parse(expression, zone, true);
+  }
+
+  /**
+   * Parses an {@link #expression} that was stored. Only an earlier version stores a range of days
+   * or months that wraps. It keeps its old meaning, so that an upgrade owes no runs from the past.
+   *
+   * @throws IllegalArgumentException if it is malformed, or matches no date
+   */
+  public static CronSchedule parseStored(String expression, ZoneId zone) {
+    return parse(expression, zone, false);
+  }
+
+  private static CronSchedule parse(String expression, ZoneId zone, boolean splitsRanges) {
     Objects.requireNonNull(zone, "zone");
     String text = Objects.requireNonNull(expression, "expression").strip().replaceAll("\\s+", " ");
     String upper = text.toUpperCase(Locale.ROOT);
@@ -88,6 +102,9 @@ public final class CronSchedule {
       throw invalid(text, "not every month has the day before W (LW is the last weekday)");
     }
     String plain = withoutFullSteps(text);
+    if (splitsRanges && WrappingRanges.split(plain).length() <= MAX_LENGTH) {
+      plain = WrappingRanges.split(plain);
+    }
     CronSchedule schedule;
     boolean matchesDate;
     try {
@@ -184,7 +201,8 @@ public final class CronSchedule {
   }
 
   /**
-   * The expression as it was given, with single spaces, and with 0 for a step such as "every 60".
+   * The expression as it was given, with single spaces, with 0 for a step such as "every 60", and
+   * with two ranges for a range of days or months that wraps.
    */
   public String expression() {
     return expression;
@@ -287,6 +305,23 @@ public final class CronSchedule {
       }
     }
     return found;
+  }
+
+  /** Describes where the instants are probably not the intended ones, for a warning at startup. */
+  public List<String> findProblems(Instant from) {
+    List<String> problems = new ArrayList<>();
+    findDaylightSavingProblem(from).ifPresent(problems::add);
+    if (expression.toUpperCase(Locale.ROOT).contains("28W")) {
+      problems.add(
+          "28W in the schedule '%s' is a Sunday if February ends on Sunday the 28th. Use 27W, or LW for the last weekday."
+              .formatted(this));
+    }
+    if (!WrappingRanges.split(expression).equals(expression)) {
+      problems.add(
+          "The schedule '%s' is too long for its wrapping ranges, which match only their first value. Shorten it."
+              .formatted(this));
+    }
+    return problems;
   }
 
   /**

@@ -47,9 +47,9 @@ final class JobDeployment {
                 schedule.map(it -> "on '" + it + "'").orElse("on request"),
                 info.overdue().isZero() ? "" : "; a run is due or in progress",
                 info.paused() ? "; it is paused" : next));
-    schedule
-        .flatMap(it -> it.findDaylightSavingProblem(reading.now()))
-        .ifPresent(it -> LOG.log(Level.WARNING, "Job '" + name + "': " + it));
+    schedule.stream()
+        .flatMap(it -> it.findProblems(reading.now()).stream())
+        .forEach(it -> LOG.log(Level.WARNING, "Job '" + name + "': " + it));
   }
 
   /**

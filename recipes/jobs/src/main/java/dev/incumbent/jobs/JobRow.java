@@ -68,7 +68,7 @@ record JobRow(
     try {
       String zone = schedule.substring(space + 1);
       return Optional.of(
-          CronSchedule.parse(
+          CronSchedule.parseStored(
               schedule.substring(0, space), ZoneId.of(zone.equals("Z") ? "UTC" : zone)));
     } catch (IllegalArgumentException | DateTimeException e) {
       return Optional.empty();

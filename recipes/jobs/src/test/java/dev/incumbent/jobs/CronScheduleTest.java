@@ -11,7 +11,9 @@ import java.time.ZoneId;
 import java.time.ZoneOffset;
 import java.time.ZonedDateTime;
 import java.util.List;
+import java.util.Optional;
 import java.util.Random;
+import java.util.StringJoiner;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -99,6 +101,74 @@ class CronScheduleTest {
         assertSameAsSpring(expression, from.atZone(ZoneOffset.UTC), 3);
       }
     }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"0 0 12 %s * ?, 31, 5", "0 0 12 1 %s ?, 12, 11", "0 0 12 ? * %s, 7, 1"})
+  void aWrappingRangeGivesTheInstantsOfItsExpandedList(String template, int max, int maxStep) {
+    Random random = new Random(1);
+    for (int i = 0; i < 40; i++) {
+      int from = random.nextInt(2, max + 1);
+      int to = random.nextInt(1, from);
+      int step = random.nextBoolean() ? 1 : random.nextInt(1, maxStep + 1);
+      StringJoiner list = new StringJoiner(",");
+      for (int value = from; value <= to + max; value += step) {
+        list.add("" + ((value - 1) % max + 1));
+      }
+      String range = from + "-" + to + (step == 1 ? "" : "/" + step);
+      assertSameAsList(template.formatted(range), template.formatted(list));
+      if (step == 1) {
+        assertSameAsList(template.formatted(range + ",3"), template.formatted(list + ",3"));
+      }
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource(
+      delimiter = '|',
+      value = {
+        "0 0 12 1 nov-Feb ? | 0 0 12 1 1,2,11,12 ?",
+        "0 6 30-1,15 DEC-2 * | 0 0 6 1,15,30,31 1,2,12 *",
+        "0 0 0 L,31-2 * FRI-MON | 0 0 0 L,1,2 * 5,6,7,1"
+      })
+  void aWrappingRangeCanHaveNamesAndBeInAList(String wrapping, String list) {
+    assertSameAsList(wrapping, list);
+  }
+
+  private static void assertSameAsList(String wrapping, String list) {
+    CronExpression spring = CronExpression.parse(list);
+    String stored = JobRow.text(Optional.of(CronSchedule.parse(wrapping, ZoneOffset.UTC)));
+    CronSchedule schedule = JobRow.parse(stored).orElseThrow();
+    ZonedDateTime at = ZonedDateTime.parse("2027-01-20T00:00Z");
+    for (int i = 0; i < list.length(); i++) {
+      Optional<Instant> next = schedule.next(at.toInstant());
+      at = spring.next(at);
+      assertThat(next).as(wrapping).contains(at.toInstant());
+    }
+  }
+
+  @Test
+  void aStoredWrappingRangeKeepsItsOldMeaningAndDiffersFromTheNewText() {
+    CronSchedule old = JobRow.parse("0 0 12 1 NOV-FEB ? Z").orElseThrow();
+
+    assertThat(old.next(Instant.parse("2026-11-02T00:00:00Z")))
+        .contains(Instant.parse("2027-11-01T12:00:00Z"));
+    assertThat(CronSchedule.parse(old.expression(), ZoneOffset.UTC).expression())
+        .isEqualTo("0 0 12 1 11-12,1-2 ?");
+  }
+
+  @Test
+  void warnsOf28WAndOfRangesThatAreTooLongToSplit() {
+    assertThat(problems("0 0 0 28w * *")).singleElement().asString().contains("Sunday");
+    assertThat(problems("0 0 0 " + "28-3,".repeat(40) + "9 * *"))
+        .singleElement()
+        .asString()
+        .contains("first value");
+    assertThat(problems("0 0 0 27W NOV-FEB *")).isEmpty();
+  }
+
+  private static List<String> problems(String expression) {
+    return CronSchedule.parse(expression, ZoneOffset.UTC).findProblems(Instant.EPOCH);
   }
 
   private static String field(Random random, int min, int max) {

@@ -71,7 +71,7 @@ public final class CronRunner {
   /** Runs until a signal arrives, and returns the exit code. See {@link #mustNotRelease}. */
   public int run() throws InterruptedException {
     Signals.install(this::onSignal);
-    times.schedule().findDaylightSavingProblem(Instant.now()).ifPresent(output::warn);
+    times.schedule().findProblems(Instant.now()).forEach(output::warn);
     ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-overdue", task));
     PauseWatch.start(coordinator.elections(), config.election(), timer);
     try {
