@@ -109,6 +109,8 @@ public class DriverDataSource implements DataSource {
     }
     if (url.startsWith("jdbc:postgresql:")) {
       properties.setProperty("targetServerType", "primary");
+      // The driver would wait without limit for a host that vanishes during the login.
+      properties.setProperty("loginTimeout", "30");
     }
     List<String> hosts = JdbcHosts.split(url);
     return hosts.size() > 1
