@@ -125,6 +125,7 @@
     <clients.protobuf.version>3.25.9</clients.protobuf.version>
     <clients.vertx.version>5.1.10</clients.vertx.version>
     <checker-qual.version>3.55.1</checker-qual.version>
+    <druid.version>1.2.27</druid.version>
     <hikari.version>7.1.0</hikari.version>
     <cron-utils.version>9.2.1</cron-utils.version>
     <curator.version>5.9.0</curator.version>

@@ -86,6 +86,7 @@ public final class JdbcFence implements Fence {
   private final FenceRowCheck check;
 
   private JdbcFence(JdbcFenceConfig config) {
+    DruidWall.requirePassable(config.writes());
     this.config = config;
     this.database = new FenceDatabase(config);
     this.dialects = database.dialects();

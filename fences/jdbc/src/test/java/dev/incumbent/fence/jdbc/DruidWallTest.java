@@ -1,0 +1,60 @@
+package dev.incumbent.fence.jdbc;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.alibaba.druid.pool.DruidDataSource;
+import com.alibaba.druid.wall.WallConfig;
+import com.alibaba.druid.wall.WallFilter;
+import java.sql.Connection;
+import java.util.function.Consumer;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+
+final class DruidWallTest {
+  @Test
+  @Tag("mariadb")
+  void rejectsTheDefaultFilterAndWorksWithTheAdvisedSettingsOnMariadb() throws Exception {
+    check(
+        MysqlDatabase.mariadb(),
+        "noneBaseStatementAllow",
+        it -> it.setNoneBaseStatementAllow(true));
+  }
+
+  @Test
+  @Tag("postgresql")
+  void rejectsTheDefaultFilterAndWorksWithTheAdvisedSettingsOnPostgres() throws Exception {
+    check(
+        PostgresDatabase.require(),
+        "multiStatementAllow",
+        it -> {
+          it.setCommentAllow(true);
+          it.setMultiStatementAllow(true);
+          it.setStrictSyntaxCheck(false);
+        });
+  }
+
+  private static void check(Database database, String advice, Consumer<WallConfig> remedy)
+      throws Exception {
+    try (DruidDataSource pool = new DruidDataSource() {}) {
+      pool.setUrl(database.address().url());
+      pool.setUsername(database.address().user());
+      pool.setPassword(database.address().password());
+      pool.setFilters("wall");
+      assertThatThrownBy(() -> FencedDataSource.of(pool)).hasMessageContaining(advice);
+      pool.init();
+      assertThatThrownBy(() -> FencedDataSource.of(pool)).hasMessageContaining(advice);
+
+      remedy.accept(pool.unwrap(WallFilter.class).getConfig());
+      FencedScene scene = FencedScene.created(database, FencedDataSource.builder(pool));
+      scene.claim(5);
+      Connection stale = scene.lead(5, scene.dataSource()::getConnection);
+      stale.setAutoCommit(false);
+      scene.ledger().write(stale, "stale", 5);
+      scene.claim(6);
+      scene.lead(6, () -> FencedDataSourceContract.insert(scene, "current", 6));
+
+      assertThat(scene.entries()).containsExactly("current");
+    }
+  }
+}
