@@ -53,6 +53,8 @@ final class FailoverWatch {
     this.config = config;
     this.threads = threads;
     this.servers = new ServerIdentities(dialects);
+    HikariPools.limitLogins(config.writes());
+    HikariPools.limitLogins(config.claims());
   }
 
   WatchedConnection watch(Connection connection) {

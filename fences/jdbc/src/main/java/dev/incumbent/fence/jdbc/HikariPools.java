@@ -12,7 +12,25 @@ import org.jspecify.annotations.Nullable;
  * five seconds to find each idle one dead. Other data sources are used as they are.
  */
 final class HikariPools {
+  /** A pool that fails fast must still be able to fill itself over a slow link. */
+  private static final long MIN_LOGIN_SECONDS = 10;
+
   private HikariPools() {}
+
+  /**
+   * HikariCP opens all connections on one thread, so a login that is never answered empties the
+   * pool permanently. It passes its connection timeout to {@code DriverManager}, where PostgreSQL's
+   * driver ignores it. A timeout in the URL takes precedence, and a running pool cannot be changed.
+   */
+  static void limitLogins(DataSource source) {
+    HikariDataSource hikari = find(source);
+    if (hikari != null
+        && hikari.getHikariPoolMXBean() == null
+        && String.valueOf(hikari.getJdbcUrl()).startsWith("jdbc:postgresql:")) {
+      long seconds = Math.max(MIN_LOGIN_SECONDS, hikari.getConnectionTimeout() / 1_000);
+      hikari.getDataSourceProperties().putIfAbsent("loginTimeout", Long.toString(seconds));
+    }
+  }
 
   /** Opens a connection as the pool itself would. */
   static Connection connectDirectly(DataSource source) throws SQLException {
