@@ -23,6 +23,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.scheduling.annotation.Scheduled;
+import org.springframework.test.util.ReflectionTestUtils;
 
 /** L-6: work that has stopped is reported with its cause, and the replica stays UP. */
 @Tag("spring")
@@ -93,6 +94,26 @@ class WorkProblemsTest {
       Await.until(() -> problems(a).isEmpty() && owned(a) == 2);
       b.stop();
       Await.until(() -> a.leads("mail") && a.leads("outbox"));
+    }
+  }
+
+  @Test
+  void campaignsAgainIfASuspensionEndsDuringAnOutage() {
+    var other = coordinator.connect().lead("mail", it -> it.stopSignal().await());
+    Await.until(() -> other.findLeadership().isPresent());
+    try (Replica a = start("a", "incumbent.ttl=2s", "incumbent.startup-wait=0s")) {
+      Await.until(() -> a.leads("outbox") && owned(a) == 4);
+      ElectionCandidate mail = a.bean(LeaderElections.class).candidate("mail");
+      Runnable reconnect = coordinator.cutOff("outbox");
+
+      mail.setSuspended(true);
+      mail.setSuspended(false);
+      var left = (CompletableFuture<?>) ReflectionTestUtils.getField(mail, "left");
+      Await.until("closing has stopped waiting for the coordinator", left::isDone);
+      reconnect.run();
+      other.close();
+
+      Await.until(() -> a.leads("mail"));
     }
   }
 

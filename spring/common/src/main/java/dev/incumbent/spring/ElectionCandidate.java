@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.spring.ElectionCampaign.Environment;
 import dev.incumbent.spring.LeaderOnlyMethod.Schedule;
 import java.lang.System.Logger;
@@ -50,6 +51,9 @@ final class ElectionCandidate implements WorkWatch.Duty {
   private volatile boolean stopped;
   private volatile boolean called;
   private volatile CompletableFuture<Void> left = CompletableFuture.completedFuture(null);
+
+  /** From the stop of one campaign until the next has started. */
+  private boolean mustRejoin;
 
   ElectionCandidate(String election, IncumbentProperties properties, SkippedCalls skippedCalls) {
     this.skippedCalls = skippedCalls;
@@ -131,14 +135,28 @@ final class ElectionCandidate implements WorkWatch.Duty {
     ElectionCampaign next =
         new ElectionCampaign(shared, election, answer, isGuest(), skippedCalls::catchUp);
     answer.expect();
-    if (left.isDone()) {
+    if (!mustRejoin) {
       next.start();
-    } else {
-      // Restarted while a method from before the stop is still running.
-      var unused = left.thenRun(next::start);
     }
     campaign = Optional.of(next);
+    if (mustRejoin) {
+      // A method from before the stop may still be running.
+      var unused = left.thenRun(() -> rejoin(next, shared.timer()));
+    }
     var unused = next.denial().thenRun(() -> retryLater(next, shared.timer()));
+  }
+
+  /** A closed candidacy keeps its name until the coordinator has confirmed that it has left. */
+  private synchronized void rejoin(ElectionCampaign next, ScheduledExecutorService timer) {
+    if (environment.isPresent() && campaign.equals(Optional.of(next))) {
+      try {
+        next.start();
+        mustRejoin = false;
+      } catch (RejectedException e) {
+        LOG.log(Level.DEBUG, "Cannot rejoin election '" + election + "' yet", e);
+        var unused = timer.schedule(() -> rejoin(next, timer), 1, TimeUnit.SECONDS);
+      }
+    }
   }
 
   /** A new credential takes effect without a restart. */
@@ -172,7 +190,10 @@ final class ElectionCandidate implements WorkWatch.Duty {
     if (environment.isPresent()) {
       environment = Optional.empty();
       stopped = true;
-      campaign.ifPresent(it -> left = it.stop(why));
+      if (campaign.isPresent() && !mustRejoin) {
+        left = campaign.get().stop(why);
+        mustRejoin = true;
+      }
       answer.answer();
     }
   }

@@ -130,6 +130,10 @@ final class Monitor {
       return Optional.of(new Report(EXPORTER, OUTAGE, "", ""));
     } else if (metric.startsWith("incumbent_exporter_job_table_up 0")) {
       return Optional.of(new Report(EXPORTER, "unreadable", "jobs", ""));
+    } else if (metric.startsWith(
+        "incumbent_election_standbys{election=\"" + Shop.SERVICE + "\"} 1")) {
+      // No alert covers this, and it explains no stall. But every replica has to campaign again.
+      return Optional.of(new Report(EXPORTER, "no-standby", Shop.SERVICE, "only one of two"));
     } else if (metric.startsWith("up 0")) {
       return Optional.of(new Report(EXPORTER, "missing", "", ""));
     }
