@@ -17,7 +17,7 @@ import java.util.Optional;
  *     succeeded since, or the newest entry of the history is a missed one. A cancellation is no
  *     failure
  * @param lastRun the newest entry of the history
- * @param slow whether the running attempt has taken over 5 minutes, and over three times as long as
+ * @param slow whether the running attempt has taken over a minute, and over three times as long as
  *     the longest success among the newest 100 runs; false if there is no such success. It is only
  *     a warning, and stops nothing
  */

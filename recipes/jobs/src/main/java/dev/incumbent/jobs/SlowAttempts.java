@@ -7,7 +7,7 @@ import java.util.Optional;
 
 /** Judges {@link JobInfo#slow}. It reads the history only for a long attempt, and only once. */
 final class SlowAttempts {
-  private static final Duration MIN_DURATION = Duration.ofMinutes(5);
+  private static final Duration MIN_DURATION = Duration.ofMinutes(1);
   private static final int FACTOR = 3;
 
   /** Enough to include the month's end of a daily job. */

@@ -263,8 +263,10 @@ abstract class JobControlContract extends JobsContract {
     setClock(day(1));
     awaitRun(jobs, "daily", day(1), RunState.RUNNING);
 
-    setClock(day(1).plus(Duration.ofMinutes(3)));
-    assertThat(jobs.store().get("daily").slow()).as("under five minutes").isFalse();
+    setClock(day(1).plusSeconds(30));
+    assertThat(jobs.store().get("daily").slow()).as("under a minute").isFalse();
+    setClock(day(1).plusSeconds(110));
+    assertThat(jobs.store().get("daily").slow()).as("within two minutes").isTrue();
     execute("UPDATE incumbent_job SET started_at = finished_at - 3600000 WHERE run = 1");
     setClock(day(1).plus(Duration.ofHours(2)));
     assertThat(jobs.store().get("daily").slow()).as("twice the longest").isFalse();
