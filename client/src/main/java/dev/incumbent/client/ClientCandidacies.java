@@ -236,9 +236,12 @@ final class ClientCandidacies {
 
   boolean cannotLead(ClientAction.CannotLead action) {
     obstacles.met(action);
-    Optional.ofNullable(byId.get(action.candidacy()))
-        .flatMap(ClientCandidacy::newestRun)
-        .ifPresent(run -> problems.claimFailed(run.leadership().election(), action.why()));
+    ClientCandidacy candidacy = byId.get(action.candidacy());
+    if (candidacy != null && candidacy.newestRun().isPresent()) {
+      ElectionName election = candidacy.newestRun().get().leadership().election();
+      problems.claimFailed(election, action.why());
+      warmUp.watchRecovery(candidacy, () -> problems.claimed(election));
+    }
     return true;
   }
 

@@ -101,6 +101,11 @@ final class ClientCandidacy implements Candidacy {
     return left.getCount() > 0 && newestRun.isEmpty();
   }
 
+  /** Whether it is campaigning, and its work is not running. */
+  boolean isWaiting() {
+    return left.getCount() > 0 && findLeadership().isEmpty();
+  }
+
   /** Whether the calling thread is the one that runs its work. */
   boolean isOwnThread() {
     return resources.turns().isOwnThread();

@@ -26,7 +26,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import java.util.SplittableRandom;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -66,6 +68,7 @@ final class ClientWarmUp {
   /** Oldest first. Only {@link #executor} uses it, and each check removes the expired ones. */
   private final Map<Fence, Check> checks = new LinkedHashMap<>();
 
+  private final Set<ClientCandidacy> recovering = ConcurrentHashMap.newKeySet();
   private final Clocks clocks;
   private final SerialExecutor executor;
   private final LeadObstacles obstacles;
@@ -104,6 +107,38 @@ final class ClientWarmUp {
           ClientAction.CannotLead.of(id, config.election(), config.candidate(), why.get()));
       after(AGAIN_MILLIS, config, candidacy);
     }
+  }
+
+  /**
+   * Ends the report of a failed promotion once the fences work again, although another candidate
+   * may then lead. That requires a check that has failed too, because checks do not see every
+   * cause.
+   */
+  void watchRecovery(ClientCandidacy candidacy, Runnable onRecovery) {
+    if (recovering.add(candidacy)) {
+      recheck(candidacy, false, onRecovery);
+    }
+  }
+
+  private void recheck(ClientCandidacy candidacy, boolean hasFailed, Runnable onRecovery) {
+    Runnable task =
+        () -> {
+          boolean waits = candidacy.isWaiting();
+          if (waits
+              && candidacy.resources().fences().values().stream()
+                  .anyMatch(it -> check(it).isPresent())) {
+            recheck(candidacy, true, onRecovery);
+            return;
+          }
+          recovering.remove(candidacy);
+          if (waits && hasFailed) {
+            obstacles.over(candidacy.resources().id());
+            onRecovery.run();
+          }
+        };
+    var unused =
+        timer.schedule(
+            () -> executor.execute(task), hasFailed ? AGAIN_MILLIS : 0, TimeUnit.MILLISECONDS);
   }
 
   /** Returns why the fence cannot be claimed, according to a recent check or a new one. */

@@ -84,6 +84,23 @@ final class ObstaclesTest {
   }
 
   @Test
+  void forgetsAFailedClaimOnceTheFenceWorksAlthoughAnotherLeads() {
+    Incumbent standby = replicas.add("a");
+    standby.lead("obstructed", LeadOptions.defaults().fencedBy(fence), leadership -> {});
+    Await.until(() -> fence.refusals.get() >= 3 && fence.failedCheck);
+    var leader =
+        replicas.add("b").lead("obstructed", leadership -> leadership.stopSignal().await());
+    Await.until(() -> leader.findLeadership().isPresent());
+    assertThat(standby.coordinator().health().canLead()).isFalse();
+
+    fence.made = true;
+
+    Await.until(
+        () ->
+            standby.coordinator().health().canLead() && standby.coordinator().problems().isEmpty());
+  }
+
+  @Test
   void reportsWorkThatOutlivesItsLeadership() {
     Incumbent replica = replicas.add("a");
     Coordinator client = replica.coordinator();
@@ -187,6 +204,7 @@ final class ObstaclesTest {
   private static final class Unmade implements Fence {
     private final AtomicInteger refusals = new AtomicInteger();
     private volatile boolean made;
+    private volatile boolean failedCheck;
 
     @Override
     public String name() {
@@ -201,6 +219,7 @@ final class ObstaclesTest {
 
     @Override
     public void rehearse() {
+      failedCheck = !made;
       refuse("token 0");
     }
 
