@@ -49,14 +49,26 @@ final class AgentCandidacies {
     }
     AgentCandidacy candidacy =
         request.job().isPresent()
-            ? new JobWorker(agent, request, jobs(request.job().get().database()))
+            ? new JobWorker(agent, request, jobs(request.job().get()))
             : new ServiceCandidacy(agent, request, fences.opener(request));
     byId.put(candidacy.id(), candidacy);
     candidacy.start();
     return candidacy;
   }
 
-  private AgentJobs jobs(String database) {
+  private AgentJobs jobs(JobRequest job) {
+    String database = job.database();
+    jobsByDatabase.forEach(
+        (other, jobs) -> {
+          if (!other.equals(database) && jobs.has(job.name())) {
+            throw new ApiException(
+                409,
+                "conflict",
+                "database '"
+                    + other
+                    + "' has a job of this name, which would share its election; rename one");
+          }
+        });
     return jobsByDatabase.computeIfAbsent(
         database,
         it ->

@@ -53,6 +53,10 @@ final class AgentJobs {
     return workers.stream().filter(it -> it.job().equals(job)).toList();
   }
 
+  boolean has(String job) {
+    return workers.stream().anyMatch(it -> it.job().name().equals(job));
+  }
+
   Fence fence() {
     return database.fence();
   }

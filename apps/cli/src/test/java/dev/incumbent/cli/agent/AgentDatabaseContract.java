@@ -49,9 +49,9 @@ abstract class AgentDatabaseContract {
     server.stop();
   }
 
-  AgentProcess start(String ttl, String grace) {
+  AgentProcess start(String ttl, String option) {
     return AgentProcess.start(
-        children, Ports.free(), "--coordinator=" + url, "--fence=db=" + url, ttl, grace);
+        children, Ports.free(), "--coordinator=" + url, "--fence=db=" + url, ttl, option);
   }
 
   String command(String... arguments) {
@@ -160,6 +160,22 @@ abstract class AgentDatabaseContract {
       late.commit();
     }
     assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'stale'")).isEqualTo("0");
+  }
+
+  /** The privileges on the fence's table that the reference lists. */
+  abstract String fencePrivileges();
+
+  @Test
+  void theFenceNeedsOnlyTheDocumentedPrivileges() throws Exception {
+    JsonObject reply = agent.await(service(agent, "modest"), "leading");
+    String clause = url.contains("postgresql") ? "PASSWORD" : "IDENTIFIED BY";
+    update("CREATE USER modest " + clause + " 'not-to-be-shown'");
+    update("GRANT " + fencePrivileges() + " ON incumbent_fence TO modest");
+    try (Connection connection =
+        DriverManager.getConnection(url.replaceFirst("user=\\w+", "user=modest"))) {
+      connection.setAutoCommit(false);
+      execute(connection, reply, "fence");
+    }
   }
 
   @Test

@@ -7,6 +7,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("mariadb")
 final class MariadbAgentTest extends AgentDatabaseContract {
   @Override
+  String fencePrivileges() {
+    return "SELECT, INSERT";
+  }
+
+  @Override
   protected StoreServer begin() throws Exception {
     return MysqlServer.mariadb();
   }

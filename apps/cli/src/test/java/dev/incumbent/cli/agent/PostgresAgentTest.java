@@ -22,6 +22,11 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   private static final String TRANSACTIONAL = ",'transactional':true";
 
   @Override
+  String fencePrivileges() {
+    return "SELECT, UPDATE (claimed_at)";
+  }
+
+  @Override
   protected StoreServer begin() throws Exception {
     return PostgresServer.begin();
   }
@@ -225,6 +230,18 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     agent.await(live, "leading");
     assertThat(agent.get(dead).get("reason").getAsString()).isEqualTo("not-fetched");
     assertThat(command("show", "queue")).contains("did not fetch");
+  }
+
+  @Test
+  void aJobHasExactlyOneDatabase() {
+    AgentProcess own = start("--ttl=60s", "--fence=other=" + url + "#schema=other");
+    assertThat(own.send("POST", "/v1/workers", "{'job':'two'}").join().body())
+        .contains("[db, other]");
+    worker(own, "two", ",'database':'db'");
+    assertThat(
+            own.send("POST", "/v1/workers", "{'job':'two','database':'other'}").join().statusCode())
+        .isEqualTo(409);
+    own.child().signal("KILL");
   }
 
   @ParameterizedTest

@@ -7,6 +7,11 @@ import org.junit.jupiter.api.Tag;
 @Tag("mysql")
 final class RealMysqlAgentTest extends AgentDatabaseContract {
   @Override
+  String fencePrivileges() {
+    return "SELECT";
+  }
+
+  @Override
   protected StoreServer begin() throws Exception {
     return MysqlServer.realMysql();
   }
