@@ -2,6 +2,7 @@ package dev.incumbent.cli.agent;
 
 import dev.incumbent.cli.fence.FencedJobs;
 import dev.incumbent.client.Daemon;
+import dev.incumbent.election.WorkProblem;
 import dev.incumbent.fencing.Fence;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -37,6 +38,15 @@ final class AgentJobs {
   AgentJobs(AgentContext agent, FencedJobs database) {
     this.agent = agent;
     this.database = database;
+    var unused =
+        agent
+            .coordinator()
+            .reportProblems(
+                () ->
+                    problem
+                        .map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, "jobs", it))
+                        .stream()
+                        .toList());
   }
 
   void add(JobWorker worker) {

@@ -44,7 +44,7 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
         page("POST", candidacy + "/stopped", this::stopped),
         page("POST", candidacy + "/leave", this::leave),
         new Endpoint("GET", "/v1/elections/{election}", this::leader),
-        page("GET", "/health", it -> HttpPage.verdict(true, "this process is running")),
+        page("GET", "/health", it -> health()),
         page("GET", "/ready", it -> ready()),
         page("GET", "/metrics", it -> HttpPage.metrics(metrics())),
         page("GET", "/openapi.json", it -> openApi()));
@@ -137,6 +137,12 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     return HttpPage.json(200, reply);
   }
 
+  private HttpPage health() {
+    StringBuilder text = new StringBuilder("this process is running");
+    agent.coordinator().problems().forEach(it -> text.append("; " + it.name() + ": " + it.cause()));
+    return HttpPage.verdict(true, agent.output().redact(text.toString()));
+  }
+
   private HttpPage ready() {
     CoordinatorHealth health = agent.coordinator().health();
     if (candidacies.isShuttingDown()) {
@@ -161,7 +167,8 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
           "state",
           Output.word(state));
     }
-    return text.gauge(
+    return text.problems(agent.coordinator().problems())
+        .gauge(
             "incumbent_agent_waiting_requests",
             "Long polls that are waiting.",
             leaders.waiting() + candidacies.all().stream().mapToLong(AgentCandidacy::waiting).sum())

@@ -11,6 +11,7 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.internal.ServiceErrors;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -103,7 +104,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     return work.thenAccept(
         result -> {
           Duration led = Duration.ofNanos(System.nanoTime() - startNanos);
-          result.error().ifPresent(it -> leadership.annotateEnd(it + ", after " + led));
+          result.error().ifPresent(it -> ServiceErrors.annotateEnd(leadership, led, it));
           if (remote.findReason().equals(Optional.of(Reason.NOT_FETCHED))) {
             leadership.annotateEnd("the application did not fetch the grant");
           }

@@ -106,7 +106,10 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     String body = "{'job':'late','cron':'* * * * * *','zone':'UTC','transactional':true}";
     String worker = "/v1/candidacies/" + own.post("/v1/workers", body).get("id").getAsString();
     Await.until(() -> own.get(worker).get("problem").toString().contains("cannot be scheduled"));
-    assertThat(own.output() + own.get(worker)).doesNotContain("not-to-be-shown");
+    String health = own.send("GET", "/health", "").join().body();
+    assertThat(health).contains("cannot be scheduled");
+    assertThat(own.metrics()).contains("incumbent_problems{problem=\"cannot-start\"} 1");
+    assertThat(own.output() + own.get(worker) + health).doesNotContain("not-to-be-shown");
 
     update("CREATE ROLE late LOGIN PASSWORD 'not-to-be-shown'; CREATE SCHEMA AUTHORIZATION late");
     JsonObject run = own.await(worker, "leading");
@@ -210,12 +213,16 @@ final class PostgresAgentTest extends AgentDatabaseContract {
 
   @Test
   void showsAServicesErrorWithoutItsPassword() {
-    String service = service(agent, "failing");
-    agent.await(service, "leading");
-    agent.post(
-        service + "/leave", "{'stopped':true,'error':'OSError:\\nno postgres://u:Sesame@db/x'}");
-    Await.until(() -> command("show", "failing").contains("OSError: no"));
-    assertThat(command("show", "failing")).doesNotContain("Sesame");
+    for (int i = 0; i < 3; i++) {
+      String service = service(agent, "ship");
+      agent.await(service, "leading");
+      agent.post(
+          service + "/leave", "{'stopped':true,'error':'OSError:\\nno postgres://u:Sesame@db/x'}");
+    }
+    Await.until(() -> command("show", "ship"), () -> command("show", "ship").contains("flapping"));
+    assertThat(command("show", "ship"))
+        .containsPattern("last error.*OSError: no")
+        .doesNotContain("Sesame");
   }
 
   @Test
@@ -234,7 +241,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
 
   @Test
   void aJobHasExactlyOneDatabase() {
-    AgentProcess own = start("--ttl=60s", "--fence=other=" + url + "#schema=other");
+    AgentProcess own = start("--ttl=60s", "--fence=other=" + url + "#schema=second");
     assertThat(own.send("POST", "/v1/workers", "{'job':'two'}").join().body())
         .contains("[db, other]");
     worker(own, "two", ",'database':'db'");

@@ -10,7 +10,7 @@ package dev.incumbent.fence.jdbc;
  */
 final class FenceQueue {
   /** Installed triggers and users' scripts contain this key, so it must not change. */
-  static final String KEY = "hashtextextended(scope, tableoid::bigint)";
+  static final String KEY = "hashtextextended(scope, CAST(tableoid AS bigint))";
 
   static final String SHARED = "pg_advisory_xact_lock_shared(" + KEY + ")";
 

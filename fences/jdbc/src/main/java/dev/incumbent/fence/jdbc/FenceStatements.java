@@ -80,10 +80,7 @@ final class FenceStatements {
           dialect
               .table()
               .sql(statement)
-              .replace(
-                  "{queue}",
-                  "pg_advisory_xact_lock_shared(hashtextextended(scope, tableoid::bigint))"
-                      .replace("tableoid::bigint", "CAST(tableoid AS bigint)"))
+              .replace("{queue}", FenceQueue.SHARED)
               .replace("{setting}", SqlFence.SETTING)
               .replace("{scope}", HexFormat.of().formatHex(scope.getBytes(StandardCharsets.UTF_8)))
               .replace("{token}", Long.toString(leadership.token().value()))
