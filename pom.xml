@@ -142,6 +142,7 @@
     <kafka.version>4.4.0</kafka.version>
     <lincheck.version>3.7</lincheck.version>
     <mariadb.driver.version>4.0.0</mariadb.driver.version>
+    <mysql.driver.version>26.10.0</mysql.driver.version>
     <micrometer.version>1.15.12</micrometer.version>
     <mongodb-crypt.version>5.5.2</mongodb-crypt.version>
     <mongodb.version>5.15.0</mongodb.version>

@@ -20,7 +20,6 @@
     <!-- Its tests start real servers and processes: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <hikari.version>5.1.0</hikari.version>
-    <mysql.driver.version>26.10.0</mysql.driver.version>
   </properties>
 
   <dependencies>

@@ -21,7 +21,6 @@
     <!-- The last that needs no newer Java than 17. -->
     <jooq.version>3.19.40</jooq.version>
     <spring.version>7.1.0</spring.version>
-    <mysql.driver.version>26.10.0</mysql.driver.version>
     <flyway.version>11.7.2</flyway.version>
     <!-- Liquibase 4 has the Apache license; version 5 does not. -->
     <liquibase.version>4.31.1</liquibase.version>

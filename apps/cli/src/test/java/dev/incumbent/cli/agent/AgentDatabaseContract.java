@@ -37,7 +37,7 @@ abstract class AgentDatabaseContract {
   @BeforeAll
   void startAll(@TempDir Path directory) throws Exception {
     server = begin();
-    url = server.url().replace("jdbc:mysql:", "jdbc:mariadb:");
+    url = server.url();
     children = new ChildProcesses(directory);
     agent = start("--ttl=60s", "--grace=10m");
     update("CREATE TABLE effect (name VARCHAR(100))");
@@ -154,6 +154,7 @@ abstract class AgentDatabaseContract {
       JsonObject current = agent.await(service(agent, election), "leading");
 
       assertThatThrownBy(open::commit).isInstanceOf(SQLException.class);
+      assertThatThrownBy(idle::commit).isInstanceOf(SQLException.class);
       assertThatThrownBy(() -> execute(late, old, "fence")).hasMessageContaining("is stale");
       late.rollback();
       execute(late, current, "fence");

@@ -219,7 +219,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
       agent.post(
           service + "/leave", "{'stopped':true,'error':'OSError:\\nno postgres://u:Sesame@db/x'}");
     }
-    Await.until(() -> command("show", "ship"), () -> command("show", "ship").contains("flapping"));
+    Await.until(() -> command("show", "ship"), () -> command("show", "ship").contains("FLAPPING"));
     assertThat(command("show", "ship"))
         .containsPattern("last error.*OSError: no")
         .doesNotContain("Sesame");
