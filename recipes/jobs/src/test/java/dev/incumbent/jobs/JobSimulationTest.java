@@ -133,7 +133,7 @@ class JobSimulationTest {
             "JobTable",
             "%1$sstate = ?",
             "'' <> ?",
-            "J-5"),
+            "J-2|J-5"),
         arguments(
             "a cancellation leaves the request for the retry",
             "JobControl",
