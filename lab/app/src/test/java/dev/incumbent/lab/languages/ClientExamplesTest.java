@@ -110,8 +110,7 @@ class ClientExamplesTest {
   void preloadedGeventWorkersNeitherShareNorEndTheMastersGrant() throws Exception {
     ClientPackage.PYTHON.install(project);
     Files.copy(ClientPrograms.APPS.resolve("installed/preloaded.py"), project.resolve("web.py"));
-    shell.setUp(
-        block(GUIDE, "Install", "sh").replace("incumbent agent", "incumbent agent --ttl 60s"));
+    shell.setUp(block(GUIDE, "Install", "sh"));
     shell.sql("CREATE TABLE done (pid int, token bigint)");
     ChildProcess master =
         shell.start(

@@ -44,7 +44,7 @@ final class ManualShell {
         """
         #!/bin/sh
         case "$1 $2" in
-          agent*) set -- "$@" --timeout=60s --http=127.0.0.1:%d ;;
+          agent*) set -- "$@" --timeout=60s --ttl=60s --http=127.0.0.1:%d ;;
           'fence create') set -- "$@" --timeout=60s ;;
         esac
         exec '%s/bin/java' -Xmx128m -XX:TieredStopAtLevel=1 -cp '%s' %s "$@"
