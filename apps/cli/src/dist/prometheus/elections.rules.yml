@@ -16,6 +16,9 @@ groups:
           severity: warning
         annotations:
           summary: 'The latest run of job {{ $labels.election }} did not succeed.'
+          description: >-
+            For a job in the job table, find the instant with `incumbent jobs history {{ $labels.election }}`,
+            and repeat it with `incumbent jobs run {{ $labels.election }} --for INSTANT`.
       - alert: IncumbentJobSlow
         expr: incumbent_election_problem{problem="slow"}
         for: 1m

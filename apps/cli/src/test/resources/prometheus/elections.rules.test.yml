@@ -15,7 +15,11 @@ tests:
         alertname: IncumbentJobFailed
         exp_alerts:
           - exp_labels: {election: backup, problem: failed, severity: warning}
-            exp_annotations: {summary: The latest run of job backup did not succeed.}
+            exp_annotations:
+              summary: The latest run of job backup did not succeed.
+              description: >-
+                For a job in the job table, find the instant with `incumbent jobs history backup`,
+                and repeat it with `incumbent jobs run backup --for INSTANT`.
       - eval_time: 17m
         alertname: IncumbentJobFailed
   - name: shards that move one after another are not unowned, and those that stay vacant are one alert
@@ -33,6 +37,21 @@ tests:
         exp_alerts:
           - exp_labels: {group: mail, problem: no-owner, severity: critical}
             exp_annotations: {summary: 2 shards of group mail have no owner.}
+  - name: work that fails across hand-overs fires, and a single failure does not
+    interval: 30s
+    input_series:
+      - series: 'incumbent_election_problem{election="outbox",problem="failing"}'
+        values: 1 1 stale 1 1 1 stale 1 1 stale
+      - series: 'incumbent_election_problem{election="mail",problem="failing"}'
+        values: _ _ 1 stale
+    alert_rule_test:
+      - eval_time: 3m
+        alertname: IncumbentWorkFailing
+        exp_alerts:
+          - exp_labels: {election: outbox, problem: failing, severity: warning}
+            exp_annotations: {summary: The work of outbox is failing. The dashboard shows the error.}
+      - eval_time: 6m
+        alertname: IncumbentWorkFailing
   - name: the coordinator fails and then the exporter
     interval: 1m
     input_series:

@@ -20,9 +20,11 @@ import dev.incumbent.error.RejectedException;
 import dev.incumbent.error.StaleTokenException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.internal.ServiceErrors;
 import java.lang.reflect.InvocationHandler;
 import java.lang.reflect.Proxy;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CountDownLatch;
@@ -181,6 +183,27 @@ final class IncumbentTest {
             .get();
     assertThat(read.value().orElseThrow().view().history().get(0).detail())
         .contains("at message 7 error: IllegalStateException: no mail server [job ");
+  }
+
+  @Test
+  void shortensALongErrorSoThatItsRecordSurvives() throws Exception {
+    Incumbent replica = replicas.add("a");
+    replica.lead(
+        "mail",
+        leadership -> {
+          tell("led");
+          throw new IllegalStateException("wrapper", new Error("[job x]" + "€".repeat(500)));
+        });
+    assertThat(List.of(next(), next())).containsOnly("led");
+
+    var read =
+        replica
+            .coordinator()
+            .elections()
+            .find(new ElectionName("mail"), Freshness.LINEARIZABLE)
+            .get();
+    assertThat(ServiceErrors.of(read.value().orElseThrow().view().history().get(0)).orElseThrow())
+        .matches("Error: .job x.€+…");
   }
 
   @Test

@@ -4,12 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
+import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.certs.CertificateAuthority;
 import dev.incumbent.certs.Validity;
 import dev.incumbent.cli.ClassArchive;
 import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.cli.http.PrometheusText;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
@@ -21,6 +23,8 @@ import dev.incumbent.shards.Shards;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
+import java.net.InetSocketAddress;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.sql.Connection;
@@ -38,6 +42,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Semaphore;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
@@ -67,7 +72,7 @@ class AlertRulesTest {
 
   private final CertificateAuthority authority = CertificateAuthority.create();
   private final List<String> addresses =
-      Ports.free(7).stream().map(it -> "127.0.0.1:" + it).toList();
+      Ports.free(8).stream().map(it -> "127.0.0.1:" + it).toList();
   private final Deque<AutoCloseable> started = new ArrayDeque<>();
   private final Set<String> fired = new TreeSet<>();
   private final List<Shards> members = new ArrayList<>();
@@ -89,6 +94,7 @@ class AlertRulesTest {
     uri = uriOf("admin", Validity.DEFAULT);
     startNode();
     startApplication();
+    serveProblems();
     exporter =
         start(
             uri,
@@ -123,7 +129,7 @@ class AlertRulesTest {
                 Map.of(
                     "incumbent", addresses.subList(2, 3),
                     "exporter", addresses.subList(3, 4),
-                    "candidates", addresses.subList(4, 7))));
+                    "candidates", addresses.subList(4, 8))));
   }
 
   private void startNode() throws Exception {
@@ -172,6 +178,25 @@ class AlertRulesTest {
     jobs.runNow("cancelled");
     Await.until(() -> running.getCount() == 0);
     jobs.store().cancel("cancelled");
+  }
+
+  /** Stands for the application's own metrics page. */
+  private void serveProblems() throws IOException {
+    int port = Integer.parseInt(addresses.get(7).split(":", -1)[1]);
+    HttpServer server = HttpServer.create(new InetSocketAddress("127.0.0.1", port), 0);
+    server.createContext(
+        "/metrics",
+        exchange -> {
+          try (exchange) {
+            String text =
+                new PrometheusText().problems(application.coordinator().problems()).toString();
+            exchange.getResponseHeaders().add("Content-Type", "text/plain; version=0.0.4");
+            exchange.sendResponseHeaders(200, 0);
+            exchange.getResponseBody().write(text.getBytes(StandardCharsets.UTF_8));
+          }
+        });
+    server.start();
+    started.push(() -> server.stop(0));
   }
 
   @AfterAll
@@ -255,6 +280,37 @@ class AlertRulesTest {
         },
         "ElectionFlapping election='worker'",
         "ElectionFlapping election='consumer'");
+    assertThat(run("show consumer").out()).contains("last error IllegalStateException: no luck");
+  }
+
+  @Test
+  @Order(5)
+  void shardWorkKeepsFailing() throws Exception {
+    fires(
+        () -> keep(Shards.of(application, "mail").count(1).start(it -> fail())),
+        "WorkFailing group='mail'",
+        "WorkProblem problem='failing'");
+  }
+
+  @Test
+  @Order(5)
+  void anAttemptHangs() throws Exception {
+    Semaphore permits = new Semaphore(1);
+    jobs.schedule(JobDefinition.onRequest("hung"), run -> permits.acquire());
+    jobs.runNow("hung");
+    Await.until(() -> jobs.store().get("hung").lastSuccess().isPresent());
+    jobs.runNow("hung");
+    Await.until(permits::hasQueuedThreads);
+    try {
+      fires(
+          () ->
+              execute(
+                  "UPDATE incumbent_job SET started_at = started_at - 3600000 WHERE job = 'hung' AND state = 'running'"),
+          "JobSlow election='job/hung'",
+          "WorkProblem problem='slow'");
+    } finally {
+      permits.release();
+    }
   }
 
   @Test

@@ -11,6 +11,7 @@ import dev.incumbent.testing.ServerProgram;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -83,6 +84,18 @@ class ExporterTest {
     holder.close();
 
     awaitMetrics("incumbent_election_has_leader{election=\"orders\"} 0");
+  }
+
+  @Test
+  void createsNoTablesAndWaitsForThoseOfTheApplication() throws Exception {
+    Path file = Files.createFile(directory.resolve("elections.db"));
+    uri = "jdbc:sqlite:" + file;
+    start("exporter --interval 200ms --timeout 5s --http " + http)
+        .awaitSaid("no candidate has used");
+    assertThat(Files.readString(file, StandardCharsets.ISO_8859_1)).doesNotContain("incumbent_");
+
+    start("run orders -- sleep 600");
+    awaitMetrics("incumbent_election_has_leader{election=\"orders\"} 1");
   }
 
   @Test

@@ -4,11 +4,13 @@ import static java.time.Duration.ofMinutes;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cli.health.ElectionHealth;
+import dev.incumbent.cli.output.HealthOutput;
 import dev.incumbent.cli.output.ShellWords;
 import dev.incumbent.cli.ui.Concern.Kind;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.NodeReport;
+import dev.incumbent.internal.ServiceErrors;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
@@ -108,6 +110,27 @@ class AttentionRulesTest {
     assertThat(service.concerns().get(0).detail()).contains("exit code 3");
     assertThat(kinds(lock)).isEmpty();
     assertThat(kinds(job)).isEmpty();
+  }
+
+  @Test
+  void aLeaderOrAMemberThatPublishesAnErrorIsFailing() {
+    Optional<String> error = Optional.of("no [broker] at address=100% password=secret");
+    Listing service =
+        new Listing("orders").metadata(ServiceErrors.metadata(error).toUtf8()).standby();
+    String report =
+        "shards=1 state=active owns= token=7" + ServiceErrors.field(error) + " address=";
+
+    for (Listing listing : List.of(service, new Listing("mail/member/0").metadata(report))) {
+      assertThat(kinds(listing.led(1))).containsExactly(Kind.FAILING);
+      assertThat(listing.concerns().get(0).detail())
+          .isEqualTo("no [broker] at address=100% password=***");
+    }
+    assertThat(HealthOutput.full(service.health()))
+        .contains("last error no [broker]")
+        .doesNotContain("[job");
+    assertThat(kinds(service.led(5_001))).containsExactly(Kind.NO_LEADER);
+    assertThat(kinds(service.metadata("[job error=%x]").led(1))).isEmpty();
+    assertThat(kinds(service.metadata("own error=none").led(1))).isEmpty();
   }
 
   private static String exited(int code) {
