@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.LeadershipListener;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.AsyncLeaderTask;
 import dev.incumbent.election.CampaignConfig;
@@ -192,7 +193,7 @@ final class ElectionCampaign implements AsyncLeaderTask {
       synchronized (this) {
         held = Optional.empty();
         if (stopping) {
-          close();
+          closeAfterListeners(granted);
         }
       }
     }
@@ -211,6 +212,20 @@ final class ElectionCampaign implements AsyncLeaderTask {
     }
     leadership.ifPresentOrElse(it -> it.stop(why), this::close);
     return closed;
+  }
+
+  /** They are notified after {@link #ended}, and a shutdown that overtook them would log no end. */
+  private void closeAfterListeners(Leadership granted) {
+    LeadershipListener last =
+        new LeadershipListener() {
+          @Override
+          public void ended(Leadership leadership, EndReason reason) {
+            if (leadership.grant().equals(granted.grant())) {
+              close();
+            }
+          }
+        };
+    var unused = closed.thenRun(environment.incumbent().observe(last)::close);
   }
 
   /** On its own thread, because it waits for the coordinator. */
