@@ -13,7 +13,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /** Each rule accepts a correct history, and reports each way of breaking it. */
-class CheckerTest {
+class DatabaseCheckerTest {
   private static final String BILLING = Shop.TRANSACTIONAL_JOB;
   private static final String MAIL = Shop.PLAIN_JOB;
   private static final String SHARD = "tenants/shard/1";
