@@ -20,7 +20,7 @@ import java.util.concurrent.atomic.AtomicLong;
  */
 final class MethodCalls {
   private static final long MIN_SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final int SLOW_FACTOR = 10;
+  private static final int SLOW_FACTOR = 3;
 
   private record RunningCall(Leadership leadership, Thread thread, long startNanos) {
     boolean isAbandoned() {
@@ -75,6 +75,11 @@ final class MethodCalls {
     return !running.stream().allMatch(RunningCall::isAbandoned);
   }
 
+  static boolean isSlow(long nanos, long longestSuccessNanos) {
+    return longestSuccessNanos >= 0
+        && nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * longestSuccessNanos);
+  }
+
   /** The calls that are abandoned or slow. */
   List<WorkProblem> hungCalls(long nowNanos) {
     List<WorkProblem> problems = new ArrayList<>();
@@ -88,9 +93,7 @@ final class MethodCalls {
       if (call.isAbandoned()) {
         text += ", and its leadership has ended. If it does not return, restart this replica.";
         problems.add(new WorkProblem(Kind.ABANDONED, call.leadership().election().value(), text));
-      } else if (method.isJob()
-          && longest >= 0
-          && nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * longest)) {
+      } else if (method.isJob() && isSlow(nanos, longest)) {
         text += ", far longer than any successful call. Check what that thread waits for.";
         problems.add(new WorkProblem(Kind.SLOW, method.election(), text));
       }
