@@ -127,9 +127,11 @@ class JavaApiTest {
           "store.StoredRecord",
           "store.StoreCapabilities");
 
-  /** Public only so that a fence can share its coordinator's code, as their Javadoc states. */
+  /** Public only so that our modules can share code, as their Javadoc states. */
   private static final List<String> NOT_STABLE =
       List.of(
+          "client.store.AwsCredentialLookups",
+          "client.store.PrivateKeys",
           "coordinators.etcd.EtcdTransactions",
           "coordinators.mongodb.MongoConnection",
           "coordinators.redis.LuaScript",
@@ -137,6 +139,7 @@ class JavaApiTest {
           "coordinators.redis.RedisConnections",
           "coordinators.s3.S3Address",
           "coordinators.s3.S3Bucket",
+          "coordinators.s3.S3Conditions",
           "coordinators.s3.S3Document",
           "coordinators.zookeeper.ZooKeeperSessions");
 
@@ -220,7 +223,7 @@ class JavaApiTest {
   }
 
   private static boolean isPromised(String name) {
-    return isAmong(PROMISED, name) && !isAmong(NOT_STABLE, name);
+    return isAmong(PROMISED, name) && !isAmong(NOT_STABLE, name) && !name.contains(".internal.");
   }
 
   private static boolean isAmong(List<String> names, String name) {

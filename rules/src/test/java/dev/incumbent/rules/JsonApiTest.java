@@ -221,9 +221,14 @@ class JsonApiTest {
       while (!printed.getOrDefault("jobs run", "").contains("\"state\":\"succeeded\"")) {
         answer("jobs run", "yearly", "--wait=2m", url);
       }
+      jobs.schedule(
+          JobDefinition.onRequest("endless"), run -> run.leadership().stopSignal().await());
+      await("\"job\":\"endless\"", "jobs list", url);
+      answer("jobs run", "endless", "--wait=2m", url);
+      answer("jobs cancel", "endless", url);
     }
     answer("jobs list", url);
-    for (String command : List.of("history", "pause", "resume", "remove")) {
+    for (String command : List.of("history", "skip", "pause", "resume", "remove")) {
       answer("jobs " + command, "yearly", url);
     }
   }
@@ -333,6 +338,8 @@ class JsonApiTest {
     answer("backup", backup);
     answer("restore", backup, "--data", folder.resolve("restored").toString());
     answer("schema", "jdbc:h2:");
+    answer("fence protect", "orders", "--election=orders", "--print");
+    answer("fence unprotect", "orders", "--print");
 
     JdbcDataSource database = new JdbcDataSource();
     database.setUrl("jdbc:h2:" + folder.resolve("fence"));
