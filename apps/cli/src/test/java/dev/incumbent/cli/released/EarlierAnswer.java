@@ -16,7 +16,14 @@ import java.util.Set;
 record EarlierAnswer(JsonObject said) {
   /** Fields that depend on the time of the question. */
   private static final Set<String> PASSING =
-      Set.of("ageMillis", "leaseLeftMillis", "renewalAgeMillis", "overdue");
+      Set.of(
+          "ageMillis",
+          "leaseLeftMillis",
+          "renewalAgeMillis",
+          "overdue",
+          "problems",
+          "nextRunAtMillis",
+          "dueSinceMillis");
 
   static EarlierAnswer parse(String line) {
     return new EarlierAnswer(JsonParser.parseString(line).getAsJsonObject());

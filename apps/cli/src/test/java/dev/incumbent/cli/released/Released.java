@@ -29,7 +29,8 @@ import java.util.concurrent.TimeUnit;
 public enum Released {
   FIRST("35dde1e"),
   SECOND("7e80856c"),
-  THIRD("d789940a");
+  THIRD("d789940a"),
+  FOURTH("65062365");
 
   private final String commit;
 

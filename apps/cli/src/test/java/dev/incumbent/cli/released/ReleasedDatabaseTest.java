@@ -24,12 +24,10 @@ import java.sql.Statement;
 import java.time.Duration;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
-import org.junit.jupiter.params.provider.ValueSource;
 
 /** S-1, S-3: elections and fences in the tables of an earlier version come back whole. */
 @Timeout(180)
@@ -85,16 +83,19 @@ final class ReleasedDatabaseTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"report", "broken", "tick"})
-  void opensTheSchedulesAndOutcomesOfCommands(String election) throws Exception {
-    String uri = "jdbc:sqlite:" + Released.THIRD.copy("elections.db", directory);
-    Released.THIRD.answers("sqlite-" + election + ".json").get(0).assertStillGivenBy(uri);
+  @EnumSource(from = "THIRD")
+  void opensTheSchedulesAndOutcomesOfCommands(Released release) throws Exception {
+    String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
+    for (String election : List.of("report", "broken", "tick")) {
+      release.answers("sqlite-" + election + ".json").get(0).assertStillGivenBy(uri);
+    }
   }
 
-  @Test
-  void continuesAFileFence() throws Exception {
-    String uri = "jdbc:sqlite:" + Released.THIRD.copy("elections.db", directory);
-    Released.THIRD.unpack("reports.tgz", directory);
+  @ParameterizedTest
+  @EnumSource(from = "THIRD")
+  void continuesAFileFence(Released release) throws Exception {
+    String uri = "jdbc:sqlite:" + release.copy("elections.db", directory);
+    release.unpack("reports.tgz", directory);
     try (FileFence fence = FileFence.of(directory.resolve("reports"));
         Coordinator coordinator = Released.connect(uri)) {
       assertThat(fence.findState().orElseThrow().token()).isEqualTo(1);

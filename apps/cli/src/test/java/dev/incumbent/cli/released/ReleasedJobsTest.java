@@ -22,20 +22,24 @@ import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.sqlite.SQLiteDataSource;
 
 /** The jobs and shards in the tables of a released version come back whole, and continue. */
 @Timeout(180)
+@ParameterizedClass
+@EnumSource(value = Released.class, from = "THIRD")
 final class ReleasedJobsTest {
-  private static final Instant LAST_RUN = Instant.parse("2026-12-26T19:38:32Z");
-
+  @Parameter Released release;
   @TempDir Path directory;
 
   private final SQLiteDataSource database = new SQLiteDataSource();
 
   @BeforeEach
   void copy() throws Exception {
-    database.setUrl("jdbc:sqlite:" + Released.THIRD.copy("jobs.db", directory));
+    database.setUrl("jdbc:sqlite:" + release.copy("jobs.db", directory));
     database.setBusyTimeout(60_000);
   }
 
@@ -52,19 +56,22 @@ final class ReleasedJobsTest {
   /** It waits for a requested run, because this host's clock may be before the stored instants. */
   @Test
   void runsNoStoredInstantAgain() throws Exception {
+    Instant lastRun =
+        Instant.ofEpochMilli(
+            release.answers("invoices.json").get(0).said().get("scheduledForMillis").getAsLong());
     List<Instant> scheduled = new CopyOnWriteArrayList<>();
     try (Incumbent incumbent = Incumbent.connect(database);
         Jobs jobs = Jobs.builder(incumbent, FencedDataSource.of(database)).build()) {
       jobs.scheduleTransactional(
           JobDefinition.of("invoices", "*/2 * * * * *", ZoneOffset.UTC),
           (run, connection) -> scheduled.add(run.scheduledFor()));
-      assertThat(jobs.runNow("invoices", LAST_RUN.plusSeconds(1))).isTrue();
+      assertThat(jobs.runNow("invoices", lastRun.plusSeconds(1))).isTrue();
       Await.until(
           () ->
               jobs.history("invoices", 100).stream()
                   .anyMatch(run -> run.isManual() && run.state() == RunState.SUCCEEDED));
     }
-    assertThat(scheduled).isNotEmpty().allMatch(LAST_RUN::isBefore);
+    assertThat(scheduled).isNotEmpty().allMatch(lastRun::isBefore);
     assertHistoryIsKept();
   }
 
@@ -81,7 +88,7 @@ final class ReleasedJobsTest {
   }
 
   private void assertHistoryIsKept() throws Exception {
-    List<EarlierAnswer> then = Released.THIRD.answers("invoices.json");
+    List<EarlierAnswer> then = release.answers("invoices.json");
     CommandLineRun history =
         CommandLineRun.of(
             "jobs", "history", "invoices", "--limit=100", "--json", "--url", database.getUrl());

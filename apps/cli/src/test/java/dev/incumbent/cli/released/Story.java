@@ -60,7 +60,12 @@ final class Story {
   /** One leadership is handed over, the next resigns; then the election is paused. */
   Leadership endCleanly() throws Exception {
     Candidacy anna = one.campaign(config(NIGHTLY, "anna").build(), Story::work);
-    ElectionView led = await(NIGHTLY, view -> view.holder().filter(h -> h.promoted()).isPresent());
+    ElectionView led =
+        await(
+            NIGHTLY,
+            view ->
+                view.holder().filter(h -> h.promoted()).isPresent()
+                    && anna.findLeadership().isPresent());
     Leadership leadership = anna.findLeadership().orElseThrow();
     Candidacy bert = two.campaign(config(NIGHTLY, "bert").build(), Story::work);
     await(NIGHTLY, view -> view.queue().size() == 1);

@@ -21,7 +21,7 @@ final class ReleasedConsulTest {
           "4d1aa97d-11aa-43fd-ad0b-87086f0c35d3");
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  @EnumSource(names = {"SECOND", "THIRD"})
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     Map<String, String> answers = new HashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "consul").getAsJsonArray()) {

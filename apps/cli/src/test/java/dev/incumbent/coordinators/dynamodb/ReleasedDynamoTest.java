@@ -23,9 +23,7 @@ final class ReleasedDynamoTest {
       URI.create("dynamodb://test:test@elections?region=eu-west-1&endpoint=http://127.0.0.1:1");
 
   @ParameterizedTest
-  @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"FIRST", "SECOND"})
+  @EnumSource(names = "THIRD")
   void opensTheItemsOfAReleasedVersion(Released release) throws Exception {
     Map<String, Map<String, AttributeValue>> items = new HashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "dynamodb").getAsJsonArray()) {

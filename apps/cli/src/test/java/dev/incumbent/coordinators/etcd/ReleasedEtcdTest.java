@@ -22,7 +22,7 @@ final class ReleasedEtcdTest {
           "23395b9f-f5ff-4a2f-8598-6c9428490c33");
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  @EnumSource(names = {"SECOND", "THIRD"})
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     Map<ByteSequence, ByteSequence> keys = new LinkedHashMap<>();
     for (JsonElement entry : ReleasedRecords.dump(release, "etcd").getAsJsonArray()) {

@@ -28,9 +28,7 @@ final class ReleasedRedisTest {
   @TempDir Path directory;
 
   @ParameterizedTest
-  @EnumSource(
-      mode = EnumSource.Mode.EXCLUDE,
-      names = {"FIRST", "SECOND"})
+  @EnumSource(names = "THIRD")
   void opensTheKeysOfAReleasedVersion(Released release) throws Exception {
     int port = Ports.free(1).get(0);
     Path log = directory.resolve("log");

@@ -16,7 +16,7 @@ final class ReleasedZooKeeperTest {
   private static final String ROOT = "/incumbent";
 
   @ParameterizedTest
-  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "FIRST")
+  @EnumSource(names = {"SECOND", "THIRD"})
   void opensTheNodesOfAReleasedVersion(Released release) throws Exception {
     JsonObject nodes = ReleasedRecords.dump(release, "zookeeper").getAsJsonObject();
 

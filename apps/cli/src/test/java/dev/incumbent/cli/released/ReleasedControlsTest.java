@@ -1,0 +1,90 @@
+package dev.incumbent.cli.released;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.fence.jdbc.JdbcFence;
+import dev.incumbent.testing.PostgresServer;
+import java.io.StringReader;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.time.Instant;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.postgresql.PGConnection;
+
+/** S-14, J-5: a released version's protected table, cancellation and skip remain in force. */
+@Tag("postgresql")
+@Tag("ci")
+final class ReleasedControlsTest {
+  private static final Pattern COPY = Pattern.compile("(?ms)^(COPY .*? stdin);\n(.*?)^\\\\\\.$");
+  private static final String INSERT = "INSERT INTO shipment VALUES (2)";
+
+  private static PostgresServer server;
+
+  @BeforeAll
+  static void restoreDump() throws Exception {
+    server = PostgresServer.begin();
+    String dump = Released.FOURTH.text("postgres.sql");
+    try (Connection connection = DriverManager.getConnection(server.url())) {
+      int from = 0;
+      for (Matcher copy = COPY.matcher(dump); copy.find(); from = copy.end()) {
+        update(connection, dump.substring(from, copy.start()));
+        connection
+            .unwrap(PGConnection.class)
+            .getCopyAPI()
+            .copyIn(copy.group(1), new StringReader(copy.group(2)));
+      }
+      update(connection, dump.substring(from));
+    }
+  }
+
+  @AfterAll
+  static void stop() throws Exception {
+    server.stop();
+  }
+
+  @Test
+  void onlyTheLeaderWritesTheProtectedTable() throws Exception {
+    JdbcFence fence = JdbcFence.of(ReleaseWriter.source(server.url()), "ship", "ship");
+    try (Coordinator coordinator = Released.connect(server.url());
+        Connection other = DriverManager.getConnection(server.url())) {
+      Leadership leadership = Released.lead(coordinator, "ship", fence);
+
+      int inserted = fence.transaction(leadership, connection -> update(connection, INSERT));
+
+      assertThat(inserted).isOne();
+      assertThatThrownBy(() -> update(other, INSERT)).hasMessageContaining("incumbent_protect");
+    }
+  }
+
+  @Test
+  void keepsTheCancelledRunAndTheSkippedInstant() throws Exception {
+    String history =
+        CommandLineRun.of("jobs", "history", "leap", "--json", "--url", server.url()).out();
+    String list = CommandLineRun.of("jobs", "list", "--json", "--url", server.url()).out();
+
+    Released.FOURTH.answers("leap.json").get(0).assertContainedIn(JsonParser.parseString(history));
+    assertThat(list)
+        .contains(
+            "adjusted for DST",
+            "nextRunAtMillis\":" + Instant.parse("2032-02-29T01:30:00Z").toEpochMilli());
+  }
+
+  private static int update(Connection connection, String sql) throws SQLException {
+    try (Statement statement = connection.createStatement()) {
+      statement.execute(sql);
+      return statement.getUpdateCount();
+    }
+  }
+}
