@@ -15,10 +15,12 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.EnumSource;
 
 /** A replica of the released version obeys this version's controls, and shares its table. */
 @Tag("postgresql")
@@ -56,15 +58,19 @@ final class MixedJobTableTest {
   private PostgresServer server;
   private String url = "";
 
+  @BeforeAll
+  static void buildReleasedJars() throws Exception {
+    ReleasedJar.buildAll();
+  }
+
   @BeforeEach
-  void startOldReplica() throws Exception {
+  void startServer() throws Exception {
     server = PostgresServer.begin();
     url = server.url(server.port());
     try (Connection connection = DriverManager.getConnection(url);
         Statement statement = connection.createStatement()) {
       statement.execute("CREATE TABLE effect (job TEXT, instant BIGINT)");
     }
-    start("old", ReleasedJar.THIRD.path(), REPLICA.formatted("", ""));
   }
 
   @AfterEach
@@ -75,8 +81,11 @@ final class MixedJobTableTest {
     server.stop();
   }
 
-  @Test
-  void j5_anOldReplicaObeysCancellationsAndSkipsAndRunsBesideANewOne() throws Exception {
+  @ParameterizedTest
+  @EnumSource(mode = EnumSource.Mode.EXCLUDE, names = "SECOND")
+  void j5_anOldReplicaObeysCancellationsAndSkipsAndRunsBesideANewOne(ReleasedJar release)
+      throws Exception {
+    start("old", release.path(), REPLICA.formatted("", ""));
     cancelsARun();
     skipsInstants();
 
@@ -87,8 +96,8 @@ final class MixedJobTableTest {
 
     awaitTickAfter(System.currentTimeMillis());
     assertThat(effects("tick")).doesNotHaveDuplicates();
-    assertThat(jobs(ReleasedJar.THIRD.path(), "list")).contains("night  cron '30 2 29 2 *' CET");
-    assertThat(jobs(ReleasedJar.THIRD.path(), "history slow")).contains("Cancelled by an operator");
+    assertThat(jobs(release.path(), "list")).containsPattern("night .*cron '30 2 29 2 \\*' CET");
+    assertThat(jobs(release.path(), "history slow")).contains("Cancelled by an operator");
     assertThat(Files.readString(directory.resolve("old.log"))).doesNotContain("No job starts");
   }
 

@@ -7,6 +7,7 @@ import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -16,6 +17,11 @@ import org.junit.jupiter.api.io.TempDir;
 final class MixedJobsTest {
   @TempDir Path folder;
   private String uri = "";
+
+  @BeforeAll
+  static void buildReleasedJars() throws Exception {
+    ReleasedJar.SECOND.path();
+  }
 
   @Test
   void oldHostsShareAJobInADatabase() throws Exception {

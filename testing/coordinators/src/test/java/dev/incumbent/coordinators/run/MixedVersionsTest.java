@@ -8,6 +8,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,11 @@ final class MixedVersionsTest {
   private final List<Replica> replicas = new ArrayList<>();
   private PostgresServer server;
   private JobLog jobs;
+
+  @BeforeAll
+  static void buildReleasedJars() throws Exception {
+    ReleasedJar.buildAll();
+  }
 
   @BeforeEach
   void start() throws Exception {

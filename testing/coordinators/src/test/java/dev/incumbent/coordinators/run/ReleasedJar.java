@@ -14,7 +14,8 @@ import java.util.concurrent.TimeUnit;
  */
 enum ReleasedJar {
   SECOND("7e80856c"),
-  THIRD("d789940a");
+  THIRD("d789940a"),
+  FOURTH("65062365");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
@@ -28,6 +29,13 @@ enum ReleasedJar {
   @Override
   public String toString() {
     return commit;
+  }
+
+  /** Call it from {@code BeforeAll}, so that a build does not count against a test's timeout. */
+  static void buildAll() throws IOException, InterruptedException {
+    for (ReleasedJar release : values()) {
+      release.path();
+    }
   }
 
   private String variable() {
@@ -51,7 +59,17 @@ enum ReleasedJar {
       String archive = cache().resolve("source.tar").toString();
       run(ROOT, "git", "archive", "--output", archive, commit);
       run(source, "tar", "-xf", archive);
-      run(source, "mvn", "-B", "-q", "-Pjar", "-pl", "apps/cli", "-am", "package");
+      run(
+          source,
+          "mvn",
+          "-B",
+          "-q",
+          "-Pjar",
+          "-Dlint.sources=-proc:none",
+          "-pl",
+          "apps/cli",
+          "-am",
+          "package");
       Files.move(
           source.resolve("apps/cli/target/incumbent.jar"), jar, StandardCopyOption.ATOMIC_MOVE);
       // The gates must not take the old sources for the project's.

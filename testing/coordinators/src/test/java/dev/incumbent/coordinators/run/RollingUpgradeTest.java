@@ -34,6 +34,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.FutureTask;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -56,6 +57,11 @@ final class RollingUpgradeTest {
   private final Map<String, Process> processes = new TreeMap<>();
   private final List<Writer> writers = new ArrayList<>();
   private final HttpClient http = HttpClient.newHttpClient();
+
+  @BeforeAll
+  static void buildReleasedJars() throws Exception {
+    ReleasedJar.buildAll();
+  }
 
   @AfterEach
   void stop() throws InterruptedException {
