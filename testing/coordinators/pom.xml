@@ -109,6 +109,11 @@
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-coordinator-s3</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-s3</artifactId>
       <version>${project.version}</version>
       <type>test-jar</type>
       <scope>test</scope>

@@ -120,25 +120,65 @@ public final class RequestProxy implements AutoCloseable {
   }
 
   private static String readHead(InputStream in) throws IOException {
-    StringBuilder head = new StringBuilder();
-    while (head.indexOf("\r\n\r\n", Math.max(0, head.length() - 4)) < 0) {
+    return readThrough(in, "\r\n\r\n");
+  }
+
+  private static String readThrough(InputStream in, String end) throws IOException {
+    StringBuilder text = new StringBuilder();
+    while (text.indexOf(end, Math.max(0, text.length() - end.length())) < 0) {
       int next = in.read();
       if (next < 0) {
         throw new EOFException();
       }
-      head.append((char) next);
+      text.append((char) next);
     }
-    return head.toString();
+    return text.toString();
   }
 
   private byte[] exchange(String head, byte[] body) throws IOException {
     try (Socket server = new Socket(InetAddress.getLoopbackAddress(), target)) {
-      String closing =
-          head.replaceAll("(?i)\r\nconnection:.*", "").strip() + "\r\nConnection: close\r\n\r\n";
       // In one write: a server that rejects the head resets the connection if more follows.
-      server.getOutputStream().write((closing + new String(body, ISO_8859_1)).getBytes(ISO_8859_1));
-      return server.getInputStream().readAllBytes();
+      server
+          .getOutputStream()
+          .write((closing(head) + new String(body, ISO_8859_1)).getBytes(ISO_8859_1));
+      return readResponse(
+          new BufferedInputStream(server.getInputStream()), head.startsWith("HEAD"));
     }
+  }
+
+  /** Follows the response's own framing, because a server may keep the connection open. */
+  private static byte[] readResponse(InputStream in, boolean headOnly) throws IOException {
+    String head = readHead(in);
+    if (head.startsWith("HTTP/1.1 100")) {
+      return readResponse(in, headOnly);
+    }
+    Matcher length = LENGTH.matcher(head);
+    String body;
+    if (headOnly || head.matches("(?s)\\S+ [23]04 .*")) {
+      body = "";
+    } else if (length.find()) {
+      body = new String(in.readNBytes(Integer.parseInt(length.group(1))), ISO_8859_1);
+    } else if (head.matches("(?is).*\r\ntransfer-encoding: *chunked.*")) {
+      body = readChunks(in);
+    } else {
+      body = new String(in.readAllBytes(), ISO_8859_1);
+    }
+    return (closing(head) + body).getBytes(ISO_8859_1);
+  }
+
+  private static String readChunks(InputStream in) throws IOException {
+    StringBuilder body = new StringBuilder();
+    int size;
+    do {
+      String line = readThrough(in, "\r\n");
+      size = Integer.parseInt(line.strip(), 16);
+      body.append(line).append(new String(in.readNBytes(size + 2), ISO_8859_1));
+    } while (size > 0);
+    return body.toString();
+  }
+
+  private static String closing(String head) {
+    return head.replaceAll("(?i)\r\nconnection:.*", "").strip() + "\r\nConnection: close\r\n\r\n";
   }
 
   private static void start(Runnable task) {

@@ -141,7 +141,7 @@ final class DebianPackageTest {
   void bothPackagesHaveEveryLicenceTextThatTheirListNames() throws Exception {
     host.run(
         INSTALL + "; mkdir /tmp/tar; tar -xzf incumbent-*.tar.gz --strip-components=1 -C /tmp/tar");
-    host.run("diff -r --exclude=backup /tmp/tar /usr/share/incumbent");
+    host.run("diff -r --exclude=backup --exclude='classes-*.jsa' /tmp/tar /usr/share/incumbent");
     List<String> rows =
         Files.readAllLines(host.file("/tmp/tar/licenses/README.md")).stream()
             .filter(line -> line.startsWith("| ") && !line.startsWith("| library"))

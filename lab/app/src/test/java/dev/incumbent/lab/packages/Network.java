@@ -25,7 +25,7 @@ final class Network implements AutoCloseable {
     this.scratch = scratch;
     shared = Files.createDirectory(scratch.resolve("shared"));
     share("incumbent_.*_all\\.deb");
-    share("incumbent-.*\\.tar\\.gz");
+    share("incumbent-[0-9].*\\.tar\\.gz");
     bridge = new Host("bridge", scratch, shared);
     bridge.run("ip link add name br0 type bridge; ip link set br0 up");
   }

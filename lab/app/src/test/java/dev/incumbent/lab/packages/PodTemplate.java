@@ -7,6 +7,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.snakeyaml.engine.v2.api.Load;
 import org.snakeyaml.engine.v2.api.LoadSettings;
 
@@ -37,13 +38,13 @@ final class PodTemplate {
   void create(Host host) throws Exception {
     host.run(
         "mkdir /run/context; tar -xzf incumbent-*.tar.gz --strip-components=1 -C /run/context");
-    for (String command : instructions("RUN")) {
-      if (!command.contains("apt-get")) {
-        host.run(command);
+    for (String line : containerFile().toList()) {
+      String arguments = line.substring(line.indexOf(' ') + 1);
+      if (line.startsWith("COPY ")) {
+        host.run("set -- " + arguments + "; mkdir -p ${2%/*}; cp -r /run/context/$1 $2");
+      } else if (line.startsWith("RUN ") && !line.contains("apt-get")) {
+        host.run(arguments);
       }
-    }
-    for (String paths : instructions("COPY")) {
-      host.run("set -- " + paths + "; mkdir -p ${2%/*}; cp -r /run/context/$1 $2");
     }
     host.write(
         mount("config") + "/server.yaml",
@@ -100,10 +101,12 @@ final class PodTemplate {
     return text(named(list(container, "volumeMounts"), volume), "mountPath");
   }
 
+  private static Stream<String> containerFile() throws IOException {
+    return Files.readString(DIST.resolve("Containerfile")).replace("\\\n", "").lines();
+  }
+
   private static List<String> instructions(String keyword) throws IOException {
-    return Files.readString(DIST.resolve("Containerfile"))
-        .replace("\\\n", "")
-        .lines()
+    return containerFile()
         .filter(line -> line.startsWith(keyword + " "))
         .map(line -> line.substring(keyword.length()))
         .toList();
