@@ -144,6 +144,16 @@ final class StoreWentBackTest {
   }
 
   @Test
+  void observerRestoresThePauseWithARequestThatIsRejected() {
+    createElection();
+    one.open();
+    observePauseAndLoseTheRecord();
+    one.request(new Operation.RequestHandover(StoreWorld.ELECTION, new CandidateName("absent")));
+    world.run(StoreWorld.TTL_MILLIS);
+    assertThat(world.view().conditions().paused()).isTrue();
+  }
+
+  @Test
   void observerForgetsALostPauseOnceAnOperatorResumes() {
     createElection();
     one.open();

@@ -39,6 +39,7 @@ final class CronCursor {
   private boolean joined;
   private boolean joining;
   private boolean stored;
+  private boolean electionExisted;
   private Optional<Instant> instant = Optional.empty();
   private Optional<Instant> handled = Optional.empty();
   private Optional<Instant> failedBeforeStart = Optional.empty();
@@ -83,6 +84,11 @@ final class CronCursor {
     return joining;
   }
 
+  /** Whether this turn found no election, which the next one creates. */
+  synchronized boolean isJoiningNewElection() {
+    return joining && !electionExisted;
+  }
+
   /** Whether another turn is needed: an instant has come since the last one started or ran. */
   synchronized boolean needsTurn() {
     return joining || isAhead(times.start()) || !times.latest(clock.instant()).equals(handled);
@@ -115,6 +121,7 @@ final class CronCursor {
       JobStatus current = status.scheduled(schedule, own);
       failedBeforeStart = times.latest(own).filter(it -> hasFailed(current, it));
     }
+    electionExisted = view.isPresent();
     joined = true;
   }
 

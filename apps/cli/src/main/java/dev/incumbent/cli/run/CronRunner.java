@@ -41,6 +41,7 @@ public final class CronRunner {
   private volatile Optional<ForwardedSignal> signal = Optional.empty();
   private volatile Optional<LeaderCommandRunner> turn = Optional.empty();
   private Optional<OverdueWatch> overdue = Optional.empty();
+  private boolean announced;
 
   /**
    * @param config has a cron schedule that starts when this process started
@@ -73,7 +74,7 @@ public final class CronRunner {
     Signals.install(this::onSignal);
     times.schedule().findProblems(Instant.now()).forEach(output::warn);
     ScheduledExecutorService timer = Daemon.timer(task -> Daemon.thread("incumbent-overdue", task));
-    PauseWatch.start(coordinator.elections(), config.election(), timer);
+    PauseWatch.start(coordinator, config.election(), timer);
     try {
       Optional<Duration> retry = Optional.empty();
       do {
@@ -81,8 +82,11 @@ public final class CronRunner {
         if (mustNotRelease()) {
           return code.orElseThrow();
         }
-        if (cursor.isJoining() && code.isPresent() && signal.isEmpty()) {
-          joined(timer);
+        if (code.isPresent() && signal.isEmpty()) {
+          if (cursor.isJoining()) {
+            joined(timer);
+          }
+          announce();
         }
         boolean retries =
             code.isEmpty()
@@ -129,14 +133,24 @@ public final class CronRunner {
 
   private void joined(ScheduledExecutorService timer) {
     JobSchedule schedule = cursor.schedule();
-    output.note(
-        "'%s' runs on %s; the next instant is %s"
-            .formatted(config.election(), schedule, schedule.nextStart(Instant.now())));
+    announced = false;
     overdue.ifPresent(OverdueWatch::close);
     overdue =
         Optional.of(
             new OverdueWatch(coordinator, config.election(), schedule, timer, output::warn));
     overdue.ifPresent(OverdueWatch::check);
+  }
+
+  /** Waits until the election exists, so that an operator can pause a job that was announced. */
+  private void announce() {
+    if (announced || cursor.isJoiningNewElection()) {
+      return;
+    }
+    announced = true;
+    JobSchedule schedule = cursor.schedule();
+    output.note(
+        "'%s' runs on %s; the next instant is %s"
+            .formatted(config.election(), schedule, schedule.nextStart(Instant.now())));
   }
 
   private static Duration longer(Optional<Duration> retry) {

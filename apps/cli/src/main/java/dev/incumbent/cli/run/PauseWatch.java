@@ -1,13 +1,19 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Observation;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.IncumbentException;
 import java.util.List;
 import java.util.Optional;
+import java.util.UUID;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -17,6 +23,10 @@ import java.util.concurrent.TimeUnit;
  * pause, and restores it if the store loses it (S-1). A permanent observation would poll the store
  * up to ten times a second.
  *
+ * <p>An observer never writes to a store. So when a pause disappears, this class sends a request
+ * that cannot succeed: with any request, the client repairs a record that was rolled back. After an
+ * operator's resumption there is nothing to repair.
+ *
  * <p>Runs on a single-threaded timer, and ends with it.
  */
 final class PauseWatch implements ElectionObserver {
@@ -25,7 +35,9 @@ final class PauseWatch implements ElectionObserver {
   private final Elections elections;
   private final ElectionName election;
   private final ScheduledExecutorService timer;
+  private final CandidateName absentCandidate = new CandidateName(UUID.randomUUID().toString());
   private Optional<Observation> open = Optional.empty();
+  private volatile boolean wasPaused;
 
   private PauseWatch(Elections elections, ElectionName election, ScheduledExecutorService timer) {
     this.elections = elections;
@@ -33,8 +45,13 @@ final class PauseWatch implements ElectionObserver {
     this.timer = timer;
   }
 
-  static void start(Elections elections, ElectionName election, ScheduledExecutorService timer) {
-    PauseWatch watch = new PauseWatch(elections, election, timer);
+  static void start(
+      Coordinator coordinator, ElectionName election, ScheduledExecutorService timer) {
+    if (coordinator.capabilities().backsUp()) {
+      // The built-in cluster, whose clients repair nothing.
+      return;
+    }
+    PauseWatch watch = new PauseWatch(coordinator.elections(), election, timer);
     var unused =
         timer.scheduleWithFixedDelay(
             watch::observe, INTERVAL_SECONDS, INTERVAL_SECONDS, TimeUnit.SECONDS);
@@ -44,6 +61,22 @@ final class PauseWatch implements ElectionObserver {
     open = open.or(() -> Optional.of(elections.observe(List.of(election), this)));
   }
 
+  private void requestRepair() {
+    wasPaused = false;
+    var unused =
+        elections
+            .requestHandover(election, absentCandidate)
+            .whenComplete(
+                (token, failure) -> {
+                  Throwable cause =
+                      failure instanceof CompletionException ? failure.getCause() : failure;
+                  if (!(cause instanceof IncumbentException e
+                      && e.code() == FailureCode.NOT_FOUND)) {
+                    wasPaused = true;
+                  }
+                });
+  }
+
   private void stopObserving() {
     open.ifPresent(Observation::close);
     open = Optional.empty();
@@ -51,6 +84,11 @@ final class PauseWatch implements ElectionObserver {
 
   @Override
   public void resync(ElectionEvent.Position at, List<ElectionView> views) {
+    if (views.stream().anyMatch(it -> it.conditions().paused())) {
+      wasPaused = true;
+    } else if (wasPaused) {
+      requestRepair();
+    }
     try {
       timer.execute(this::stopObserving);
     } catch (RejectedExecutionException e) {

@@ -34,6 +34,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** {@code run --cron} as processes that stay up. {@link CronCursorTest} covers the clock. */
 @Tag("cli")
@@ -100,12 +101,18 @@ class CronRunTest {
         .isEqualTo(earlier.plusDays(1).toInstant().toEpochMilli());
   }
 
-  @Test
-  void anIdleSchedulerRestoresAPauseThatTheStoreLoses() throws Exception {
+  @ParameterizedTest
+  @ValueSource(booleans = {false, true})
+  void anIdleSchedulerRestoresAPauseThatTheStoreLoses(boolean restarted) throws Exception {
     ZonedDateTime earlier = ZonedDateTime.now(ZoneOffset.UTC).minusHours(1);
-    start(earlier.getMinute() + " " + earlier.getHour() + " * * *", "--zone UTC", "true")
-        .awaitSaid("the next instant is");
-    command("pause", "job");
+    String daily = earlier.getMinute() + " " + earlier.getHour() + " * * *";
+    RunProcess run = start(daily, "--zone UTC", "true");
+    run.awaitSaid("the next instant is");
+    if (restarted) {
+      stop(run);
+      start(daily, "--zone UTC", "true").awaitSaid("the next instant is");
+    }
+    assertThat(CommandLineRun.at(uri, "pause", "job").exitCode()).isZero();
     // Nothing shows that the scheduler has read the record, so allow it three intervals.
     Instant seen = Instant.now().plusSeconds(15);
     Await.until(() -> Instant.now().isAfter(seen));
