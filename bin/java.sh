@@ -40,8 +40,9 @@ is_java() {
   [ -x "$1/bin/java" ] && [ "$(java_major "$1" || echo 0)" -ge 17 ]
 }
 
-# java_homes: prints the candidates, the most deliberate choice first.
+# java_homes: prints the candidates, the most deliberate choice first. A distribution can have its own runtime.
 java_homes() {
+  [ -z "${incumbent_lib:-}" ] || printf '%s\n' "$incumbent_lib/runtime"
   [ -z "${JAVA_HOME:-}" ] || printf '%s\n' "$JAVA_HOME"
   on_path=$(command -v java) && on_path=$(readlink -f "$on_path") && printf '%s\n' "${on_path%/bin/java}"
   for home in /usr/lib/jvm/* /opt/java/* /opt/jdk* "${HOME:-}"/.sdkman/candidates/java/*; do
