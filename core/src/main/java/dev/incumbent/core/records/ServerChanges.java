@@ -40,6 +40,11 @@ final class ServerChanges {
     readSincePing = true;
   }
 
+  /** Another server may come and go while calls fail, so the next reply restarts the time. */
+  void failed() {
+    inDoubt = true;
+  }
+
   /** When the reply arrived that showed the latest change. */
   long sinceNanos() {
     return sinceNanos;

@@ -197,6 +197,7 @@ final class StoreCallTable {
 
   void failed(StoreEvent.Failed event) {
     failures++;
+    servers.failed();
     long call = event.call();
     if (event.denied() && readings.containsKey(call)) {
       servers.denied();

@@ -102,6 +102,26 @@ final class StoreServerChangesTest {
   }
 
   @Test
+  void s2_anOutageRestartsTheWaitOfARecordThatMissedAChange() {
+    observe("other");
+    world.servedBy("B");
+    world.run(2 * TTL);
+    Failure outage = Failure.of(FailureCode.UNAVAILABLE, "no route");
+    idle.wire()
+        .rejects(
+            call ->
+                call instanceof StoreAction.Read read
+                    ? Optional.of(new StoreEvent.Failed(read.call(), outage, false, Duration.ZERO))
+                    : Optional.empty());
+    world.servedBy("A");
+    world.run(NOTICE_MILLIS);
+    loseALeaseTo("B");
+    idle.wire().rejects(call -> Optional.empty());
+
+    assertThat(millisUntilItLeadsAlone()).isGreaterThanOrEqualTo(TTL);
+  }
+
+  @Test
   void s2_aVisibleLeaseCountsFromItsOwnRead() {
     observe("other");
     world.servedBy("B");
