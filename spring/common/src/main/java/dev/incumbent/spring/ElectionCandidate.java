@@ -89,12 +89,11 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   synchronized void start(Environment shared) {
-    if (environment.isPresent()) {
+    if (environment.isPresent() || suspended.isPresent()) {
       return;
     }
     environment = Optional.of(shared);
     stopped = false;
-    suspended = Optional.empty();
     campaign = Optional.empty();
     if (called || !isGuest()) {
       campaign();
@@ -201,7 +200,9 @@ final class ElectionCandidate implements WorkWatch.Duty {
   @Override
   public synchronized void setSuspended(boolean isSuspended) {
     if (!isSuspended) {
-      suspended.ifPresent(this::start);
+      Optional<Environment> shared = suspended;
+      suspended = Optional.empty();
+      shared.ifPresent(this::start);
     } else if (environment.isPresent()) {
       suspended = environment;
       leave("an abandoned call blocks the scheduler");

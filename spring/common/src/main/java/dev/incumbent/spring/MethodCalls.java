@@ -31,6 +31,7 @@ final class MethodCalls {
   private final LeaderOnlyMethod method;
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
   private final AtomicLong longestSuccessNanos = new AtomicLong(-1);
+  private volatile long lastStartNanos;
   private volatile Optional<String> error = Optional.empty();
 
   MethodCalls(LeaderOnlyMethod method) {
@@ -43,6 +44,7 @@ final class MethodCalls {
 
   <T> T track(Leadership leadership, Callable<T> work) throws Exception {
     RunningCall call = new RunningCall(leadership, Thread.currentThread(), System.nanoTime());
+    lastStartNanos = call.startNanos();
     running.add(call);
     try {
       T result = work.call();
@@ -69,6 +71,11 @@ final class MethodCalls {
 
   boolean isAbandoned() {
     return running.stream().anyMatch(RunningCall::isAbandoned);
+  }
+
+  /** Whether the latest call is abandoned. A later call shows that the method is still served. */
+  boolean isStuck() {
+    return running.stream().anyMatch(it -> it.isAbandoned() && it.startNanos() == lastStartNanos);
   }
 
   boolean isWorking() {

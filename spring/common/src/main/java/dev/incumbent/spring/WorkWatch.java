@@ -187,7 +187,7 @@ final class WorkWatch {
     void suspendIfBlockedBy(Optional<MethodCalls> abandoned) {
       boolean isBlocked =
           abandoned.isPresent()
-              && (scheduled().anyMatch(MethodCalls::isAbandoned)
+              && (scheduled().anyMatch(MethodCalls::isStuck)
                   || (scheduled().noneMatch(MethodCalls::isWorking)
                       && scheduled().anyMatch(it -> missedChecks(it) >= LATE_CHECKS)));
       blockedChecks = isBlocked ? blockedChecks + 1 : 0;
