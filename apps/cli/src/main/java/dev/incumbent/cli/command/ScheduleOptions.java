@@ -176,7 +176,8 @@ public final class ScheduleOptions {
             - times.zone().getId().length()
             - (times.isAdjustedForDst() ? JobRecord.DST_FIELD.length() : 0);
     // The few characters that a split range adds come out of the room for host names.
-    if (Math.min(expression.length(), times.expression().length()) > room) {
+    if (times.expression().length() > room
+        && CronSchedule.parseStored(expression, times.zone()).expression().length() > room) {
       throw new IllegalArgumentException(
           ("--cron '%s' is too long to be stored: allowed %d characters in this zone; use ranges"
                   + " and steps, such as 1-5 or */10")
