@@ -10,7 +10,8 @@ import java.util.OptionalLong;
  *
  * <p>Only the schedule's text changes. Each replica already applies its own schedule to the time
  * since the last deployment, so no instant becomes due or is dropped for any of them, and skips
- * stay. That makes the write safe also while the job is paused or behind.
+ * stay. A replica that starts afterwards deploys its schedule again, and so can drop a waiting
+ * instant that the written one lacks.
  */
 final class ScheduleWriteBack {
   /** Bounds the writes while replicas disagree, however many they are. */
