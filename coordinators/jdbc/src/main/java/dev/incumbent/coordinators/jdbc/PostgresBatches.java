@@ -37,6 +37,8 @@ final class PostgresBatches implements BatchStatements {
           + " done AS (UPDATE incumbent_election e SET version = f.version, token = f.token,"
           + " holder = f.holder, body = f.body FROM free f"
           + " WHERE e.ctid = f.place AND e.version = f.expected"
+          // A ctid is unique only within a partition. This form of the test uses no index.
+          + " AND e.election IS NOT DISTINCT FROM f.name"
           + (PostgresStoreDialect.DURABLY_AND_TOLD + ", f.n)")
           + " SELECT ARRAY(SELECT n FROM done)::text, ARRAY(SELECT n FROM w"
           + " WHERE n NOT IN (SELECT n FROM done) AND expected ="
