@@ -132,7 +132,7 @@ final class ClaimSurvey {
   /** The SQL condition under which claims are known to be able to end the session that tests it. */
   String evictableCondition() {
     EvictionReach known = reach;
-    return known == null ? EvictionReach.NO_SESSION : known.condition();
+    return known == null || config.keepIdleTimeout() ? EvictionReach.NO_SESSION : known.condition();
   }
 
   private EvictionReach learnReach(Connection claims) throws SQLException {

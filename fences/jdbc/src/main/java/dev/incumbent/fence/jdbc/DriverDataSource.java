@@ -112,7 +112,9 @@ public class DriverDataSource implements DataSource {
       // The driver would wait without limit for a host that vanishes during the login.
       properties.setProperty("loginTimeout", "30");
     }
-    List<String> hosts = JdbcHosts.split(url);
+    // With a single host, a mere preference would accept a standby.
+    List<String> hosts =
+        JdbcHosts.split(url.replace("targetServerType=preferPrimary", "targetServerType=primary"));
     return hosts.size() > 1
         ? firstWritable(hosts, properties)
         : DriverManager.getConnection(url, properties);
