@@ -31,6 +31,8 @@ final class DeterminismRules {
           "dev.incumbent.spi.Secrets",
           // Adapters follow rotated files with it: nothing in core does.
           "dev.incumbent.spi.Reloading",
+          // The JDBC adapters time their connection attempts with it: nothing in core does.
+          "dev.incumbent.spi.internal.JdbcHosts",
           // Fences extend it and time their own requests: nothing in core does.
           "dev.incumbent.fencing.CompareAndSetFence",
           // The user's work waits, on the user's thread: nothing in core calls it.
