@@ -94,6 +94,25 @@ final class PostgresBatchTest extends BatchContract {
   }
 
   @Test
+  void renewsOnlyTheNamedRowsOfAPartitionedTable() throws Exception {
+    Stores.execute(
+        url,
+        "ALTER TABLE incumbent_election RENAME TO template",
+        "CREATE TABLE incumbent_election (LIKE template INCLUDING ALL) PARTITION BY LIST (election)",
+        "CREATE TABLE renewed PARTITION OF incumbent_election FOR VALUES IN ('e0', 'e1')",
+        "CREATE TABLE untouched PARTITION OF incumbent_election FOR VALUES IN ('e2', 'e3')",
+        "CREATE TABLE others PARTITION OF incumbent_election DEFAULT");
+    create(4);
+    assertThat(Stores.query(url, "SELECT 1 FROM renewed r JOIN untouched u ON r.ctid = u.ctid"))
+        .hasSize(2);
+
+    assertThat(answers(asOneBatch(() -> each(2, row -> write(row, 1, 2))))).containsOnly(true);
+
+    assertThat(Stores.query(url, "SELECT election FROM incumbent_election WHERE version = 2"))
+        .containsExactlyInAnyOrder("e0", "e1");
+  }
+
+  @Test
   void renewalsOfAClientsElectionsShareTransactions() throws Exception {
     int elections = 50;
     ClientConfig config = ClientConfig.of("test").withTtl(Duration.ofSeconds(20));

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.internal.SqlFence;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PgBouncer;
 import java.io.OutputStream;
@@ -189,6 +190,28 @@ final class PostgresIdleTimeoutTest {
       assertThat(limit(connection)).isEqualTo(during);
       connection.commit();
       assertThat(limit(connection)).isEqualTo(outside);
+    }
+  }
+
+  @ParameterizedTest
+  @CsvSource({"true, 7s", "false, 0"})
+  void s4_sqlForOtherLanguagesSetsTheLimitIfItIsKept(boolean keeps, String expected)
+      throws Exception {
+    Scene scene = Scene.claimed(database, 5);
+    JdbcFence fence =
+        JdbcFence.of(config(scene, database.dataSource()).keepIdleTimeout(keeps).build());
+    fence.claim(Scene.claim(5));
+    assertThat(fence.findEvictionProblem()).isEmpty();
+    SqlFence.Check check =
+        fence
+            .findCheck(scene.scope(), new TestLeadership(WRITER), Duration.ofSeconds(7))
+            .orElseThrow();
+    try (Connection connection = database.dataSource().getConnection()) {
+      connection.setAutoCommit(false);
+      for (String statement : check.statements()) {
+        UnnamedStatements.execute(connection, statement);
+      }
+      assertThat(limit(connection)).isEqualTo(expected);
     }
   }
 

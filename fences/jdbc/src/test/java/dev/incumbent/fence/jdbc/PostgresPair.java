@@ -49,6 +49,12 @@ final class PostgresPair implements Database {
     }
   }
 
+  /** A URL that lists the standby before the primary. */
+  String urlOfBoth() {
+    return "jdbc:postgresql://127.0.0.1:%d,127.0.0.1:%d/postgres"
+        .formatted(standby.port(), primary.port());
+  }
+
   /** What the standby has of a fence's row. */
   FenceRecord onStandby(String scope) throws SQLException {
     DataSource there = new Address(standby.url(), "postgres", "").dataSource();

@@ -7,6 +7,7 @@ import dev.incumbent.error.OutcomeUnknownException;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.testing.Await;
+import java.sql.Connection;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
@@ -41,6 +42,14 @@ final class PostgresStandbyTest {
   @BeforeEach
   void bringStandbyBack() throws Exception {
     pair.bringStandbyBack();
+  }
+
+  @Test
+  void passesOverTheStandbyIfTheUrlOnlyPrefersThePrimary() throws Exception {
+    String url = pair.urlOfBoth() + "?targetServerType=preferPrimary";
+    try (Connection connection = new DriverDataSource(url, "postgres", "").getConnection()) {
+      assertThat(UnnamedStatements.isTrue(connection, "SELECT pg_is_in_recovery()")).isFalse();
+    }
   }
 
   @Test
