@@ -88,7 +88,10 @@ final class ChangeAttempt implements Callable<RowDecision> {
   void cancel() {
     cancelled.countDown();
     Statement statement = underWay;
-    if (statement != null) {
+    Connection connection = inUse;
+    if (statement != null
+        && connection != null
+        && !database.failover().closeIfReplaced(connection)) {
       try {
         statement.cancel();
       } catch (SQLException e) {
@@ -101,7 +104,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
   void abort() {
     cancelled.countDown();
     Connection connection = inUse;
-    if (connection != null) {
+    if (connection != null && !database.failover().closeIfReplaced(connection)) {
       try {
         connection.abort(Runnable::run);
       } catch (SQLException e) {

@@ -31,6 +31,16 @@ final class DriverSockets {
         : connection;
   }
 
+  /** Whether the driver's connection is handed out as it is, and so was probably just opened. */
+  static boolean isUnpooled(Connection connection) {
+    return isOfDriver(behindProxy(connection).getClass())
+        || connection.getClass().getName().equals("org.postgresql.jdbc.PgConnection");
+  }
+
+  static boolean cancelsById(Connection physical) {
+    return isOfDriver(behindProxy(physical).getClass());
+  }
+
   static void close(Connection physical) throws SQLException, IOException, IllegalAccessException {
     Object inner = innermost(physical);
     if (inner instanceof Socket socket) {

@@ -1,10 +1,14 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
+import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
@@ -16,7 +20,7 @@ import javax.sql.DataSource;
 /**
  * Frees work that waits for a primary that has vanished without closing its connections (L-7).
  * While a call is overdue, it asks on another connection which server is the primary now. A probe
- * that fails, hangs or reaches a standby proves nothing.
+ * that fails, hangs, or reaches a standby or an earlier primary through a pool proves nothing.
  *
  * <p>Threads: thread-safe. Its loop runs only while there are calls, and never calls a driver.
  */
@@ -25,6 +29,9 @@ final class FailoverWatch {
 
   private static final Logger LOG = System.getLogger(FailoverWatch.class.getName());
   private static final int PROBE_SECONDS = 5;
+
+  /** Half of the time that a cancellation is given. */
+  private static final long CANCEL_PROBE_MILLIS = 500;
 
   /** A login cannot be aborted, so probes can pile up. Each delays the next by another second. */
   private static final int MAX_PROBES = 32;
@@ -39,7 +46,7 @@ final class FailoverWatch {
 
     default void abortIfAbandoned() {}
 
-    default void abortIfReplaced(String primary, long askedNanos) {}
+    default void abortIfReplaced(long askedNanos) {}
   }
 
   private final JdbcFenceConfig config;
@@ -48,6 +55,11 @@ final class FailoverWatch {
   private final Set<Waiter> waiters = ConcurrentHashMap.newKeySet();
   private final AtomicBoolean running = new AtomicBoolean();
   private final AtomicInteger probes = new AtomicInteger();
+
+  /** The last primary to which a probe has opened a connection. */
+  private volatile String confirmed = "";
+
+  private CompletableFuture<Void> cancelProbe = CompletableFuture.completedFuture(null);
 
   FailoverWatch(JdbcFenceConfig config, DialectSource dialects, Executor threads) {
     this.config = config;
@@ -113,26 +125,95 @@ final class FailoverWatch {
     }
   }
 
+  /**
+   * Closes the socket of a connection to a replaced primary. MySQL's and MariaDB's drivers cancel
+   * and abort by sending {@code KILL} to the address, where the id may now be another session's.
+   *
+   * @return true if the connection must be neither cancelled nor aborted
+   */
+  boolean closeIfReplaced(Connection connection) {
+    try {
+      Connection physical = DriverSockets.physical(connection);
+      Optional<ServerIdentity> own = servers.findLast(physical);
+      if (own.isEmpty() || !DriverSockets.cancelsById(physical)) {
+        return false;
+      }
+      if (!servers.isReplaced(own.get().primary())) {
+        awaitProbe();
+      }
+      if (!servers.isReplaced(own.get().primary())) {
+        return false;
+      }
+      DriverSockets.close(physical);
+      return true;
+    } catch (SQLException | IOException | IllegalAccessException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not close a connection to a replaced primary", e);
+      return false;
+    }
+  }
+
+  /** Concurrent cancellations share one probe. */
+  private void awaitProbe() {
+    CompletableFuture<Void> shared;
+    synchronized (this) {
+      if (cancelProbe.isDone() && probes.get() < MAX_PROBES) {
+        probes.incrementAndGet();
+        cancelProbe =
+            CompletableFuture.runAsync(() -> probe(true), threads)
+                .completeOnTimeout(null, CANCEL_PROBE_MILLIS, TimeUnit.MILLISECONDS);
+      }
+      shared = cancelProbe;
+    }
+    shared.join();
+  }
+
   private void probe(boolean bypassPool) {
     long askedNanos = System.nanoTime();
-    DataSource source = config.claims();
-    try (Connection connection =
-        bypassPool ? HikariPools.connectDirectly(source) : source.getConnection()) {
-      String primary = servers.probe(connection, PROBE_SECONDS * 1_000);
-      if (primary.isEmpty()) {
+    try {
+      if (!servers.isLatest(findPrimary(bypassPool))) {
         return;
       }
       waiters.stream()
           .filter(it -> it.isOverdue(askedNanos))
-          .forEach(it -> threads.execute(() -> it.abortIfReplaced(primary, askedNanos)));
+          .forEach(it -> threads.execute(() -> it.abortIfReplaced(askedNanos)));
       if (servers.takeChange()) {
         HikariPools.renew(config.writes());
-        HikariPools.renew(source);
+        HikariPools.renew(config.claims());
       }
-    } catch (SQLException | RuntimeException e) {
-      LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
     } finally {
       probes.decrementAndGet();
+    }
+  }
+
+  /** A pooled connection may be older than the failover, so a new one checks its answer. */
+  private String findPrimary(boolean bypassPool) {
+    String pooled = bypassPool ? "" : ask(false);
+    boolean mustConfirm =
+        !pooled.isEmpty() && !pooled.equals(confirmed) && HikariPools.isPool(config.claims());
+    String direct = bypassPool || mustConfirm ? ask(true) : "";
+    String primary = direct.isEmpty() ? pooled : direct;
+    servers.notePrimary(primary);
+    return primary;
+  }
+
+  /** Returns the primary that a connection leads to; empty if that is unknown. */
+  private String ask(boolean bypassPool) {
+    long startNanos = System.nanoTime();
+    DataSource source = config.claims();
+    try (Connection connection =
+        bypassPool ? HikariPools.connectDirectly(source) : source.getConnection()) {
+      boolean isNew =
+          (bypassPool && HikariPools.isPool(source))
+              || (DriverSockets.isUnpooled(connection) && servers.findLast(connection).isEmpty());
+      String primary = servers.probe(connection, PROBE_SECONDS * 1_000);
+      if (isNew && !primary.isEmpty()) {
+        servers.noteNewConnection(primary, startNanos);
+        confirmed = primary;
+      }
+      return primary;
+    } catch (SQLException | RuntimeException e) {
+      LOG.log(Level.DEBUG, "Could not find out which database server is the primary", e);
+      return "";
     }
   }
 }

@@ -28,8 +28,9 @@ final class FenceRefusals {
     return FenceState.missing(
         scope,
         "row in " + FenceTable.NAME,
-        "create the table and the scope once, with create() (and createScope(…) for a JdbcFence)"
-            + " or with the migration");
+        "stop former leaders, then run `incumbent fence create` for this scope. In Spring Boot,"
+            + " restart with incumbent.create-tables=true or run the migration's SQL again. In"
+            + " Java, call create() (and createScope(…) for a JdbcFence)");
   }
 
   /** What a leader meets that writes through a data source whose fence it did not claim. */
@@ -40,7 +41,8 @@ final class FenceRefusals {
             + election.value()
             + "' has not claimed the fence of the data source that it writes through: register"
             + " it with fencedBy(dataSource.fence()), or use unfenced() for work that needs no"
-            + " fence. If it is already registered, its row in incumbent_fence has been deleted."
+            + " fence. If it is already registered, its row in incumbent_fence has been deleted:"
+            + " restart this replica."
             + ROUTING,
         election.value(),
         "an election whose candidates claim this fence");
@@ -48,7 +50,9 @@ final class FenceRefusals {
 
   /** A write's connection does not find the table. */
   static Failure noTable(Optional<String> schema) {
-    String create = "create the table with create() or the migration.";
+    String create =
+        "create the table with the migration, `incumbent fence create`, create(), or"
+            + " incumbent.create-tables=true in Spring Boot.";
     String message =
         schema.isPresent()
             ? "Schema '" + schema.get() + "' has no table incumbent_fence: " + create

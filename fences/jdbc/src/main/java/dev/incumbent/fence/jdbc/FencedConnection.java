@@ -432,6 +432,8 @@ final class FencedConnection {
       }
       if (writer == null && isThreadWatched()) {
         watched.identifyBefore(commands.get(0));
+      } else if (writer == null && settings < commands.size()) {
+        watched.noteUnwatchedStatement();
       }
       if (writer == null || settings == commands.size()) {
         return DriverProxy.pass(statement, method, args);

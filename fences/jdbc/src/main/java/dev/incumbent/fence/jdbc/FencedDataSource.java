@@ -177,7 +177,9 @@ public final class FencedDataSource implements DataSource {
   }
 
   private Connection fenced(Connection taken) throws SQLException {
-    return FencedConnection.around(table.failover().watch(LeaderConnections.register(taken)), rows);
+    FailoverWatch failover = table.failover();
+    Connection tracked = LeaderConnections.register(taken, failover::closeIfReplaced);
+    return FencedConnection.around(failover.watch(tracked), rows);
   }
 
   @Override

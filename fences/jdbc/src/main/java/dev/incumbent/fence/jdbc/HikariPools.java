@@ -32,6 +32,10 @@ final class HikariPools {
     }
   }
 
+  static boolean isPool(DataSource source) {
+    return find(source) != null;
+  }
+
   /** Opens a connection as the pool itself would. */
   static Connection connectDirectly(DataSource source) throws SQLException {
     HikariDataSource hikari = find(source);

@@ -15,6 +15,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Set;
 import java.util.WeakHashMap;
+import java.util.function.Predicate;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -52,18 +53,24 @@ public final class LeaderConnections {
     return connections;
   }
 
-  /** Returns the connection as it is, unless the calling thread's leadership is tracked. */
-  static Connection register(Connection connection) throws SQLException {
+  /**
+   * Returns the connection as it is, unless the calling thread's leadership is tracked.
+   *
+   * @param closeIfReplaced see {@link FailoverWatch#closeIfReplaced}
+   */
+  static Connection register(Connection connection, Predicate<Connection> closeIfReplaced)
+      throws SQLException {
     LeaderConnections tracker = CurrentLeadership.find().map(TRACKED::get).orElse(null);
     return tracker == null || tracker.supervisorId == Thread.currentThread().getId()
         ? connection
-        : tracker.add(connection);
+        : tracker.add(connection, closeIfReplaced);
   }
 
-  private Connection add(Connection connection) throws SQLException {
+  private Connection add(Connection connection, Predicate<Connection> closeIfReplaced)
+      throws SQLException {
     synchronized (open) {
       if (!aborted) {
-        TrackedConnection tracked = new TrackedConnection(connection);
+        TrackedConnection tracked = new TrackedConnection(connection, closeIfReplaced);
         open.add(tracked);
         return DriverProxy.before(Connection.class, connection, tracked);
       }
@@ -72,7 +79,10 @@ public final class LeaderConnections {
     throw givenUp();
   }
 
-  /** Cancels the statements that are running. Their connections stay usable. */
+  /**
+   * Cancels the statements that are running. Their connections stay usable, unless their primary
+   * has been replaced.
+   */
   public void cancelStatements() {
     snapshot().forEach(TrackedConnection::startCancellation);
     snapshot().forEach(TrackedConnection::awaitCancellation);
@@ -124,13 +134,16 @@ public final class LeaderConnections {
 
   private final class TrackedConnection implements InvocationHandler {
     private final Connection target;
+    private final Predicate<Connection> closeIfReplaced;
     private final Set<Statement> statements =
         Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
     private boolean released;
+    private volatile boolean replaced;
     private volatile @Nullable Thread cancellation;
 
-    TrackedConnection(Connection target) {
+    TrackedConnection(Connection target, Predicate<Connection> closeIfReplaced) {
       this.target = target;
+      this.closeIfReplaced = closeIfReplaced;
     }
 
     @Override
@@ -193,6 +206,10 @@ public final class LeaderConnections {
 
     /** Does not ask whether a statement is closed: in some drivers that waits for its execution. */
     private void cancel() {
+      if (replaced || closeIfReplaced.test(target)) {
+        replaced = true;
+        return;
+      }
       for (Statement statement : statements.toArray(new Statement[0])) {
         try {
           statement.cancel();
@@ -208,7 +225,9 @@ public final class LeaderConnections {
       awaitCancellation();
       if (release()) {
         try (target) {
-          target.abort(Runnable::run);
+          if (!replaced) {
+            target.abort(Runnable::run);
+          }
         } catch (SQLException | RuntimeException e) {
           LOG.log(Level.DEBUG, "A connection of work that was given up did not close cleanly", e);
         }

@@ -2,15 +2,17 @@ package dev.incumbent.fence.jdbc;
 
 import java.sql.Connection;
 import java.sql.SQLException;
-import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Deque;
+import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.WeakHashMap;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Which server each connection leads to, and which servers have been the fence's primary.
+ * Which server each connection leads to, and which servers have been the fence's primary, in which
+ * order. An old primary can stay writable, so only a new connection shows a return to it.
  *
  * <p>Threads: thread-safe.
  */
@@ -36,7 +38,10 @@ final class ServerIdentities {
   private final DialectSource dialects;
   private final Map<Connection, ServerIdentity> answers =
       Collections.synchronizedMap(new WeakHashMap<>());
-  private final Deque<String> primaries = new ArrayDeque<>();
+
+  /** The latest first. */
+  private final List<String> primaries = new ArrayList<>();
+
   private long changeNanos;
   private boolean hasChanged;
 
@@ -59,14 +64,19 @@ final class ServerIdentities {
     return known.primary();
   }
 
+  /** The last answer on a driver's connection, if that was a primary's. Does not block. */
+  Optional<ServerIdentity> findLast(Connection physical) {
+    return Optional.ofNullable(answers.get(physical)).filter(it -> !it.primary().isEmpty());
+  }
+
   /** Always asks the server. */
   String probe(Connection connection, int timeoutMillis) throws SQLException {
     int before = connection.getNetworkTimeout();
     connection.setNetworkTimeout(Runnable::run, timeoutMillis);
     try {
-      String primary = dialects.of(connection).identify(connection).primary();
-      notePrimary(primary);
-      return primary;
+      ServerIdentity identity = dialects.of(connection).identify(connection);
+      answers.put(DriverSockets.physical(connection), identity);
+      return identity.primary();
     } finally {
       if (!connection.getAutoCommit()) {
         UnnamedStatements.rollback(connection);
@@ -75,30 +85,48 @@ final class ServerIdentities {
     }
   }
 
+  /** A primary that is seen for the first time is the latest. */
   synchronized void notePrimary(String primary) {
     if (!primary.isEmpty() && !primaries.contains(primary)) {
-      hasChanged = !primaries.isEmpty();
-      changeNanos = System.nanoTime();
-      primaries.addFirst(primary);
-      if (primaries.size() > MAX_PRIMARIES) {
-        primaries.removeLast();
-      }
+      makeLatest(primary);
     }
   }
 
+  /** Notes where a connection led that was opened after the given time. */
+  synchronized void noteNewConnection(String primary, long openedNanos) {
+    notePrimary(primary);
+    if (primaries.indexOf(primary) > 0 && openedNanos - changeNanos > 0) {
+      makeLatest(primary);
+    }
+  }
+
+  private void makeLatest(String primary) {
+    hasChanged = !primaries.isEmpty();
+    changeNanos = System.nanoTime();
+    primaries.remove(primary);
+    primaries.add(0, primary);
+    if (primaries.size() > MAX_PRIMARIES) {
+      primaries.remove(MAX_PRIMARIES);
+    }
+  }
+
+  synchronized boolean isLatest(String primary) {
+    return primaries.indexOf(primary) == 0;
+  }
+
   /** A routing data source also leads to servers that never had the fence. */
-  synchronized boolean wasPrimary(String server) {
-    return primaries.contains(server);
+  synchronized boolean isReplaced(String server) {
+    return primaries.indexOf(server) > 0;
   }
 
   /** Whether a connection that was taken at that time can lead to an earlier primary. */
-  synchronized boolean mayPredateChange(long takenNanos) {
-    return primaries.size() > 1 && takenNanos - changeNanos < RECENT_NANOS;
+  synchronized boolean mayPredateChange(long takenNanos, boolean isPooled) {
+    return primaries.size() > 1 && takenNanos - changeNanos < (isPooled ? RECENT_NANOS : 0);
   }
 
   /** Returns true once after each recent change of the primary. */
   synchronized boolean takeChange() {
-    boolean changed = hasChanged && mayPredateChange(System.nanoTime());
+    boolean changed = hasChanged && mayPredateChange(System.nanoTime(), true);
     hasChanged = false;
     return changed;
   }

@@ -1,10 +1,12 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.fence.jdbc.ServerIdentities.ServerIdentity;
 import java.io.IOException;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.SQLException;
+import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
@@ -26,6 +28,8 @@ final class WatchedConnection implements FailoverWatch.Waiter {
   private volatile long sinceNanos;
   private volatile long lastValidNanos;
   private volatile boolean aborted;
+  private volatile boolean hasWork;
+  private volatile boolean isAsking;
   private volatile @Nullable FencedWriter writer;
   private volatile @Nullable Connection physical;
 
@@ -78,6 +82,11 @@ final class WatchedConnection implements FailoverWatch.Waiter {
     servers.notePrimary(ask());
   }
 
+  /** A statement is sent without asking for the server, so a later call may wait for its work. */
+  void noteUnwatchedStatement() {
+    hasWork = true;
+  }
+
   /** Learns the server once, before the first unfenced statement that a query may precede. */
   void identifyBefore(String sql) throws SQLException {
     if (physical == null) {
@@ -93,13 +102,18 @@ final class WatchedConnection implements FailoverWatch.Waiter {
     watch.add(this);
     Connection driver = DriverSockets.physical(connection);
     physical = driver;
-    String found = servers.find(connection, driver);
-    synchronized (this) {
-      // A probe that started earlier may have seen an older primary than this one.
-      sinceNanos = System.nanoTime();
-      server = found;
+    isAsking = true;
+    try {
+      String found = servers.find(connection, driver);
+      synchronized (this) {
+        // A probe that started earlier may have seen an older primary than this one.
+        sinceNanos = System.nanoTime();
+        server = found;
+      }
+      return found;
+    } finally {
+      isAsking = false;
     }
-    return found;
   }
 
   boolean wasAborted() {
@@ -128,17 +142,38 @@ final class WatchedConnection implements FailoverWatch.Waiter {
     }
   }
 
-  /** A connection whose server is not known yet has not been sent any statement of the work. */
   @Override
-  public synchronized void abortIfReplaced(String primary, long askedNanos) {
-    String own = server;
-    boolean isReplaced =
-        own == null
-            ? servers.mayPredateChange(takenNanos)
-            : !own.equals(primary) && servers.wasPrimary(own);
-    if (isReplaced && isOverdue(askedNanos)) {
-      abort("another server has replaced its primary");
+  public synchronized void abortIfReplaced(long askedNanos) {
+    try {
+      if (isOverdue(askedNanos) && isReplaced()) {
+        abort("another server has replaced its primary");
+      }
+    } catch (SQLException e) {
+      LOG.log(Level.DEBUG, "A waiting connection could not be examined", e);
     }
+  }
+
+  /**
+   * A connection that was dead before its first use can never name its server. It counts as
+   * replaced only while it runs nothing of the application, and so waits for no lock.
+   */
+  private boolean isReplaced() throws SQLException {
+    String own = server;
+    if (own != null) {
+      return servers.isReplaced(own);
+    }
+    boolean mayBeWorking = hasWork && !isAsking;
+    Optional<ServerIdentity> last = servers.findLast(driver());
+    if (last.isPresent()) {
+      return servers.isReplaced(last.get().primary()) && (last.get().isFixed() || !mayBeWorking);
+    }
+    return !mayBeWorking
+        && servers.mayPredateChange(takenNanos, !DriverSockets.isUnpooled(connection));
+  }
+
+  private Connection driver() throws SQLException {
+    Connection known = physical;
+    return known == null ? DriverSockets.physical(connection) : known;
   }
 
   private void abort(String reason) {
@@ -151,8 +186,7 @@ final class WatchedConnection implements FailoverWatch.Waiter {
     String whose = owner == null ? "" : " of " + owner.space() + ", token " + owner.token();
     LOG.log(Level.WARNING, "Aborting a database connection" + whose + ", because " + reason + ".");
     try {
-      Connection driver = physical;
-      DriverSockets.close(driver == null ? DriverSockets.physical(connection) : driver);
+      DriverSockets.close(driver());
     } catch (SQLException | IOException | IllegalAccessException | RuntimeException e) {
       LOG.log(Level.WARNING, "The connection cannot be aborted. Set a socket timeout.", e);
     }

@@ -153,6 +153,8 @@ abstract class FencedDataSourceContract {
     assertThatThrownBy(() -> nowhere.fence().claim(claim))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("create()")
+        .hasMessageContaining("incumbent fence create")
+        .hasMessageContaining("incumbent.create-tables=true")
         .hasMessageContaining("migration");
   }
 

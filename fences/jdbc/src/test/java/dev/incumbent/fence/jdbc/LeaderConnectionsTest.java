@@ -22,7 +22,8 @@ final class LeaderConnectionsTest {
     LeaderConnections connections = LeaderConnections.track(leadership);
     try (Connection driver = DriverManager.getConnection("jdbc:h2:mem:")) {
       Connection deaf = withBlockingCancel(Connection.class, driver);
-      Callable<Statement> work = () -> LeaderConnections.register(deaf).createStatement();
+      Callable<Statement> work =
+          () -> LeaderConnections.register(deaf, it -> false).createStatement();
       FutureTask<Statement> worker =
           new FutureTask<>(() -> CurrentLeadership.call(leadership, work));
       new Thread(worker).start();
