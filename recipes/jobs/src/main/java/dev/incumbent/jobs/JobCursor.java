@@ -32,6 +32,9 @@ record JobCursor(long position, List<ClosedRange> closed) {
   /** If the clock goes back by less, the job simply waits. */
   static final long TOLERANCE_SECONDS = 60;
 
+  /** The last skip need not be the next one: others may date from a clock that was ahead. */
+  private static final int SPARED_SKIPS = 3;
+
   /** Epoch seconds, both inclusive. A skip is a single second. */
   record ClosedRange(long from, long to, boolean isSkip) {
     ClosedRange(long from, long to) {
@@ -134,16 +137,17 @@ record JobCursor(long position, List<ClosedRange> closed) {
   }
 
   /**
-   * Spares the gaps that the job may still need: those on both sides of the current range, and the
-   * one before the last skip.
+   * Spares the gaps that the job may still need: those on both sides of the current range, and
+   * those before the last skips.
    */
   private static void closeNarrowestGap(List<ClosedRange> ranges, int current) {
-    int lastSkip = ranges.stream().map(ClosedRange::isSkip).toList().lastIndexOf(true);
+    List<ClosedRange> skips = ranges.stream().filter(ClosedRange::isSkip).toList();
+    List<ClosedRange> spared = skips.subList(Math.max(0, skips.size() - SPARED_SKIPS), skips.size());
     int narrowest = 0;
     long width = Long.MAX_VALUE;
     for (int i = 0; i + 1 < ranges.size(); i++) {
       long gap = ranges.get(i + 1).from() - ranges.get(i).to();
-      if (i != current && i + 1 != current && i + 1 != lastSkip && gap < width) {
+      if (i != current && i + 1 != current && !spared.contains(ranges.get(i + 1)) && gap < width) {
         narrowest = i;
         width = gap;
       }

@@ -64,10 +64,12 @@ record JobPlan(JobDefinition job) {
     JobRow row = rewound(stored, now).orElse(stored);
     JobTimeline old = row.changes().timeline(row.parseSchedule(), now);
     boolean isBehind = firstOpen(old, row, now).filter(it -> isDue(it, now)).isPresent();
+    // A position that a jump has left ahead would count the old schedule as worked off.
+    Instant position = isBehind ? row.positionAt(now).orElseThrow() : now;
     return Optional.of(
         row.withSchedule(
             schedule,
-            isBehind ? row.cursor() : row.cursor().close(now, now),
+            row.cursor().close(position, position),
             row.changes().deployed(isBehind ? row.schedule() : "", now)));
   }
 

@@ -155,6 +155,31 @@ class JobPlanTest {
   }
 
   @Test
+  void j4_aFullCursorKeepsTheInstantsBeforeASkipDespiteOneFromAJump() {
+    deploy(HOURLY.catchUp(100));
+    skip(hour(0).plus(YEAR));
+    skip(hour(3));
+
+    for (int week = 1; week <= JobCursor.MAX_RANGES; week++) {
+      runAt(hour(-168 * week));
+    }
+
+    assertThat(runAt(hour(4))).containsExactly(hour(1), hour(2), hour(4));
+  }
+
+  @Test
+  void j4_aSecondJumpDoesNotForgetAScheduleThatWasReplacedAfterTheFirst() {
+    runAt(hour(0).plus(YEAR));
+    missed.clear();
+    now = hour(1).plusSeconds(60);
+    deploy(cron("0 10 * * * *"));
+
+    runAt(hour(1).plus(YEAR));
+
+    assertThat(missed).extracting(RunRecord::scheduledFor).containsExactly(hour(1));
+  }
+
+  @Test
   void aNewJobOwesNothingFromBeforeItsDeployment() {
     deploy(HOURLY.catchUp(100));
 
