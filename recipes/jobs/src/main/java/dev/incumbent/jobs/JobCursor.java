@@ -142,7 +142,8 @@ record JobCursor(long position, List<ClosedRange> closed) {
    */
   private static void closeNarrowestGap(List<ClosedRange> ranges, int current) {
     List<ClosedRange> skips = ranges.stream().filter(ClosedRange::isSkip).toList();
-    List<ClosedRange> spared = skips.subList(Math.max(0, skips.size() - SPARED_SKIPS), skips.size());
+    List<ClosedRange> spared =
+        skips.subList(Math.max(0, skips.size() - SPARED_SKIPS), skips.size());
     int narrowest = 0;
     long width = Long.MAX_VALUE;
     for (int i = 0; i + 1 < ranges.size(); i++) {

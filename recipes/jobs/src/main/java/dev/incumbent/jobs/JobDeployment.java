@@ -65,12 +65,12 @@ final class JobDeployment {
     } else if (rewound.isPresent()) {
       boolean unused = update(rewound.get());
     } else if (settings.cronEnabled()) {
-      restoreSchedule(row.get());
+      restoreSchedule(row.get(), reading.now());
     }
   }
 
-  private void restoreSchedule(JobRow row) throws SQLException {
-    Optional<JobRow> restored = writeBack.polled(row, System.nanoTime());
+  private void restoreSchedule(JobRow row, Instant now) throws SQLException {
+    Optional<JobRow> restored = writeBack.polled(row, now, System.nanoTime());
     if (restored.isPresent() && update(restored.get())) {
       writeBack.reset();
       LOG.log(

@@ -64,12 +64,10 @@ record JobPlan(JobDefinition job) {
     JobRow row = rewound(stored, now).orElse(stored);
     JobTimeline old = row.changes().timeline(row.parseSchedule(), now);
     boolean isBehind = firstOpen(old, row, now).filter(it -> isDue(it, now)).isPresent();
-    // A position that a jump has left ahead would count the old schedule as worked off.
-    Instant position = isBehind ? row.positionAt(now).orElseThrow() : now;
     return Optional.of(
         row.withSchedule(
             schedule,
-            row.cursor().close(position, position),
+            isBehind ? row.cursorAt(now) : row.cursor().close(now, now),
             row.changes().deployed(isBehind ? row.schedule() : "", now)));
   }
 
@@ -193,7 +191,8 @@ record JobPlan(JobDefinition job) {
               .restarted(now, leader.name(), leader.token());
       return Optional.of(append(row.withRequest(Optional.empty()), List.of(run)));
     }
-    return Optional.of(scheduled(row, now, leader));
+    return Optional.of(
+        scheduled(new ScheduleConflict(job.schedule(), row, now).resolved(), now, leader));
   }
 
   private Step scheduled(JobRow row, Instant now, Leader leader) {
@@ -225,10 +224,9 @@ record JobPlan(JobDefinition job) {
           unstarted(row.lastRun() + runs.size() + 1, chosen.get(), Optional.empty(), now, leader)
               .restarted(now, leader.name(), leader.token()));
     }
-    boolean isCurrent = timeline.isCurrent(Instant.ofEpochSecond(cursor.position()));
-    String schedule = isCurrent ? JobRow.text(job.schedule()) : row.schedule();
     return append(
-        row.withSchedule(schedule, cursor, row.changes().passed(cursor.position(), now)), runs);
+        row.withSchedule(row.schedule(), cursor, row.changes().passed(cursor.position(), now)),
+        runs);
   }
 
   /** The oldest due instant that the policy for missed instants still runs. */

@@ -83,6 +83,14 @@ record JobRow(
             it -> changes.hasOvertaken(it, now) ? cursor.endOfLastRange(now) : Optional.of(it));
   }
 
+  /**
+   * The cursor, moved to {@link #positionAt}. A position that a jump has left ahead would count a
+   * schedule that is replaced now as worked off.
+   */
+  JobCursor cursorAt(Instant now) {
+    return positionAt(now).map(it -> cursor.close(it, it)).orElse(cursor);
+  }
+
   Optional<Instant> lastSuccess() {
     return latest
         .filter(it -> it.state() == RunState.SUCCEEDED)

@@ -55,7 +55,8 @@ record JobTimeline(List<Period> periods) {
         .clamp(after);
   }
 
-  boolean isCurrent(Instant instant) {
-    return instant.isAfter(periods.get(periods.size() - 1).start);
+  /** The later of {@code instant} and the start of the current schedule's period. */
+  Instant clampToCurrent(Instant instant) {
+    return periods.get(periods.size() - 1).clamp(instant);
   }
 }

@@ -1,6 +1,7 @@
 package dev.incumbent.jobs;
 
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Optional;
 import java.util.OptionalLong;
 
@@ -8,32 +9,32 @@ import java.util.OptionalLong;
  * Decides when a replica replaces a stored schedule that differs from its own, so that the table
  * does not keep one that no replica has (J-4).
  *
- * <p>Only the schedule's text changes. Each replica already applies its own schedule to the time
- * since the last deployment, so no instant becomes due or is dropped for any of them, and skips
- * stay. A replica that starts afterwards deploys its schedule again, and so can drop a waiting
- * instant that the written one lacks.
+ * <p>It cannot wait until nothing is due, which is never for a job that is paused or always behind.
+ * {@link ScheduleConflict} keeps the due instants instead.
  */
 final class ScheduleWriteBack {
-  /** Bounds the writes while replicas disagree, however many they are. */
+  /** Bounds the writes while replicas disagree, apart from one for each waiting instant. */
   static final Duration DELAY = Duration.ofSeconds(10);
 
-  private final String own;
+  private final JobDefinition job;
   private OptionalLong differsSinceNanos = OptionalLong.empty();
 
   ScheduleWriteBack(JobDefinition job) {
-    own = JobRow.text(job.schedule());
+    this.job = job;
   }
 
   /** Notes a poll, and returns the row to write, if any. */
-  Optional<JobRow> polled(JobRow row, long nanos) {
-    if (own.equals(row.schedule())) {
+  Optional<JobRow> polled(JobRow row, Instant now, long nanos) {
+    if (JobRow.text(job.schedule()).equals(row.schedule())) {
       reset();
       return Optional.empty();
     }
     differsSinceNanos = OptionalLong.of(differsSinceNanos.orElse(nanos));
-    return nanos - differsSinceNanos.getAsLong() < DELAY.toNanos()
-        ? Optional.empty()
-        : Optional.of(row.withSchedule(own, row.cursor(), row.changes()));
+    ScheduleConflict conflict = new ScheduleConflict(job.schedule(), row, now);
+    // A replica that starts keeps only the due instants that the table has.
+    return nanos - differsSinceNanos.getAsLong() >= DELAY.toNanos() || conflict.lacksOwnInstant()
+        ? Optional.of(conflict.resolved())
+        : Optional.empty();
   }
 
   /** Notes that the table has this replica's schedule. */

@@ -106,7 +106,18 @@ final class JobInvariants {
 
   void replicaStarted(Instant readAt, Instant time) {
     schedules.started(time);
+    decided(readAt, time);
     schedules.couldStore(readAt, time);
+  }
+
+  /** A replica that has this schedule has finished a poll, and nothing was written meanwhile. */
+  void sawDue(String schedule, Instant readAt) {
+    schedules.sawDue(schedule, readAt);
+  }
+
+  /** A replica has started, stored its schedule or led the job, on what it read earlier. */
+  void decided(Instant readAt, Instant time) {
+    schedules.decided(readAt, time);
   }
 
   /** A replica has finished a poll that was at least 10 s after its poll at {@code earlier}. */

@@ -397,7 +397,7 @@ final class JobSimulation {
               invariants.noticedClock(readAt);
             }
             if (rewound.isEmpty()) {
-              restoreSchedule(row, readAt);
+              restoreSchedule(row, reading.now(), readAt);
             }
             if (isDue && holder.filter(it -> time.isBefore(it.leaseEnds)).isEmpty()) {
               holder = Optional.of(this);
@@ -410,11 +410,16 @@ final class JobSimulation {
           });
     }
 
-    private void restoreSchedule(JobRow row, Instant readAt) throws SQLException {
+    private void restoreSchedule(JobRow row, Instant now, Instant readAt) throws SQLException {
       boolean hasConflict = read().rows().get(JOB).revision() != row.revision();
-      Optional<JobRow> restored = writeBack.polled(row, Duration.between(START, readAt).toNanos());
+      Optional<JobRow> restored =
+          writeBack.polled(row, now, Duration.between(START, readAt).toNanos());
+      if (!hasConflict && now.equals(readAt)) {
+        invariants.sawDue(JobRow.text(plan.job().schedule()), readAt);
+      }
       if (restored.isPresent() && table.updateJob(forWriting(), restored.get())) {
         invariants.note(time, "replica " + slot + " stores '" + restored.get().schedule() + "'");
+        invariants.decided(readAt, time);
         writeBack.reset();
       }
       polls.add(readAt);
@@ -434,6 +439,7 @@ final class JobSimulation {
       JobRow row = reading.rows().get(JOB);
       Optional<Step> step = plan.step(row, reading.now(), leader);
       Duration skewAtRead = skew;
+      Instant readAt = time;
       if (step.isPresent() && oneIn(30)) {
         cancel();
       }
@@ -447,6 +453,7 @@ final class JobSimulation {
             boolean written = table.write(forWriting(), row, step.get(), 3);
             connection.setAutoCommit(true);
             if (written) {
+              invariants.decided(readAt, time);
               invariants.wrote(time, skewAtRead, row, step.get());
             }
             if (oneIn(30)) {

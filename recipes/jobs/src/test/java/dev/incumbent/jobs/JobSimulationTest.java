@@ -63,15 +63,27 @@ class JobSimulationTest {
         arguments(
             "the table keeps a schedule that no replica has",
             "ScheduleWriteBack",
-            "own.equals(row.schedule())",
+            "JobRow.text(job.schedule()).equals(row.schedule())",
             "true",
             "no replica has the table's schedule"),
         arguments(
             "a replica that stores its schedule again forgets the earlier ones",
-            "ScheduleWriteBack",
-            "row.changes()",
-            "ScheduleChanges.NONE",
+            "ScheduleConflict",
+            "changes = row.changes();",
+            "changes = ScheduleChanges.NONE;",
             "J-4"),
+        arguments(
+            "a replica that stores its schedule again drops the other's due instants",
+            "ScheduleConflict",
+            "instant.isOwn() != isNextOwn",
+            "false",
+            "neither run nor recorded"),
+        arguments(
+            "a replica waits although the table lacks its due instant",
+            "ScheduleWriteBack",
+            " || conflict.lacksOwnInstant()",
+            "",
+            "neither run nor recorded"),
         arguments(
             "a new schedule inherits the position of a job that is behind",
             "JobPlan",

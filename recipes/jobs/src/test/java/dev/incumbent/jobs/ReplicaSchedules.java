@@ -6,9 +6,11 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.stream.Stream;
 
@@ -26,6 +28,10 @@ final class ReplicaSchedules {
   /** An instant is owed if all of these have it. */
   private final NavigableMap<Instant, Set<String>> owed = new TreeMap<>(allowed);
 
+  /** Owed even if only one schedule has them. */
+  private final NavigableSet<Instant> seenDue = new TreeSet<>();
+
+  private Instant lastDecision = Instant.MAX;
   private Set<String> running = Set.of();
   private Instant runningSince = Instant.MIN;
   private Instant lastStart = Instant.MIN;
@@ -47,6 +53,18 @@ final class ReplicaSchedules {
 
   void started(Instant time) {
     lastStart = time;
+  }
+
+  void sawDue(String schedule, Instant readAt) {
+    if (!isSettled()) {
+      instants(new TreeMap<>(Map.of(lastDecision, Set.of(schedule))), readAt).forEach(seenDue::add);
+    }
+  }
+
+  /** The writer cannot know of what came due after it had read. */
+  void decided(Instant readAt, Instant time) {
+    seenDue.tailSet(readAt).clear();
+    lastDecision = time;
   }
 
   /** A replica has had the chance to store its schedule, in the time from {@code since}. */
@@ -75,9 +93,10 @@ final class ReplicaSchedules {
 
   /** In order. */
   List<Instant> owedBefore(Instant end) {
-    return instants(owed, end)
-        .filter(at -> owed.lowerEntry(at).getValue().stream().allMatch(it -> has(it, at)))
-        .toList();
+    Stream<Instant> shared =
+        instants(owed, end)
+            .filter(at -> owed.lowerEntry(at).getValue().stream().allMatch(it -> has(it, at)));
+    return Stream.concat(shared, seenDue.headSet(end).stream()).distinct().sorted().toList();
   }
 
   /** The instants of all the schedules, each from its key to the next. */
