@@ -97,7 +97,7 @@ public final class JobStore {
       throws SQLException {
     List<JobInfo> jobs = new ArrayList<>();
     for (JobRow row : reading.rows().values()) {
-      SlowAttempts.RunHistory history = run -> table.longestSuccess(connection, row.job(), run);
+      SlowAttempts.RunHistory history = run -> table.longestSuccesses(connection, row.job(), run);
       boolean slow = new SlowAttempts().isSlow(row, reading.now(), history);
       jobs.add(JobPlan.info(row.parseSchedule(), row, reading.now()).withSlow(slow));
     }

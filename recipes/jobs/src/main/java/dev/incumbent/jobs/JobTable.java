@@ -11,7 +11,6 @@ import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
 import java.sql.Types;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -255,14 +254,14 @@ final class JobTable {
         limit);
   }
 
-  Optional<Duration> longestSuccess(Connection connection, String job, long afterRun)
+  List<RunRecord> longestSuccesses(Connection connection, String job, long afterRun)
       throws SQLException {
     String query =
-        "SELECT finished_at - started_at AS took FROM {table}"
-            + " WHERE job = ? AND run > ? AND state = 'succeeded' ORDER BY took DESC LIMIT 1";
-    return query(connection, query, row -> Duration.ofMillis(row.getLong(1)), job, afterRun)
-        .stream()
-        .findFirst();
+        "SELECT "
+            + RUN_COLUMNS
+            + " FROM {table} r WHERE job = ? AND run > ? AND state = 'succeeded'"
+            + " ORDER BY finished_at - started_at DESC LIMIT 2";
+    return query(connection, query, JobTable::run, job, afterRun);
   }
 
   Optional<RunRecord> findRun(Connection connection, String job, long number) throws SQLException {

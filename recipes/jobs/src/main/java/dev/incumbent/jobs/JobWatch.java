@@ -51,7 +51,8 @@ final class JobWatch {
 
   void checkSlow(Reading reading, JobStore store) throws SQLException {
     SlowAttempts.RunHistory history =
-        run -> store.autoCommit((table, connection) -> table.longestSuccess(connection, job, run));
+        run ->
+            store.autoCommit((table, connection) -> table.longestSuccesses(connection, job, run));
     JobRow row = reading.rows().get(job);
     if (row == null || !attempts.isSlow(row, reading.now(), history)) {
       clear(Kind.SLOW);

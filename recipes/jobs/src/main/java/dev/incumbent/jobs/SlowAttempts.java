@@ -3,6 +3,7 @@ package dev.incumbent.jobs;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.List;
 import java.util.Optional;
 
 /** Judges {@link JobInfo#slow}. It reads the history only for a long attempt, and only once. */
@@ -14,8 +15,8 @@ final class SlowAttempts {
   private static final int RECENT_RUNS = 100;
 
   interface RunHistory {
-    /** The longest successful attempt among the runs after the one with this number. */
-    Optional<Duration> longestSuccessAfter(long run) throws SQLException;
+    /** The two longest successes after the run with this number, the longest first. */
+    List<RunRecord> longestSuccessesAfter(long run) throws SQLException;
   }
 
   private Optional<RunRecord> judged = Optional.empty();
@@ -27,9 +28,31 @@ final class SlowAttempts {
       return false;
     }
     if (!judged.equals(row.latest())) {
-      longest = history.longestSuccessAfter(row.lastRun() - RECENT_RUNS);
+      longest = longestOf(history.longestSuccessesAfter(row.lastRun() - RECENT_RUNS), row);
       judged = row.latest();
     }
     return longest.filter(it -> age.compareTo(it.multipliedBy(FACTOR)) > 0).isPresent();
+  }
+
+  /**
+   * A single success that lasted beyond the job's next instant is taken for an incident, such as a
+   * wait for a locked table. It would otherwise hide the next hang.
+   */
+  private static Optional<Duration> longestOf(List<RunRecord> successes, JobRow row) {
+    return successes.stream()
+        .skip(successes.size() > 1 && overran(successes.get(0), row) ? 1 : 0)
+        .findFirst()
+        .map(it -> Duration.between(it.startedAt(), endOf(it)));
+  }
+
+  private static boolean overran(RunRecord run, JobRow row) {
+    return row.parseSchedule()
+        .flatMap(it -> it.next(run.startedAt()))
+        .filter(endOf(run)::isAfter)
+        .isPresent();
+  }
+
+  private static Instant endOf(RunRecord run) {
+    return run.finishedAt().orElse(run.startedAt());
   }
 }

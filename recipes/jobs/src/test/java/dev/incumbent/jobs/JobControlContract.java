@@ -270,6 +270,10 @@ abstract class JobControlContract extends JobsContract {
     execute("UPDATE incumbent_job SET started_at = finished_at - 3600000 WHERE run = 1");
     setClock(day(1).plus(Duration.ofHours(2)));
     assertThat(jobs.store().get("daily").slow()).as("twice the longest").isFalse();
+    execute("UPDATE incumbent_job SET started_at = finished_at - 90000000 WHERE run = 1");
+    assertThat(jobs.store().get("daily").slow()).as("after one that took 25 hours").isTrue();
+    execute("UPDATE incumbent_job SET started_at = finished_at - 3600000 WHERE run = 2");
+    assertThat(jobs.store().get("daily").slow()).as("twice the second longest").isFalse();
     setClock(day(1).plus(Duration.ofHours(4)));
     assertThat(jobs.list()).singleElement().matches(JobInfo::slow);
     execute("UPDATE incumbent_job SET state = 'failed' WHERE state = 'succeeded'");

@@ -159,14 +159,6 @@ class WorkProblemsTest {
   }
 
   @Test
-  void oneWaitForThePoolDoesNotHideALaterHang() {
-    long waited = TimeUnit.SECONDS.toNanos(30);
-
-    assertThat(MethodCalls.isSlow(2 * waited + 1, waited)).isFalse();
-    assertThat(MethodCalls.isSlow(TimeUnit.MINUTES.toNanos(2), waited)).isTrue();
-  }
-
-  @Test
   void namesAnEmptiedFenceTableInAnApplicationWithOnlyJobs() {
     try (Replica a = Replica.start(List.of(Report.class), "a", url)) {
       Await.until(() -> a.bean(Report.class).runs.get() > 0);

@@ -11,7 +11,6 @@ import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 
 /**
  * The running calls and the latest error of one {@link LeaderOnly} or {@link PerShard} method.
@@ -19,9 +18,6 @@ import java.util.concurrent.atomic.AtomicLong;
  * <p>Threads: thread-safe.
  */
 final class MethodCalls {
-  private static final long MIN_SLOW_NANOS = TimeUnit.MINUTES.toNanos(1);
-  private static final int SLOW_FACTOR = 3;
-
   private record RunningCall(Leadership leadership, Thread thread, long startNanos) {
     boolean isAbandoned() {
       return leadership.remaining().isZero();
@@ -30,7 +26,7 @@ final class MethodCalls {
 
   private final LeaderOnlyMethod method;
   private final Set<RunningCall> running = ConcurrentHashMap.newKeySet();
-  private final AtomicLong longestSuccessNanos = new AtomicLong(-1);
+  private final RecentSuccesses successes = new RecentSuccesses();
   private volatile long lastStartNanos;
   private volatile Optional<String> error = Optional.empty();
 
@@ -48,7 +44,7 @@ final class MethodCalls {
     running.add(call);
     try {
       T result = work.call();
-      longestSuccessNanos.accumulateAndGet(System.nanoTime() - call.startNanos(), Math::max);
+      successes.add(System.nanoTime() - call.startNanos());
       return result;
     } catch (Exception | Error e) {
       if (method.isJob() && leadership.stopSignal().cause().isEmpty()) {
@@ -82,15 +78,9 @@ final class MethodCalls {
     return !running.stream().allMatch(RunningCall::isAbandoned);
   }
 
-  static boolean isSlow(long nanos, long longestSuccessNanos) {
-    return longestSuccessNanos >= 0
-        && nanos > Math.max(MIN_SLOW_NANOS, SLOW_FACTOR * longestSuccessNanos);
-  }
-
   /** The calls that are abandoned or slow. */
   List<WorkProblem> hungCalls(long nowNanos) {
     List<WorkProblem> problems = new ArrayList<>();
-    long longest = longestSuccessNanos.get();
     for (RunningCall call : running) {
       long nanos = nowNanos - call.startNanos();
       String text =
@@ -100,8 +90,8 @@ final class MethodCalls {
       if (call.isAbandoned()) {
         text += ", and its leadership has ended. If it does not return, restart this replica.";
         problems.add(new WorkProblem(Kind.ABANDONED, call.leadership().election().value(), text));
-      } else if (method.isJob() && isSlow(nanos, longest)) {
-        text += ", far longer than any successful call. Check what that thread waits for.";
+      } else if (method.isJob() && successes.isSlow(nanos)) {
+        text += ", far longer than its recent successes. Check what that thread waits for.";
         problems.add(new WorkProblem(Kind.SLOW, method.election(), text));
       }
     }
