@@ -13,7 +13,7 @@ import java.util.Optional;
  * @param timeout how long a read or a change may take; empty for no limit
  * @param ttlChosen whether the application chose the time to live. If so, it applies to every
  *     election. Otherwise jobs use a longer lease
- * @param createsTables whether a SQL coordinator creates its tables and its cluster id if they are
+ * @param createsTables whether the client creates a store's cluster id and SQL tables if they are
  *     missing. Otherwise it is unavailable until another client has created them
  */
 public record ClientConfig(

@@ -77,6 +77,17 @@ public interface LeaseStore extends AutoCloseable {
   String clusterId();
 
   /**
+   * Makes this client leave a missing id, and missing tables, to other clients. Until the store has
+   * an id, {@link #clusterId} then throws {@link dev.incumbent.error.UnavailableException}. It is
+   * called for monitoring tools, before any request.
+   *
+   * @return false if the adapter does not support this, which is the default
+   */
+  default boolean disableSetup() {
+    return false;
+  }
+
+  /**
    * Logs in and reports whether the backend's settings preserve acknowledged writes, for {@code
    * incumbent doctor}. Fails in the same ways as a read. The default reports the settings as
    * unknown.

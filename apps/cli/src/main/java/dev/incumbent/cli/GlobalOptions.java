@@ -231,7 +231,7 @@ public final class GlobalOptions {
     return LeaseTimings.ofTtl(Coordinators.defaultTtl(coordinatorUri()));
   }
 
-  /** Connects like {@link #connect()}, but creates no database and no table. */
+  /** Connects like {@link #connect()}, but creates no database, table or cluster id. */
   public Coordinator connectToInspect() {
     String uri = coordinatorUri();
     DatabaseFile.requireExisting(DatabaseFile.urlOf(uri));

@@ -70,6 +70,9 @@ public final class StoreCoordinators {
       LeaseStore store, ClientConfig config, String label, boolean watchesWallClock) {
     CoordinatorCapabilities capabilities = capabilities(store.capabilities());
     requireLease(config, capabilities.smallestLease(), label);
+    if (!config.createsTables()) {
+      var unused = store.disableSetup();
+    }
     OptionalLong wallGain =
         watchesWallClock
             ? OptionalLong.of(ClientSettings.defaultMaxWallGainMillis(config.timings()))

@@ -1,5 +1,8 @@
 package dev.incumbent.client.store;
 
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.UnavailableException;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.function.BiFunction;
@@ -18,6 +21,7 @@ public final class StoredClusterId {
   private final Supplier<RuntimeException> deleted;
   private final Supplier<RuntimeException> contended;
   private volatile Optional<String> known = Optional.empty();
+  private volatile boolean writes = true;
 
   /**
    * Takes the store's own errors.
@@ -33,6 +37,19 @@ public final class StoredClusterId {
     this.changed = changed;
     this.deleted = deleted;
     this.contended = contended;
+  }
+
+  /** The error of a client that finds no id and may not create one. */
+  public static UnavailableException missing() {
+    return new UnavailableException(
+        Failure.of(
+            FailureCode.UNAVAILABLE,
+            "no candidate has used this store yet. Check the URI, or start the application"));
+  }
+
+  /** Makes {@link #verify} neither create nor restore the key. */
+  public void disableSetup() {
+    writes = false;
   }
 
   /** Returns the id, or empty until {@link #verify} has succeeded. */
@@ -57,6 +74,9 @@ public final class StoredClusterId {
     Optional<String> restored = ofRecords.get();
     if (restored.isEmpty() && known.isPresent()) {
       throw deleted.get();
+    }
+    if (!writes) {
+      return remember(restored.orElseThrow(StoredClusterId::missing));
     }
     String id = restored.orElseGet(() -> UUID.randomUUID().toString());
     return remember(create.test(id) ? id : read.get().orElseThrow(contended));

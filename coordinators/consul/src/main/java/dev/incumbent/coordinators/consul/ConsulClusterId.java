@@ -39,6 +39,10 @@ final class ConsulClusterId {
             () -> agent.unavailable("key '" + key + "' was just deleted"));
   }
 
+  void disableSetup() {
+    id.disableSetup();
+  }
+
   /** The id as it was read first; created if there is none. */
   String get(CallDeadline limit) {
     if (id.known().isEmpty()) {

@@ -88,6 +88,12 @@ final class ConsulLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    cluster.disableSetup();
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     return cluster.get(CallDeadline.in(call));
   }

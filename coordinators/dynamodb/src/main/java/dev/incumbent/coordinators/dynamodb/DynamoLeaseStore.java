@@ -107,6 +107,12 @@ final class DynamoLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    id.disableSetup();
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     return id.known().orElseGet(this::verifyClusterId);
   }

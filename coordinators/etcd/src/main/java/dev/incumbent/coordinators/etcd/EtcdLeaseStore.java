@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.etcd;
 
+import dev.incumbent.client.store.StoredClusterId;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
@@ -70,6 +71,7 @@ final class EtcdLeaseStore implements LeaseStore {
   private final AtomicReference<Optional<ChangeWatch>> watch =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<String> cluster = Optional.empty();
+  private volatile boolean createsId = true;
 
   /**
    * Contacts nothing yet.
@@ -105,6 +107,12 @@ final class EtcdLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    createsId = false;
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     return await(identify(), "the cluster id", errors::unreadable);
   }
@@ -124,6 +132,9 @@ final class EtcdLeaseStore implements LeaseStore {
 
   /** Creates the id unless there is one; puts it back if it was deleted. */
   private CompletableFuture<String> makeId() {
+    if (!createsId) {
+      return CompletableFuture.failedFuture(StoredClusterId.missing());
+    }
     String own = cluster.orElseGet(() -> UUID.randomUUID().toString());
     ByteSequence key = layout.cluster();
     return commit(

@@ -74,7 +74,7 @@ final class JdbcLeaseStore implements LeaseStore {
   private final StoreCapabilities capabilities;
   private final StoreDialect dialect;
   private final StoreTimeouts timeouts;
-  private final boolean createsTables;
+  private volatile boolean createsTables = true;
   private final ConnectionPool sessions;
   private final Optional<GroupCommit> batches;
 
@@ -100,15 +100,6 @@ final class JdbcLeaseStore implements LeaseStore {
    * @throws IllegalArgumentException if another user of the database in this process conflicts
    */
   JdbcLeaseStore(JdbcAddress address, StoreTimeouts timeouts, StoreCapabilities capabilities) {
-    this(address, timeouts, capabilities, true);
-  }
-
-  JdbcLeaseStore(
-      JdbcAddress address,
-      StoreTimeouts timeouts,
-      StoreCapabilities capabilities,
-      boolean createsTables) {
-    this.createsTables = createsTables;
     this.address = address;
     this.timeouts = timeouts;
     this.capabilities = capabilities;
@@ -140,6 +131,12 @@ final class JdbcLeaseStore implements LeaseStore {
   @Override
   public StoreCapabilities capabilities() {
     return capabilities;
+  }
+
+  @Override
+  public boolean disableSetup() {
+    createsTables = false;
+    return true;
   }
 
   @Override

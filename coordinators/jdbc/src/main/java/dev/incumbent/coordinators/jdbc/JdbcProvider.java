@@ -64,9 +64,7 @@ public final class JdbcProvider implements CoordinatorProvider {
 
   private static Coordinator connect(JdbcAddress address, ClientConfig config) {
     StoreTimeouts timeouts = new StoreTimeouts(StoreCoordinators.callTimeout(config));
-    JdbcLeaseStore store =
-        new JdbcLeaseStore(
-            address, timeouts, address.dialect().capabilities(), config.createsTables());
+    JdbcLeaseStore store = new JdbcLeaseStore(address, timeouts, address.dialect().capabilities());
     try {
       return StoreCoordinators.connect(store, config, address.label());
     } catch (IllegalArgumentException e) {

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.kubernetes;
 
+import dev.incumbent.client.store.StoredClusterId;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
@@ -32,6 +33,7 @@ final class CoordinatorId {
   private final Executor background;
   private final AtomicLong checkAtNanos = new AtomicLong(System.nanoTime() + CHECK_EVERY.toNanos());
   private volatile Optional<String> known = Optional.empty();
+  private volatile boolean createsId = true;
 
   /** What the Lease had when it was read last. */
   private volatile Optional<String> kept = Optional.empty();
@@ -65,6 +67,10 @@ final class CoordinatorId {
     }
   }
 
+  void disableSetup() {
+    createsId = false;
+  }
+
   String get() {
     Optional<String> id = known;
     return id.isPresent() ? id.get() : keep();
@@ -78,10 +84,11 @@ final class CoordinatorId {
       if (found.isPresent()) {
         return require(found.get(), LeaseNames.COORDINATOR);
       }
-      String id =
-          known
-              .or(() -> api.anyRecord().flatMap(CoordinatorId::of))
-              .orElseGet(CoordinatorId::random);
+      Optional<String> earlier = known.or(() -> api.anyRecord().flatMap(CoordinatorId::of));
+      if (!createsId) {
+        return require(earlier.orElseThrow(StoredClusterId::missing), LeaseNames.COORDINATOR);
+      }
+      String id = earlier.orElseGet(CoordinatorId::random);
       if (make(id)) {
         return require(id, LeaseNames.COORDINATOR);
       }

@@ -101,6 +101,12 @@ final class KubernetesLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    id.disableSetup();
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     return id.get();
   }

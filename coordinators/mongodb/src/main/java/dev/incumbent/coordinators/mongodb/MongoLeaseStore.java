@@ -97,6 +97,12 @@ final class MongoLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    id.disableSetup();
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     return id.known().orElseGet(this::verifyClusterId);
   }

@@ -4,6 +4,7 @@ import static dev.incumbent.coordinators.redis.RedisConnections.text;
 import static dev.incumbent.coordinators.redis.RedisConnections.texts;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import dev.incumbent.client.store.StoredClusterId;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.election.ElectionName;
@@ -76,6 +77,7 @@ final class RedisLeaseStore implements LeaseStore {
   private final AtomicReference<String> id = new AtomicReference<>("");
   private Optional<RedisLoop> subscription = Optional.empty();
   private boolean warnedOfSubscription;
+  private volatile boolean createsId = true;
 
   RedisLeaseStore(RedisAddress address, Duration callTimeout) {
     this.address = address;
@@ -90,11 +92,20 @@ final class RedisLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    createsId = false;
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     if (knownId().isEmpty()) {
       // Reads first, so that an observer needs no permission to write.
       String found = texts(connections.read(timeout, "MGET", idKey())).get(0);
       if (found.isEmpty()) {
+        if (!createsId) {
+          throw StoredClusterId.missing();
+        }
         found = text(run(IDENTIFY, List.of(idKey()), address.derivedId(prefix)).get(0));
       }
       if (found.isEmpty()) {

@@ -103,6 +103,12 @@ final class S3LeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    id.disableSetup();
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     return clusterId(startCall());
   }

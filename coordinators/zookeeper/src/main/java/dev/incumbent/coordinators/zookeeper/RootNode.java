@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.zookeeper;
 
+import dev.incumbent.client.store.StoredClusterId;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.LeadershipLostException;
@@ -33,10 +34,15 @@ final class RootNode {
   private final ZooKeeperAddress address;
   private final String drawn = UUID.randomUUID().toString();
   private volatile Optional<String> known = Optional.empty();
+  private volatile boolean createsId = true;
   private volatile int version;
 
   RootNode(ZooKeeperAddress address) {
     this.address = address;
+  }
+
+  void disableSetup() {
+    createsId = false;
   }
 
   /** The cluster id that this client saw first. Creates the node if it does not exist. */
@@ -64,6 +70,9 @@ final class RootNode {
         .thenCombine(synced, (node, done) -> node)
         .thenCompose(
             node -> {
+              if (!createsId && node.filter(it -> it.data().length() > 0).isEmpty()) {
+                throw StoredClusterId.missing();
+              }
               byte[] id = known.orElse(drawn).getBytes(StandardCharsets.UTF_8);
               if (node.isEmpty()) {
                 return create(requests, address.root(), id)

@@ -115,6 +115,12 @@ final class ZooKeeperLeaseStore implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    root.disableSetup();
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     String what = "the cluster id";
     return await(ask(what, root::identify), what, false);

@@ -246,6 +246,23 @@ public abstract class LeaseStoreKit {
     }
   }
 
+  @Test
+  public final void createsNoIdIfItsSetupIsDisabled() throws Exception {
+    StoreUnderTest store = store();
+    try (StoreClient monitor = store.open()) {
+      if (!monitor.store().disableSetup()) {
+        throw new TestAbortedException("skipped for a store that always sets itself up");
+      }
+      // The second call would find an id that the first has written.
+      assertThatThrownBy(monitor::id).isInstanceOf(UnavailableException.class);
+      assertThatThrownBy(monitor::id).isInstanceOf(UnavailableException.class);
+      try (StoreClient candidate = store.open()) {
+        String id = candidate.id();
+        monitor.until("the id is found", () -> monitor.id().equals(id));
+      }
+    }
+  }
+
   /** A storage that goes back, or whose leader changes, is known by the server that answers. */
   @Test
   public final void writesOnlyAtTheServerThatIsNamed() throws Exception {

@@ -1,5 +1,6 @@
 package dev.incumbent.kit.store;
 
+import dev.incumbent.client.store.StoredClusterId;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
@@ -52,6 +53,7 @@ final class RecordClient implements LeaseStore {
   }
 
   private final StoreLie lie;
+  private volatile boolean createsId = true;
   private final RecordConnections connections;
   private final Map<ElectionName, Memory> memories = new ConcurrentHashMap<>();
   private final Set<ElectionName> made = ConcurrentHashMap.newKeySet();
@@ -92,11 +94,21 @@ final class RecordClient implements LeaseStore {
   }
 
   @Override
+  public boolean disableSetup() {
+    createsId = lie == StoreLie.ALWAYS_CREATES_AN_ID;
+    return true;
+  }
+
+  @Override
   public String clusterId() {
     if (lie == StoreLie.MAKES_AN_ID_FOR_EACH_CLIENT) {
       return UUID.randomUUID().toString();
     }
-    return call(false, wire -> wire.request(Request.ID), in -> in.readUTF());
+    String id = call(false, wire -> wire.request(Request.ID).flag(createsId), in -> in.readUTF());
+    if (id.isEmpty()) {
+      throw StoredClusterId.missing();
+    }
+    return id;
   }
 
   @Override

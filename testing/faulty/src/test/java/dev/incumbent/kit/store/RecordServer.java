@@ -54,6 +54,7 @@ final class RecordServer implements StoreServer {
   private final AtomicLong written = new AtomicLong();
   private final List<Socket> clients = new CopyOnWriteArrayList<>();
   private final StoreLie lie;
+  private volatile boolean hasId;
   private volatile String password = "";
   private volatile int port;
   private volatile ServerSocket listener;
@@ -131,7 +132,12 @@ final class RecordServer implements StoreServer {
       throws IOException, InterruptedException {
     switch (request) {
       case LOGIN -> answer.flag(in.readUTF().equals(password));
-      case ID -> answer.text(records.clusterId());
+      case ID -> {
+        if (in.readBoolean()) {
+          hasId = true;
+        }
+        answer.text(hasId ? records.clusterId() : "");
+      }
       case READ -> read(new ElectionName(in.readUTF()), answer);
       case SET, SET_AT_REVISION, PUT -> {
         boolean here = List.of("", name()).contains(in.readUTF());

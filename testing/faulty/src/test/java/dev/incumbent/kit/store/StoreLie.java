@@ -27,7 +27,11 @@ enum StoreLie implements Liar {
   BEGINS_EVERY_PAGE_ANEW(Kit.STORE, "keepsEveryNameApart", "listsNamesInPages"),
   TAKES_A_PREFIX_FOR_A_PATTERN(Kit.STORE, "listsNamesInPages"),
   MAKES_AN_ID_FOR_EACH_CLIENT(
-      Kit.STORE, "hasOneIdForAllItsClients", "losesNoWriteOfSeveralClientsAtOnce"),
+      Kit.STORE,
+      "hasOneIdForAllItsClients",
+      "createsNoIdIfItsSetupIsDisabled",
+      "losesNoWriteOfSeveralClientsAtOnce"),
+  ALWAYS_CREATES_AN_ID(Kit.STORE, "createsNoIdIfItsSetupIsDisabled"),
   WRITES_AT_ANY_SERVER(Kit.STORE, "writesOnlyAtTheServerThatIsNamed"),
   TELLS_ONE_CHANGE_ONLY(Kit.STORE, "tellsWhatOthersChanged"),
   TAKES_A_LOST_REPLY_FOR_A_REFUSAL(Kit.STORE, "doesNotKnowAWriteWhoseReplyWasLost"),
