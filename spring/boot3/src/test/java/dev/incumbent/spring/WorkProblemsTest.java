@@ -84,6 +84,7 @@ class WorkProblemsTest {
 
         awaitProblem(a, "name=tenants, problem=scheduler-blocked");
         Await.until(() -> owned(b) == 4 && b.leads("mail"));
+        Await.until(() -> "b".equals(a.bean(ReplicaStatus.class).leaders().get("mail")));
         assertThat(problems(a))
             .contains("Work.relay() has been running")
             .containsOnlyOnce("name=outbox, problem=abandoned");
@@ -114,6 +115,51 @@ class WorkProblemsTest {
       other.close();
 
       Await.until(() -> a.leads("mail"));
+    }
+  }
+
+  @Test
+  void aLazyBeanDoesNotEndASuspension() {
+    try (Replica a = start("a")) {
+      Await.until(() -> a.leads("outbox") && a.leads("mail"));
+      try {
+        a.bean(Work.class).hang("relay").giveUp("the database failed over");
+        ElectionCandidate mail = a.bean(LeaderElections.class).candidate("mail");
+        Await.until(mail::isSuspended);
+
+        // The watch would suspend it again within a second.
+        synchronized (a.bean(LeaderElections.class).watch()) {
+          a.context().getBeanFactory().createBean(LazyWork.class);
+          assertThat(mail.isSuspended()).isTrue();
+          assertThat(a.leads("mail")).isFalse();
+        }
+      } finally {
+        a.bean(Work.class).release();
+      }
+      Await.until(() -> a.leads("mail") && a.leads("lazy"));
+    }
+  }
+
+  @Test
+  void keepsAShardGroupWhoseLaterCallsAreServed() {
+    try (Replica a = start("a", "spring.task.scheduling.pool.size=3")) {
+      Await.until(() -> owned(a) == 4);
+      Work work = a.bean(Work.class);
+      try {
+        Thread request = new Thread(work::serve, "request");
+        work.hang("request", request::start).giveUp("the database failed over");
+        awaitProblem(a, "problem=abandoned");
+        int served = work.served();
+        Await.until(() -> work.served() > served);
+        for (int second = 0; second < 30; second++) {
+          int before = work.served();
+          a.bean(LeaderElections.class).watch().check();
+          assertThat(problems(a)).doesNotContain("scheduler-blocked");
+          Await.until(() -> work.served() > before);
+        }
+      } finally {
+        work.release();
+      }
     }
   }
 
@@ -210,6 +256,7 @@ class WorkProblemsTest {
   static class Work {
     private final CompletableFuture<Leadership> hung = new CompletableFuture<>();
     private final CompletableFuture<Void> released = new CompletableFuture<>();
+    private final AtomicInteger served = new AtomicInteger();
     private volatile String hanging = "";
     private volatile boolean broken;
 
@@ -226,14 +273,19 @@ class WorkProblemsTest {
     @Scheduled(fixedDelay = 200)
     @PerShard("tenants")
     public void serve() {
+      served.incrementAndGet();
       run("serve");
+    }
+
+    int served() {
+      return served.get();
     }
 
     private void run(String method) {
       if (broken) {
         throw new IllegalStateException("no broker\nat amqp://app:secret@mq");
       }
-      if (hanging.equals(method)) {
+      if (hanging.equals(method) || hanging.equals(Thread.currentThread().getName())) {
         hung.complete(CurrentLeadership.find().orElseThrow());
         released.join();
       }
@@ -244,7 +296,12 @@ class WorkProblemsTest {
     }
 
     Leadership hang(String method) {
-      hanging = method;
+      return hang(method, () -> {});
+    }
+
+    Leadership hang(String methodOrThread, Runnable call) {
+      hanging = methodOrThread;
+      call.run();
       Await.until(hung::isDone);
       return hung.join();
     }
@@ -252,6 +309,11 @@ class WorkProblemsTest {
     void release() {
       released.complete(null);
     }
+  }
+
+  static class LazyWork {
+    @LeaderOnly("lazy")
+    public void run() {}
   }
 
   static class Report {

@@ -135,9 +135,12 @@ public final class ReplicaStatus {
   private Map<String, String> leaders(long patienceNanos) {
     Map<String, CompletableFuture<Read<Optional<Listed>>>> asked = new TreeMap<>();
     for (String election : elections.names()) {
+      // The client keeps its copy of an election up to date only while it is a candidate.
+      ElectionCandidate candidate = elections.candidate(election);
+      Freshness freshness =
+          candidate.campaigns() && !candidate.isSuspended() && !candidate.isDenied() ? Freshness.STALE : Freshness.LINEARIZABLE;
       asked.put(
-          election,
-          incumbent.coordinator().elections().find(new ElectionName(election), Freshness.STALE));
+          election, incumbent.coordinator().elections().find(new ElectionName(election), freshness));
     }
     long end = System.nanoTime() + patienceNanos;
     Map<String, String> leaders = new TreeMap<>();
