@@ -18,8 +18,9 @@ import java.util.Optional;
  *     failure
  * @param lastRun the newest entry of the history
  * @param slow whether the running attempt has taken over a minute, and over three times as long as
- *     the longest success among the newest 100 runs, apart from a single one that lasted beyond the
- *     next instant; false if there is no such success. It is only a warning, and stops nothing
+ *     the longest success among the newest 100 runs, apart from a single one that took longer than
+ *     the job's interval; false if there is no such success. It is only a warning, and stops
+ *     nothing
  */
 public record JobInfo(
     String name,

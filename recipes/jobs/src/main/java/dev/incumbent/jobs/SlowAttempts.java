@@ -35,24 +35,24 @@ final class SlowAttempts {
   }
 
   /**
-   * A single success that lasted beyond the job's next instant is taken for an incident, such as a
+   * A single success that took longer than the job's interval is taken for an incident, such as a
    * wait for a locked table. It would otherwise hide the next hang.
    */
   private static Optional<Duration> longestOf(List<RunRecord> successes, JobRow row) {
     return successes.stream()
         .skip(successes.size() > 1 && overran(successes.get(0), row) ? 1 : 0)
         .findFirst()
-        .map(it -> Duration.between(it.startedAt(), endOf(it)));
+        .map(SlowAttempts::durationOf);
   }
 
   private static boolean overran(RunRecord run, JobRow row) {
-    return row.parseSchedule()
-        .flatMap(it -> it.next(run.startedAt()))
-        .filter(endOf(run)::isAfter)
-        .isPresent();
+    Optional<CronSchedule> schedule = row.parseSchedule();
+    Optional<Instant> first = schedule.flatMap(it -> it.next(run.startedAt()));
+    Optional<Instant> second = first.flatMap(it -> schedule.orElseThrow().next(it));
+    return second.isPresent() && first.orElseThrow().plus(durationOf(run)).isAfter(second.get());
   }
 
-  private static Instant endOf(RunRecord run) {
-    return run.finishedAt().orElse(run.startedAt());
+  private static Duration durationOf(RunRecord run) {
+    return Duration.between(run.startedAt(), run.finishedAt().orElse(run.startedAt()));
   }
 }

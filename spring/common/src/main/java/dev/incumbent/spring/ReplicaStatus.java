@@ -138,9 +138,12 @@ public final class ReplicaStatus {
       // The client keeps its copy of an election up to date only while it is a candidate.
       ElectionCandidate candidate = elections.candidate(election);
       Freshness freshness =
-          candidate.campaigns() && !candidate.isSuspended() && !candidate.isDenied() ? Freshness.STALE : Freshness.LINEARIZABLE;
+          candidate.campaigns() && !candidate.isSuspended() && !candidate.isDenied()
+              ? Freshness.STALE
+              : Freshness.LINEARIZABLE;
       asked.put(
-          election, incumbent.coordinator().elections().find(new ElectionName(election), freshness));
+          election,
+          incumbent.coordinator().elections().find(new ElectionName(election), freshness));
     }
     long end = System.nanoTime() + patienceNanos;
     Map<String, String> leaders = new TreeMap<>();
