@@ -21,7 +21,9 @@ import (
 	"os"
 	"strings"
 	"sync"
+	"sync/atomic"
 	"time"
+	"unicode"
 )
 
 // Version is the version of this library.
@@ -31,6 +33,8 @@ const Version = "0.1.0-dev"
 var ErrStopped = errors.New("incumbent: the work must stop")
 
 const retryDelay, maxWait = 250 * time.Millisecond, 10 * time.Second
+
+var hungDelay = 5 * time.Second
 
 // Rounding strips the monotonic reading.
 var wallClock = func() time.Time { return time.Now().Round(0) }
@@ -74,13 +78,14 @@ type reply struct {
 	sent                                  time.Time
 }
 
-type statements struct{ Fence, Complete []string }
+type statements struct{ Fence, Complete, Abort []string }
 
 // outcome is the body of a confirmation.
 type outcome struct {
 	Token    int64  `json:"token,omitempty"`
 	Stopped  bool   `json:"stopped,omitempty"`
 	Returned bool   `json:"returned,omitempty"`
+	Declined bool   `json:"declined,omitempty"`
 	Error    string `json:"error,omitempty"`
 }
 
@@ -104,13 +109,16 @@ type Leadership struct {
 	Grant string
 	stop  context.CancelFunc
 	fake  func(ctx context.Context, tx Tx, complete bool) error
+	sql   map[string]statements
 	mu    sync.Mutex
 	last  reply
+
+	completed atomic.Bool // by Run.Complete
 }
 
 // Fence fences the transaction, so that it cannot commit after a successor has started. It returns
 // ErrStopped if the lease has ended, and the driver's error for a stale grant or in autocommit
-// mode. Roll back after any error.
+// mode. The transaction can then only roll back.
 func (l *Leadership) Fence(ctx context.Context, tx Tx) error { return l.FenceNamed(ctx, tx, "") }
 
 // FenceNamed is Fence for a campaign with several SQL fences.
@@ -119,6 +127,21 @@ func (l *Leadership) FenceNamed(ctx context.Context, tx Tx, name string) error {
 }
 
 func (l *Leadership) execute(ctx context.Context, tx Tx, name string, complete bool) error {
+	if name == "" && len(l.sql) == 1 {
+		for name = range l.sql {
+		}
+	}
+	err := l.check(ctx, tx, name, complete)
+	if err != nil {
+		// A caller that ignores the error must not be able to commit, even if ctx has ended.
+		ctx, cancel := context.WithTimeout(context.Background(), maxWait)
+		defer cancel()
+		_ = sendEach(ctx, tx, l.sql[name].Abort)
+	}
+	return err
+}
+
+func (l *Leadership) check(ctx context.Context, tx Tx, name string, complete bool) error {
 	l.mu.Lock()
 	last := l.last
 	l.mu.Unlock()
@@ -129,17 +152,21 @@ func (l *Leadership) execute(ctx context.Context, tx Tx, name string, complete b
 		return l.fake(ctx, tx, complete)
 	}
 	queries, err := last.queries(name, complete)
-	if err != nil {
-		return err
+	if err == nil {
+		err = sendEach(ctx, tx, queries)
 	}
-	// One call each: that is how the database detects autocommit.
+	if err == nil && l.Remaining() == 0 {
+		return ErrStopped
+	}
+	return err
+}
+
+// sendEach uses one call each: that is how the database detects autocommit.
+func sendEach(ctx context.Context, tx Tx, queries []string) error {
 	for _, query := range queries {
 		if _, err := tx.ExecContext(ctx, query); err != nil {
 			return err
 		}
-	}
-	if l.Remaining() == 0 {
-		return ErrStopped
 	}
 	return nil
 }
@@ -148,9 +175,6 @@ func (r reply) queries(name string, complete bool) ([]string, error) {
 	var names []string
 	for key := range r.SQL {
 		names = append(names, key)
-	}
-	if name == "" && len(names) == 1 {
-		name = names[0]
 	}
 	switch found := r.SQL[name]; {
 	case len(found.Fence) == 0:
@@ -257,7 +281,7 @@ func (a Agent) campaign(ctx context.Context, campaign Campaign, work Work) (led 
 	if r, err = a.awaitGrant(ctx, path, r, 0); err != nil || r.left() == 0 {
 		return false, err
 	}
-	ctx, leadership, end := a.hold(ctx, path, r)
+	ctx, leadership, end := a.hold(ctx, path, r, func() {})
 	defer end()
 	if ctx.Err() != nil {
 		return false, nil
@@ -279,7 +303,7 @@ func describeFailure(work context.Context, err error) string {
 	if err == nil || work.Err() != nil {
 		return ""
 	}
-	line, _, _ := strings.Cut(strings.TrimSpace(err.Error()), "\n")
+	line, _, _ := strings.Cut(strings.TrimSpace(fmt.Sprint(err)), "\n") // Sprint survives a panic in Error
 	return fmt.Sprintf("%.500s", firstNonEmpty(line, "an error without a message"))
 }
 
@@ -298,12 +322,19 @@ func (a Agent) awaitGrant(ctx context.Context, path string, r reply, after int64
 	return r, err
 }
 
-// hold renews a grant until end is called, and returns the context for its work.
-func (a Agent) hold(ctx context.Context, path string, r reply) (_ context.Context, _ *Leadership, end func()) {
+// hold renews a grant until end is called, and returns the context for its work. It calls onHung
+// if the work continues long after its lease has ended.
+func (a Agent) hold(ctx context.Context, path string, r reply, onHung func()) (_ context.Context, _ *Leadership, end func()) {
 	ctx, stop := context.WithCancel(ctx)
-	leadership := &Leadership{Token: r.Token, Grant: r.Grant, stop: stop, last: r}
+	leadership := &Leadership{Token: r.Token, Grant: r.Grant, stop: stop, sql: r.SQL, last: r}
 	held, cancel := context.WithCancel(context.Background())
-	go a.heartbeat(held, path, leadership)
+	delay := hungDelay
+	go func() {
+		a.heartbeat(held, path, leadership)
+		if sleepUnlessDone(held, delay); held.Err() == nil {
+			onHung()
+		}
+	}()
 	return workContext{ctx, leadership}, leadership, func() {
 		leadership.update(&reply{})
 		cancel()
@@ -389,6 +420,12 @@ func warn(last *string, problem string) {
 	*last = problem
 }
 
+func messageOf(body []byte) string {
+	var parsed struct{ Error struct{ Message string } }
+	_ = json.Unmarshal(body, &parsed) // A proxy may have replied.
+	return firstNonEmpty(parsed.Error.Message, string(bytes.TrimSpace(body)))
+}
+
 func (a Agent) call(ctx context.Context, path string, body any, timeout time.Duration) (reply, error) {
 	ctx, cancel := context.WithTimeout(ctx, timeout)
 	defer cancel()
@@ -403,8 +440,11 @@ func (a Agent) call(ctx context.Context, path string, body any, timeout time.Dur
 		return reply{}, &Error{0, "the agent's URL is not an HTTP URL; write it as http://HOST:PORT"}
 	}
 	request.Header.Set("Content-Type", "application/json")
-	if token := firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")); token != "" {
-		request.Header.Set("Authorization", "Bearer "+strings.TrimSpace(token))
+	token := strings.TrimSpace(firstNonEmpty(a.Token, os.Getenv("INCUMBENT_AGENT_TOKEN")))
+	if strings.IndexFunc(token, unicode.IsControl) >= 0 {
+		return reply{}, &Error{0, "the agent's token has a control character; use a single line"}
+	} else if token != "" {
+		request.Header.Set("Authorization", "Bearer "+token)
 	}
 	r := reply{sent: time.Now()}
 	response, err := http.DefaultClient.Do(request)
@@ -421,8 +461,8 @@ func (a Agent) call(ctx context.Context, path string, body any, timeout time.Dur
 		err = json.Unmarshal(text, &r)
 		return r, err
 	case status == http.StatusTooManyRequests || status >= 500:
-		return reply{}, errors.New(string(bytes.TrimSpace(text)))
+		return reply{}, errors.New(messageOf(text))
 	default:
-		return reply{}, &Error{status, string(bytes.TrimSpace(text))}
+		return reply{}, &Error{status, messageOf(text)}
 	}
 }

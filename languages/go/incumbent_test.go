@@ -18,7 +18,7 @@ const standby = `{"id": "c", "state": "standby"}`
 // grant returns a reply with a leadership. The further fields override the earlier ones.
 func grant(token int, further string) string {
 	return fmt.Sprintf(`{"id": "c", "state": "leading", "token": %d, "validMillis": 600000,
-		"maxWallGainMillis": 60000, "sql": {"db": {"fence": ["lock", "check"], "complete": ["complete"]}},
+		"maxWallGainMillis": 60000, "sql": {"db": {"fence": ["lock", "check"]}},
 		"run": {"job": "j", "scheduledFor": "1970-01-01T00:00:01Z", "attempt": 2}%s}`, token, further)
 }
 
@@ -148,6 +148,7 @@ func TestSendsNoNewFieldToAnEarlierAgentAndReturnsARejection(t *testing.T) {
 	s.expect("candidacies", 401)
 	equal(t, hasStatus(<-done, 401), true)
 	equal(t, hasStatus(Agent{URL: "localhost:1"}.Serve(context.Background(), Campaign{}, nil), 0), true)
+	equal(t, hasStatus(Agent{Token: "two\nlines"}.Serve(context.Background(), Campaign{}, nil), 0), true)
 }
 
 func TestScheduleReportsEachOutcomeWithItsTokenAndRegistersAgain(t *testing.T) {
@@ -164,7 +165,7 @@ func TestScheduleReportsEachOutcomeWithItsTokenAndRegistersAgain(t *testing.T) {
 	equal(t, strings.Contains(first, `"timeoutMillis":1000`), true)
 	s.polls <- grant(1, "")
 	s.expect(`stopped {"token":1,"error":"boom"}`, grant(2, `, "state": "stopping"`))
-	s.expect(`stopped {"token":2}`, grant(3, ""))
+	s.expect(`stopped {"token":2,"declined":true}`, grant(3, ""))
 	s.expect(`stopped {"token":3,"returned":true}`, 503)
 	s.expect(`stopped {"token":3,"returned":true}`, 404)
 	s.expect(`leave {"token":3,"stopped":true,"returned":true}`, standby)
@@ -192,6 +193,76 @@ func TestRunCannotCompleteAfterItsTimeoutOrFenceAfterItsLease(t *testing.T) {
 	s.expect(`leave {"token":1,"stopped":true,"returned":true}`, standby)
 	s.expect("workers", 400)
 	<-done
+}
+
+func TestAnyFailureAbortsTheTransaction(t *testing.T) {
+	s := script(t)
+	var queries []string
+	tx := TxFunc(func(ctx context.Context, query string) error {
+		if queries = append(queries, query); query == "a" {
+			return ctx.Err()
+		}
+		return errors.New(query)
+	})
+	runs := make(chan *Run, 1)
+	cancel, done := s.start(func(ctx context.Context, run *Run) error {
+		equal(t, run.Fence(ctx, tx), "lock")
+		runs <- run
+		return (*Error)(nil)
+	})
+	s.expect("workers", grant(1, `, "sql": {"db": {"fence": ["lock"], "abort": ["a", "b", "c"]}}`))
+	s.expect(`stopped {"token":1,"error":`, standby)
+	s.polls <- standby
+	cancel()
+	s.expect(`leave {"stopped":true,"declined":true}`, standby)
+	<-done
+	ended, end := context.WithCancel(context.Background())
+	end()
+	equal(t, (<-runs).Complete(ended, tx), ErrStopped)
+	equal(t, queries, "[lock a b a b]")
+}
+
+func TestTransactionalRunFailsWithoutItsCompletion(t *testing.T) {
+	const transactional = `, "sql": {"db": {"fence": ["lock"], "complete": ["complete"]}}`
+	s := script(t)
+	_, done := s.start(func(ctx context.Context, run *Run) error {
+		if run.Token == 1 {
+			return nil
+		}
+		return run.Complete(ctx, recorder(new([]string)))
+	})
+	s.expect("workers", grant(1, transactional))
+	s.expect(`stopped {"token":1,"error":"the transactional job returned`, grant(2, transactional))
+	s.expect(`stopped {"token":2,"returned":true}`, `{"state": "lost", "reason": "rejected"}`)
+	s.expect("leave", standby)
+	<-done
+}
+
+func TestLeavesUpToThreeHungAttemptsBehind(t *testing.T) {
+	defer func(delay time.Duration) { hungDelay = delay }(hungDelay)
+	hungDelay = 0
+	s := script(t)
+	started, finish := make(chan bool), make(chan bool)
+	_, done := s.start(func(context.Context, *Run) error {
+		started <- true
+		<-finish
+		return nil
+	})
+	for token := 1; token <= 3; token++ {
+		s.expect("workers", grant(token, ""))
+		<-started
+		s.polls <- grant(token, `, "state": "lost", "validMillis": 0`)
+	}
+	time.Sleep(2 * retryDelay)
+	finish <- true
+	s.expect("leave", standby)
+	s.expect("workers", 400)
+	for i := 0; i < 2; i++ {
+		equal(t, len(done), 0)
+		finish <- true
+		s.expect("leave", standby)
+	}
+	equal(t, hasStatus(<-done, 400), true)
 }
 
 func TestFakeCompletesOnlyAfterTheFence(t *testing.T) {

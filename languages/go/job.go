@@ -3,8 +3,16 @@ package incumbent
 import (
 	"context"
 	"encoding/json"
+	"errors"
+	"log"
+	"sync"
 	"time"
 )
+
+const maxHungAttempts = 3
+
+var errNotCompleted = errors.New("the transactional job returned without a successful call of " +
+	"Complete; a retry repeats whatever it has committed")
 
 // Job defines a scheduled job. Only Job is required, and a zero value selects the default.
 // See docs/reference/agent.md.
@@ -36,7 +44,23 @@ type Run struct {
 }
 
 // Complete records a transactional job's success in the fenced transaction. Commit afterwards.
-func (r *Run) Complete(ctx context.Context, tx Tx) error { return r.execute(ctx, tx, "", true) }
+func (r *Run) Complete(ctx context.Context, tx Tx) error {
+	err := r.execute(ctx, tx, "", true)
+	if err == nil {
+		r.completed.Store(true)
+	}
+	return err
+}
+
+// requireCompletion returns an error if the job is transactional and Complete has not succeeded.
+func (r *Run) requireCompletion() error {
+	for _, sql := range r.sql {
+		if len(sql.Complete) > 0 && !r.completed.Load() {
+			return errNotCompleted
+		}
+	}
+	return nil
+}
 
 // JobFunc performs a run. Nil means success, so return ctx.Err() if you stop early. A transactional
 // job succeeds only by committing after Complete.
@@ -45,8 +69,23 @@ type JobFunc func(ctx context.Context, run *Run) error
 // Schedule makes this process a worker of the job. One worker runs work for each scheduled time.
 // An error or a panic fails the attempt. Schedule returns as Serve does.
 func (a Agent) Schedule(ctx context.Context, job Job, work JobFunc) error {
+	var workers sync.WaitGroup // the newest, and those whose attempts hang
+	defer workers.Wait()
+	slots := make(chan struct{}, maxHungAttempts)
 	for ; ctx.Err() == nil; sleepUnlessDone(ctx, retryDelay) {
-		if err := a.worker(ctx, job, work); err != nil && ctx.Err() == nil {
+		slots <- struct{}{}
+		workers.Add(1)
+		next := make(chan error, 2)
+		go func() {
+			var err error
+			defer func() { <-slots; next <- err; workers.Done() }()
+			err = a.worker(ctx, job, work, func() {
+				log.Printf("incumbent: an attempt of the job %s does not stop, and is left behind (%d of %d). "+
+					"At that limit, this process takes no runs until one has returned.", job.Job, len(slots), cap(slots))
+				next <- nil
+			})
+		}()
+		if err := <-next; err != nil && ctx.Err() == nil {
 			return err
 		}
 	}
@@ -54,7 +93,7 @@ func (a Agent) Schedule(ctx context.Context, job Job, work JobFunc) error {
 }
 
 // worker registers, and performs runs until that registration ends.
-func (a Agent) worker(ctx context.Context, job Job, work JobFunc) error {
+func (a Agent) worker(ctx context.Context, job Job, work JobFunc, onHung func()) error {
 	id, err := newRequestID()
 	if err != nil {
 		return err
@@ -69,20 +108,22 @@ func (a Agent) worker(ctx context.Context, job Job, work JobFunc) error {
 	if err != nil {
 		return err
 	}
-	path, unreported := "/candidacies/"+r.ID, outcome{}
+	// The agent may have assigned a run whose reply has not arrived.
+	path, unreported := "/candidacies/"+r.ID, outcome{Declined: true}
 	defer a.leave(path, &unreported)
 	for token := int64(0); err == nil; {
 		if r, err = a.awaitGrant(ctx, path, r, token); err != nil || r.left() == 0 {
 			return err
 		}
-		result, left := a.attempt(ctx, path, r, work)
+		unreported = outcome{} // in case work ends this goroutine
+		result, left := a.attempt(ctx, path, r, work, onHung)
 		token, result.Token = r.Token, r.Token
 		if unreported = result; ctx.Err() != nil || left == 0 {
 			break
 		}
 		valid, cancel := context.WithTimeout(context.Background(), left)
 		if r, err = a.retry(valid, path+"/stopped", result); err == nil {
-			unreported = outcome{}
+			unreported = outcome{Declined: true}
 		}
 		cancel()
 	}
@@ -90,15 +131,21 @@ func (a Agent) worker(ctx context.Context, job Job, work JobFunc) error {
 }
 
 // attempt returns the outcome, and the validity that is left for reporting it.
-func (a Agent) attempt(ctx context.Context, path string, r reply, work JobFunc) (outcome, time.Duration) {
-	ctx, leadership, end := a.hold(ctx, path, r)
+func (a Agent) attempt(ctx context.Context, path string, r reply, work JobFunc, onHung func()) (outcome, time.Duration) {
+	ctx, leadership, end := a.hold(ctx, path, r, onHung)
 	defer end()
-	run, err := &Run{Leadership: leadership}, ctx.Err()
-	if err == nil {
-		err = json.Unmarshal(r.Run, run)
+	if ctx.Err() != nil {
+		return outcome{Declined: true}, leadership.Remaining()
 	}
+	run := &Run{Leadership: leadership}
+	err := json.Unmarshal(r.Run, run)
 	if err == nil {
-		err = supervise(ctx, "job "+run.Job, func() error { return work(ctx, run) })
+		err = supervise(ctx, "job "+run.Job, func() error {
+			if err := work(ctx, run); err != nil {
+				return err
+			}
+			return run.requireCompletion()
+		})
 	}
 	return outcome{Returned: err == nil, Error: describeFailure(ctx, err)}, leadership.Remaining()
 }

@@ -8,6 +8,8 @@ export const VERSION = "0.1.0-dev";
 const RETRY_MILLIS = 250;
 const MIN_BACKOFF_MILLIS = 1000;
 const MAX_BACKOFF_MILLIS = 60000;
+const HUNG_MILLIS = 5000;
+const MAX_HUNG_ATTEMPTS = 3;
 
 /**
  * @typedef {object} Campaign
@@ -41,10 +43,10 @@ const MAX_BACKOFF_MILLIS = 60000;
  * @typedef {{candidate: string, token: number, metadata?: string}} Leader
  * @typedef {(sql: string) => PromiseLike<unknown>} Query
  * @typedef {Query | {query: Query}} Transaction
- * @typedef {{token?: number, returned?: boolean, error?: string}} Outcome
+ * @typedef {{token?: number, returned?: boolean, declined?: boolean, error?: string}} Outcome
  * @typedef {{id: string, state: string, reason: ?string, token: number, grant: string,
  *   validMillis: number, maxWallGainMillis: number, problem: ?string, leader: ?Leader,
- *   sql?: Record<string, {fence: string[], complete: string[]}>,
+ *   sql?: Record<string, {fence: string[], complete: string[], abort?: string[]}>,
  *   run: {job: string, scheduledForMillis: number, attempt: number, idempotencyKey: string,
  *   manual: boolean}, sent: number, sentWall: number}} Reply
  */
@@ -117,18 +119,48 @@ export class Agent {
   job(job, work) {
     const label = `job ${job.job}`;
     this.#register(label, work, async (signal) => {
-      for (; ; await sleep(RETRY_MILLIS, signal)) {
-        const candidacy = await Candidacy.register(this.#http, "/workers", job, signal);
-        try {
-          for (let run; (run = await candidacy.awaitGrant(Run));) {
-            candidacy.outcome = await supervise(label, run, work);
-            if (!(await candidacy.confirm(run))) break;
-          }
-        } finally {
-          await candidacy.leave();
+      /** The newest, and those whose attempts hang. @type {Set<Promise<unknown>>} */
+      const workers = new Set();
+      try {
+        for (; ; await sleep(RETRY_MILLIS, signal)) {
+          if (workers.size >= MAX_HUNG_ATTEMPTS) await Promise.race(workers);
+          await new Promise((next, reject) => {
+            const onHung = () => {
+              console.error(
+                `incumbent: an attempt of the ${label} does not stop, and is left behind ` +
+                  `(${workers.size} of ${MAX_HUNG_ATTEMPTS}). ` +
+                  "At that limit, this process takes no runs until one has returned.",
+              );
+              next(undefined);
+            };
+            const worker = this.#work(job, work, signal, onHung).then(next, reject);
+            workers.add(worker);
+            void worker.then(() => workers.delete(worker));
+          });
         }
+      } finally {
+        await Promise.all(workers);
       }
     });
+  }
+
+  /**
+   * Registers, and performs runs until that registration ends.
+   *
+   * @param {Job} job @param {(run: Run) => unknown} work
+   * @param {AbortSignal} signal @param {() => void} onHung
+   */
+  async #work(job, work, signal, onHung) {
+    const candidacy = await Candidacy.register(this.#http, "/workers", job, signal);
+    candidacy.outcome = { declined: true };
+    try {
+      for (let run; (run = await candidacy.awaitGrant(Run, onHung));) {
+        if (!run.signal.aborted) candidacy.outcome = await supervise(`job ${job.job}`, run, work);
+        if (!(await candidacy.confirm(run))) break;
+      }
+    } finally {
+      await candidacy.leave();
+    }
   }
 
   /**
@@ -222,6 +254,9 @@ export class Agent {
    */
   #register(label, work, task) {
     if (typeof work !== "function") throw new TypeError(`The ${label} has no function. Pass one.`);
+    if (/Generator/.test(work.constructor.name)) {
+      throw new TypeError(`The ${label} is a generator, so it would not run. Remove the star.`);
+    }
     if (this.#running) throw new Error(`The agent has started. Register the ${label} before that.`);
     if (this.#tasks.has(label)) throw new Error(`The ${label} is already registered. Rename one.`);
     this.#tasks.set(label, task);
@@ -248,6 +283,7 @@ export class Agent {
 export class Leadership {
   /** @type {?Reply} */
   #reply;
+  #sql;
   #stop = new AbortController();
 
   /** @param {Reply} reply @param {AbortSignal} cancelled */
@@ -257,6 +293,7 @@ export class Leadership {
     /** @readonly */
     this.grant = reply.grant;
     this.#reply = reply;
+    this.#sql = reply.sql ?? {};
     // AbortSignal.any would keep a reference for each run of a job.
     const stop = () => this.#stop.abort(cancelled.reason);
     cancelled.addEventListener("abort", stop);
@@ -303,7 +340,7 @@ export class Leadership {
   /**
    * Fences the open transaction, so that it cannot commit after a successor has started. Throws a
    * StoppedError if the lease has ended, and the driver's error for a stale grant or in autocommit
-   * mode. Roll back after any error.
+   * mode. The transaction can then only roll back.
    *
    * @param {Transaction} transaction a connection with `query`, or a function that executes SQL
    * @param {string} [name] selects one of several fences
@@ -317,22 +354,27 @@ export class Leadership {
    * @param {Transaction} transaction @param {"fence" | "complete"} kind @param {string} [name]
    */
   async _execute(transaction, kind, name) {
-    const { sql = {}, reason } = this.#requireValid();
-    if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
-      throw new StoppedError(`The run cannot complete: ${reason}.`);
-    }
-    const [found, other] = Object.entries(sql).filter(([key]) => key === (name ?? key));
+    const [found, other] = Object.entries(this.#sql).filter(([key]) => key === (name ?? key));
     if (!found || other) {
       throw new Error(
-        `The SQL fences of this leadership are [${Object.keys(sql)}]. ` +
+        `The SQL fences of this leadership are [${Object.keys(this.#sql)}]. ` +
           "Campaign with a PostgreSQL or MySQL fence, and name it if there are several.",
       );
     }
-    const statements = found[1][kind];
-    if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
-    // One call each: that is how the database detects autocommit.
-    for (const statement of statements) await query(transaction, statement);
-    this.#requireValid();
+    const { [kind]: statements, abort = [] } = found[1];
+    try {
+      const { reason } = this.#requireValid();
+      if (kind === "complete" && (reason === "cancelled" || reason === "timeout")) {
+        throw new StoppedError(`The run cannot complete: ${reason}.`);
+      }
+      if (!statements.length) throw new Error("The job is not transactional. Set `transactional`.");
+      await send(transaction, statements);
+      this.#requireValid();
+    } catch (error) {
+      // A caller that ignores the error must not be able to commit.
+      await send(transaction, abort).catch(() => {});
+      throw error;
+    }
   }
 
   #requireValid() {
@@ -347,6 +389,9 @@ export class Leadership {
   }
 }
 
+/** The transactional runs that have not called `complete`. @type {WeakSet<Leadership>} */
+const uncompleted = new WeakSet();
+
 /** One attempt of a job. All attempts of a run have the same `idempotencyKey`. */
 export class Run extends Leadership {
   /** @param {Reply} reply @param {AbortSignal} cancelled */
@@ -357,6 +402,7 @@ export class Run extends Leadership {
     this.attempt = reply.run.attempt;
     this.idempotencyKey = reply.run.idempotencyKey;
     this.manual = reply.run.manual;
+    if (Object.values(reply.sql ?? {})[0]?.complete?.length) uncompleted.add(this);
   }
 
   /**
@@ -364,8 +410,9 @@ export class Run extends Leadership {
    *
    * @param {Transaction} transaction
    */
-  complete(transaction) {
-    return this._execute(transaction, "complete");
+  async complete(transaction) {
+    await this._execute(transaction, "complete");
+    uncompleted.delete(this);
   }
 }
 
@@ -433,7 +480,7 @@ export class FakeRun extends Run {
       this.completed = true;
     } else {
       this.fenced++;
-      if (this.#bypass) await query(transaction, "SET LOCAL incumbent.bypass = on");
+      if (this.#bypass) await send(transaction, ["SET LOCAL incumbent.bypass = on"]);
     }
   }
 }
@@ -443,7 +490,7 @@ export class FakeLeadership extends FakeRun {}
 
 /** One registration with the agent. */
 class Candidacy {
-  /** Of the work that has ended, until it is reported. @type {Outcome} */
+  /** What to report about the newest grant, which a worker may not have seen. @type {Outcome} */
   outcome = {};
   #http;
   #path;
@@ -485,8 +532,9 @@ class Candidacy {
    *
    * @template {Leadership} T
    * @param {new (reply: Reply, cancelled: AbortSignal) => T} Grant
+   * @param {() => void} [onHung] called if the work continues long after its lease has ended
    */
-  async awaitGrant(Grant) {
+  async awaitGrant(Grant, onHung) {
     let reply = this.#reply;
     try {
       for (const warn = warner(); reply.state !== "lost" && !(reply.token > this.#token);) {
@@ -507,7 +555,10 @@ class Candidacy {
       leadership._renew(null);
       held.abort();
     };
-    void this.#heartbeat(leadership, held.signal);
+    void this.#heartbeat(leadership, held.signal).then(async () => {
+      await sleep(HUNG_MILLIS, held.signal);
+      if (!held.signal.aborted) onHung?.();
+    });
     return leadership;
   }
 
@@ -520,7 +571,7 @@ class Candidacy {
     try {
       const valid = AbortSignal.timeout(left);
       this.#reply = await this.#http.retry(`${this.#path}/stopped`, this.outcome, valid);
-      this.outcome = {};
+      this.outcome = { declined: true };
       return true;
     } catch {
       return false;
@@ -606,12 +657,12 @@ class Http {
       const options = { ...request, headers: this.#headers, signal: call.signal };
       const response = await fetch(this.#url + path, options);
       const text = await response.text();
-      if (!response.ok) throw new AgentError(response.status, text.trim());
+      if (!response.ok) throw new AgentError(response.status, messageOf(text));
       return { ...JSON.parse(text), ...clocks };
     } catch (error) {
       signal?.throwIfAborted();
       if (error instanceof AgentError) throw error;
-      throw new AgentError(0, `no reply from the agent: ${error}`);
+      throw new AgentError(0, `no reply from the agent: ${describe(error)}`);
     } finally {
       clearTimeout(timer);
       signal?.removeEventListener("abort", abort);
@@ -626,8 +677,14 @@ class Http {
  */
 async function supervise(label, leadership, work) {
   try {
-    leadership.signal.throwIfAborted();
     await work(leadership);
+    if (uncompleted.has(leadership)) {
+      leadership.signal.throwIfAborted();
+      throw new Error(
+        "The transactional job returned without a successful call of `complete`. " +
+          "A retry repeats whatever it has committed.",
+      );
+    }
     return leadership instanceof Run ? { returned: true } : {};
   } catch (error) {
     const outcome = failure(leadership, error);
@@ -645,17 +702,44 @@ async function supervise(label, leadership, work) {
  */
 function failure(leadership, error) {
   if (leadership.signal.aborted) return {};
-  const text = Object(error).toString ? String(error).trim() : "";
-  return { error: /^.{1,500}/u.exec(text)?.[0] ?? "an error without a message" };
+  return { error: /^.{1,500}/u.exec(describe(error))?.[0] ?? "an error without a message" };
 }
 
-/** @param {Transaction} transaction @param {string} sql */
-async function query(transaction, sql) {
-  const result = typeof transaction === "function" ? transaction(sql) : transaction.query(sql);
-  if (typeof result?.then !== "function") {
-    throw new TypeError("The query returned no promise. Use your driver's promise API.");
+/**
+ * Never throws. A failed connection has its reason only in `cause` or `errors`.
+ *
+ * @param {unknown} error
+ */
+function describe(error) {
+  try {
+    const cause = Object(error).cause ?? Object(error).errors?.[0];
+    const reason = cause?.errors?.[0] ?? cause;
+    const text = `${error}` === "[object Object]" ? JSON.stringify(error) : `${error}`;
+    return (reason ? `${text} (${reason})` : text).trim();
+  } catch {
+    return "";
   }
-  await result;
+}
+
+/** @param {Transaction} transaction @param {string[]} statements */
+async function send(transaction, statements) {
+  // One call each: that is how the database detects autocommit.
+  for (const sql of statements) {
+    const result = typeof transaction === "function" ? transaction(sql) : transaction.query(sql);
+    if (typeof result?.then !== "function") {
+      throw new TypeError("The query returned no promise. Use your driver's promise API.");
+    }
+    await result;
+  }
+}
+
+/** @param {string} body @returns {string} */
+function messageOf(body) {
+  try {
+    return JSON.parse(body).error.message ?? body;
+  } catch {
+    return body.trim(); // A proxy may have replied.
+  }
 }
 
 /** @param {number} last */

@@ -7,7 +7,8 @@ import { test } from "node:test";
 import { Agent, FakeLeadership, FakeRun, StoppedError, VERSION } from "./incumbent.mjs";
 
 const STANDBY = { id: "c", state: "standby", token: null };
-const SQL = { fence: ["lock", "check"], complete: ["complete"] };
+const SQL = { fence: ["lock", "check"], complete: [] };
+const TRANSACTIONAL = { sql: { db: { ...SQL, complete: ["complete"] } } };
 const grant = (token, further) => ({
   ...{ id: "c", state: "leading", token, validMillis: 600000, maxWallGainMillis: 60000 },
   ...{ sql: { db: SQL }, run: { job: "j", scheduledForMillis: 1000, attempt: 2 }, ...further },
@@ -100,6 +101,33 @@ test("the fence rejects ambiguity, callbacks, and a lease that ends meanwhile", 
   await Promise.all([led, expect("leave", {})]);
 });
 
+test("any failure of the fence aborts the transaction", async (t) => {
+  const { agent, expect } = await script(t);
+  const sql = [];
+  const execute = async (statement) => {
+    sql.push(statement);
+    if (statement !== "a") throw new Error(statement);
+  };
+  const led = agent.lead({ election: "e" }, async (leadership) => {
+    await assert.rejects(leadership.fence(execute), /lock/);
+    return leadership;
+  });
+  await expect("candidacies", grant(1, { sql: { db: { ...SQL, abort: ["a", "b", "c"] } } }));
+  await expect("leave", {});
+  await assert.rejects((await led).fence(execute), StoppedError);
+  assert.deepEqual(sql, ["lock", "a", "b", "a", "b"]);
+});
+
+test("an error is reported with its cause, even if it cannot be printed", async (t) => {
+  const { agent, expect } = await script(t);
+  const errors = [new AggregateError([new Error("refused")]), { toString: assert.fail }];
+  agent.job({ job: "j" }, () => Promise.reject(errors.shift()));
+  agent.start();
+  await expect("workers", grant(1));
+  await expect("stopped", grant(2), { token: 1, error: "AggregateError (Error: refused)" });
+  await expect("stopped", STANDBY, { token: 2, error: "an error without a message" });
+});
+
 test("an earlier agent gets no new field", async (t) => {
   const { agent, expect } = await script(t);
   const failed = assert.rejects(agent.lead({ election: "e" }, () => assert.fail()));
@@ -121,7 +149,7 @@ test("a job reports each outcome with its token, and registers again", async (t)
   const first = await expect("workers", { ...STANDBY, state: "elected" });
   await answer(grant(1));
   await expect("stopped", grant(2, { state: "stopping" }), { token: 1, error: "Error: boom" });
-  await expect("stopped", grant(3), { token: 2 });
+  await expect("stopped", grant(3), { token: 2, declined: true });
   await expect("stopped", 503, { token: 3, returned: true });
   await expect("stopped", 404, { token: 3, returned: true });
   await expect("leave", {}, { stopped: true, token: 3, returned: true });
@@ -134,10 +162,38 @@ test("a run that has timed out cannot complete", async (t) => {
   const { agent, answer, expect } = await script(t);
   agent.job({ job: "j" }, (run) => run.sleep(Infinity).then(() => run.complete(async () => {})));
   agent.start();
-  await expect("workers", grant(1));
+  await expect("workers", grant(1, TRANSACTIONAL));
   await answer(grant(1, { state: "stopping", reason: "timeout" }));
   await expect("stopped", { state: "lost" }, { token: 1 });
-  await expect("leave", {});
+  await expect("leave", {}, { stopped: true, declined: true });
+});
+
+test("a transactional run fails without its completion", async (t) => {
+  const { agent, expect } = await script(t);
+  agent.job({ job: "j" }, (run) => run.token === 1 || run.complete(async () => {}));
+  agent.start();
+  await expect("workers", grant(1, TRANSACTIONAL));
+  assert.match((await expect("stopped", grant(2, TRANSACTIONAL))).error, /`complete`/);
+  await expect("stopped", STANDBY, { token: 2, returned: true });
+});
+
+test("up to three hung attempts are left behind", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  const [finish, real] = [[], setTimeout];
+  t.mock.method(globalThis, "setTimeout", (callback, millis, ...rest) =>
+    real(callback, callback.name === "wake" ? 0 : millis, ...rest),
+  );
+  agent.job({ job: "j" }, () => new Promise((resolve) => finish.push(resolve)));
+  agent.start();
+  for (const token of [1, 2, 3]) {
+    await expect("workers", grant(token));
+    await answer(grant(token, { state: "lost", reason: "timeout", validMillis: 0 }));
+  }
+  await new Promise((resolve) => real(resolve, 500));
+  finish[0]();
+  await expect("leave", {}, { stopped: true, token: 1, returned: true });
+  await expect("workers", STANDBY);
+  finish.forEach((resolve) => resolve());
 });
 
 test("mistakes in the set-up are rejected", async (t) => {
@@ -145,6 +201,7 @@ test("mistakes in the set-up are rejected", async (t) => {
   assert.throws(() => new Agent("localhost:1"), /HTTP URL/);
   assert.throws(() => new Agent("", "two\nlines"), /control character/);
   assert.throws(() => agent.start(), /No service/);
+  assert.throws(() => agent.job({ job: "j" }, async function* () {}), /generator/);
   agent.job({ job: "j" }, assert.fail);
   assert.throws(() => agent.job({ job: "j" }, assert.fail), /already registered/);
   agent.start();

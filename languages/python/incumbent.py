@@ -25,6 +25,7 @@ from contextlib import contextmanager, suppress
 from contextvars import ContextVar
 from dataclasses import dataclass
 from datetime import datetime, timezone
+from functools import partial
 from http.client import HTTPException
 from typing import Any, Literal, Protocol, TypeVar
 
@@ -37,6 +38,8 @@ _RETRY_SECONDS = 0.25
 _MIN_BACKOFF_SECONDS = 1.0
 _MAX_BACKOFF_SECONDS = 60.0
 _EXIT_SECONDS = 10.0
+_HUNG_SECONDS = 5.0
+_MAX_HUNG_ATTEMPTS = 3
 _CURRENT: ContextVar[_Supervisor | None] = ContextVar("incumbent", default=None)
 
 _Json = dict[str, Any]
@@ -222,6 +225,8 @@ class Agent:
         def register(work: Callable[[Any], object]) -> object:
             if self._supervisor and self._supervisor.is_running():
                 raise RuntimeError(f"The agent has started. Register the {label} before that.")
+            if inspect.isgeneratorfunction(work) or inspect.isasyncgenfunction(work):
+                raise TypeError(f"The {label} is a generator, so it would not run. Remove `yield`.")
             if any(task.label == label for task in self._tasks):
                 raise ValueError(f"The {label} is already registered. Use another name.")
             self._tasks.append(_Task(label, request, work, self._cancel_after))
@@ -308,25 +313,31 @@ class Leadership:
 
         `cursor` has an `execute` method, or is a function that executes a statement. `name`
         selects one of several fences. Raises StoppedError if the lease has ended, and the driver's
-        error for a stale grant or in autocommit mode. Roll back after any error.
+        error for a stale grant or in autocommit mode. The transaction can then only roll back.
         """
-        _execute(cursor, self._statements("fence", name))
+        _execute(cursor, self._statements("fence", name), self._abort(name))
 
     async def afence(self, cursor: _Executor, name: str | None = None) -> None:
         """Like `fence`, for an asynchronous driver."""
-        await _aexecute(cursor, self._statements("fence", name))
+        await _aexecute(cursor, self._statements("fence", name), self._abort(name))
+
+    def _find_sql(self, name: str | None) -> _Json:
+        found = [sql for key, sql in self._sql.items() if name in (None, key)]
+        return found[0] if len(found) == 1 else {}
+
+    def _abort(self, name: str | None) -> Iterator[str]:
+        return iter(self._find_sql(name).get("abort", []))
 
     def _statements(self, kind: str, name: str | None) -> Iterator[str]:
         self._require_valid()
-        found = [sql for key, sql in self._sql.items() if name in (None, key)]
-        if len(found) != 1:
+        if not (sql := self._find_sql(name)):
             raise ValueError(
                 f"The SQL fences of this leadership are {list(self._sql)}. "
                 "Campaign with a PostgreSQL or MySQL fence, and name it if there are several."
             )
-        if not found[0][kind]:
+        if not sql[kind]:
             raise ValueError("The job is not transactional. Set transactional=True.")
-        yield from found[0][kind]
+        yield from sql[kind]
         self._require_valid()
 
     def _require_valid(self) -> None:
@@ -364,19 +375,21 @@ class Run(Leadership):
         self.attempt: int = run["attempt"]
         self.idempotency_key: str = run["idempotencyKey"]
         self.manual: bool = run["manual"]
+        self._lacks_completion = bool(self._find_sql(None).get("complete"))
 
     def complete(self, cursor: _Executor) -> None:
         """Records a transactional job's success in the fenced transaction. Commit afterwards."""
-        _execute(cursor, self._completion())
+        _execute(cursor, self._completion(), self._abort(None))
 
     async def acomplete(self, cursor: _Executor) -> None:
         """Like `complete`, for an asynchronous driver."""
-        await _aexecute(cursor, self._completion())
+        await _aexecute(cursor, self._completion(), self._abort(None))
 
     def _completion(self) -> Iterator[str]:
         if (reason := self._reply.body.get("reason")) in ("cancelled", "timeout"):
             raise StoppedError(f"The run {self.idempotency_key} cannot complete: {reason}.")
-        return self._statements("complete", None)
+        yield from self._statements("complete", None)
+        self._lacks_completion = False
 
 
 class FakeLeadership(Leadership):
@@ -473,13 +486,32 @@ class _Supervisor:
         self._ends_on_rejection = ends_on_rejection
         self._changed = threading.Condition()  # Reentrant, for signal handlers.
         self._stopping = False
-        self._active = len(tasks)
+        self._threads: list[str] = []  # The task's label of each.
         self._candidacies: dict[str, _Candidacy] = {}
 
     def start(self) -> None:
         atexit.register(self._stop_at_exit)
-        for task in self._tasks:
-            threading.Thread(target=self._main, args=[task], name=task.label, daemon=True).start()
+        with self._changed:
+            for task in self._tasks:
+                self._spawn(task)
+
+    def _spawn(self, task: _Task) -> None:
+        self._threads.append(task.label)
+        threading.Thread(target=self._main, args=[task], name=task.label, daemon=True).start()
+
+    def _replace(self, task: _Task, hung: _Candidacy) -> None:
+        """Leaves a hung attempt behind on its thread, and lets another thread take the runs."""
+        with self._changed:
+            if self._candidacies.get(task.label) is hung:
+                del self._candidacies[task.label]
+                count = self._threads.count(task.label)
+                _LOG.error(
+                    "incumbent: an attempt of the %s does not stop, and is left behind (%d of %d). "
+                    "At that limit, this process takes no runs until one has returned.",
+                    *(task.label, count, _MAX_HUNG_ATTEMPTS),
+                )
+                if count < _MAX_HUNG_ATTEMPTS and self.is_running():
+                    self._spawn(task)
 
     def is_running(self) -> bool:
         return self.pid == os.getpid() and not self._stopping
@@ -493,16 +525,16 @@ class _Supervisor:
                 self._changed.notify_all()
 
     def join(self, timeout: float | None) -> bool:
-        if self.pid != os.getpid() or not self._active:
+        if self.pid != os.getpid() or not self._threads:
             return True
         if timeout == 0 or _CURRENT.get() is self:
             return False
         on_loop = self._loop is not None and self._loop is _running_loop()
         with self._changed:
-            self._changed.wait_for(lambda: not self._active or (on_loop and self._awaits), timeout)
-        if self._active and on_loop and self._awaits:
+            self._changed.wait_for(lambda: not self._threads or (on_loop and self._awaits), timeout)
+        if self._threads and on_loop and self._awaits:
             raise RuntimeError("stop would block the work's event loop. Use `await agent.astop()`.")
-        return not self._active
+        return not self._threads
 
     def _stop_at_exit(self) -> None:
         self.request_stop()
@@ -513,8 +545,8 @@ class _Supervisor:
         _CURRENT.set(self)
         backoff = _MIN_BACKOFF_SECONDS
         try:
-            while self.is_running():
-                has_failed, led_seconds = self._campaign(task)
+            while candidacy := self._register(task):
+                has_failed, led_seconds = self._campaign(task, candidacy)
                 if led_seconds >= _MAX_BACKOFF_SECONDS:
                     backoff = _MIN_BACKOFF_SECONDS
                 self._pause(backoff if has_failed else _RETRY_SECONDS)
@@ -523,8 +555,8 @@ class _Supervisor:
         finally:
             if self.pid == os.getpid():
                 with self._changed:
-                    self._active -= 1
-                    if not self._active and self._owns_loop and self._loop:
+                    self._threads.remove(task.label)
+                    if not self._threads and self._owns_loop and self._loop:
                         self._loop.call_soon_threadsafe(self._loop.stop)
                     self._changed.notify_all()
 
@@ -533,16 +565,24 @@ class _Supervisor:
             with self._changed:
                 self._changed.wait_for(lambda: self._stopping, seconds)
 
-    def _campaign(self, task: _Task) -> tuple[bool, float]:
+    def _register(self, task: _Task) -> _Candidacy | None:
+        """Returns None after the stop, or if another thread has taken over the task."""
+        if self.is_running():  # First, because a child can inherit a held lock.
+            with self._changed:
+                if self.is_running() and task.label not in self._candidacies:
+                    on_hung = partial(self._replace, task) if "job" in task.request else None
+                    self._candidacies[task.label] = _Candidacy(self._http, task.request, on_hung)
+                    return self._candidacies[task.label]
+        return None
+
+    def _campaign(self, task: _Task, candidacy: _Candidacy) -> tuple[bool, float]:
         """Runs one candidacy. Returns whether to back off, and for how long a service has led."""
-        with self._changed:
-            if not self.is_running():
-                return False, 0
-            candidacy = self._candidacies[task.label] = _Candidacy(self._http, task.request)
         try:
             while leadership := candidacy.await_grant():
                 began = time.monotonic()
-                candidacy.outcome = self._work(task, leadership)
+                if not leadership.should_stop():
+                    candidacy.outcome = {}
+                    candidacy.outcome = self._work(task, leadership)
                 if not isinstance(leadership, Run):
                     return not leadership.should_stop(), time.monotonic() - began
                 if not candidacy.confirm(leadership):
@@ -555,14 +595,25 @@ class _Supervisor:
                 self.request_stop()
             return True, 0
         finally:
+            if self.pid == os.getpid():
+                with self._changed:
+                    if self._candidacies.get(task.label) is candidacy:
+                        del self._candidacies[task.label]
             candidacy.leave()
 
     def _work(self, task: _Task, leadership: Leadership) -> _Json:
         try:
-            leadership.raise_if_stopping()
             if inspect.isawaitable(result := task.work(leadership)):
                 self._await(result, leadership, task.cancel_after)
-            return {"returned": True} if isinstance(leadership, Run) else {}
+            if not isinstance(leadership, Run):
+                return {}
+            if leadership._lacks_completion:
+                leadership.raise_if_stopping()
+                raise RuntimeError(
+                    "The transactional job returned without a successful call of `complete`. "
+                    "A retry repeats whatever it has committed."
+                )
+            return {"returned": True}
         except BaseException as error:  # noqa: BLE001 - sys.exit() would end only this thread
             outcome = _failure(leadership, error)
             if outcome or not isinstance(error, StoppedError):
@@ -594,8 +645,11 @@ class _Candidacy:
     Under gevent, both continue in a forked child. There they end without calling the agent.
     """
 
-    def __init__(self, http: _Http, request: _Json) -> None:
-        self.outcome: _Json = {}  # Of the work that has ended, until it is reported.
+    def __init__(
+        self, http: _Http, request: _Json, on_hung: Callable[[_Candidacy], None] | None = None
+    ) -> None:
+        # What to report about the newest grant. A worker may not even have seen it.
+        self.outcome: _Json = {"declined": True} if "job" in request else {}
         self._http = http
         self._request = request | {"requestId": uuid.uuid4().hex}
         self._pid = os.getpid()
@@ -605,6 +659,7 @@ class _Candidacy:
         self._held: Leadership | None = None
         self._rejection: AgentError | None = None
         self._problem: str | None = None
+        self._on_hung = on_hung
         self._cancelled = self._ended = self._is_old_agent = False
         threading.Thread(target=self._poll, name="incumbent", daemon=True).start()
 
@@ -636,7 +691,7 @@ class _Candidacy:
         while self._pid == os.getpid():
             try:
                 self._http.call(self._path + "/stopped", self.outcome, timeout=2)
-                self.outcome = {}
+                self.outcome = {"declined": True}
                 return True
             except AgentError as error:
                 if not error.is_temporary or time.monotonic() > end:
@@ -685,12 +740,17 @@ class _Candidacy:
                 except AgentError as error:
                     if not error.is_temporary and not (self._path and error.status == 404):
                         self._rejection = error
+                        return
                     self._warn(str(error))
                     if not error.is_temporary:
                         return
                     time.sleep(_RETRY_SECONDS)
         finally:
             self._end()
+            if self._on_hung and self._held:
+                time.sleep(_HUNG_SECONDS)
+                if self._pid == os.getpid():
+                    self._on_hung(self)  # It has no effect if the owner has left.
 
     def _register(self) -> _Reply:
         if "job" in self._request:
@@ -760,9 +820,15 @@ class _Http:
                 with _OPENER.open(request, timeout=timeout) as response:
                     return _Reply(json.load(response), sent, sent_wall)
             except urllib.error.HTTPError as error:
-                raise AgentError(error.code, error.read().decode().strip()) from None
+                raise AgentError(error.code, _message(error.read().decode())) from None
         except (OSError, HTTPException, ValueError) as error:
             raise AgentError(0, f"no reply from the agent: {error}") from error
+
+
+def _message(body: str) -> str:
+    with suppress(ValueError, LookupError, TypeError):  # A proxy may have replied.
+        return str(json.loads(body)["error"]["message"])
+    return body.strip()
 
 
 def _campaign(
@@ -789,11 +855,33 @@ def _failure(leadership: Leadership, error: BaseException) -> _Json:
     """Work that was asked to stop is interrupted, and has not failed."""
     if leadership.should_stop():
         return {}
+    text = type(error).__name__
+    with suppress(Exception):  # Its __str__ can fail.
+        text += f": {error}"
     # A driver's further lines quote statements and rows.
-    return {"error": f"{type(error).__name__}: {error}".splitlines()[0][:500]}
+    return {"error": text.splitlines()[0][:500]}
 
 
-def _execute(cursor: Any, statements: Iterator[str]) -> None:
+def _execute(cursor: Any, statements: Iterator[str], abort: Iterator[str]) -> None:
+    """After a failure, `abort` keeps a caller that ignores the error from committing."""
+    try:
+        _send(cursor, statements)
+    except Exception:
+        with suppress(Exception):
+            _send(cursor, abort)
+        raise
+
+
+async def _aexecute(cursor: Any, statements: Iterator[str], abort: Iterator[str]) -> None:
+    try:
+        await _asend(cursor, statements)
+    except Exception:
+        with suppress(Exception):
+            await _asend(cursor, abort)
+        raise
+
+
+def _send(cursor: Any, statements: Iterator[str]) -> None:
     # One call each: that is how the database detects autocommit.
     for statement in statements:
         if inspect.isawaitable(result := getattr(cursor, "execute", cursor)(statement)):
@@ -802,7 +890,7 @@ def _execute(cursor: Any, statements: Iterator[str]) -> None:
             raise TypeError("The cursor is asynchronous. Await afence or acomplete instead.")
 
 
-async def _aexecute(cursor: Any, statements: Iterator[str]) -> None:
+async def _asend(cursor: Any, statements: Iterator[str]) -> None:
     for statement in statements:
         await getattr(cursor, "execute", cursor)(statement)
 
@@ -823,7 +911,7 @@ async def _drive(
 
     watcher = asyncio.create_task(cancel_when_due())
     try:
-        leadership.raise_if_stopping()  # The event loop may have been busy.
+        leadership._require_valid()  # The event loop may have been busy.
         await work
         return None
     except asyncio.CancelledError:

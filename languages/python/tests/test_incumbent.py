@@ -17,7 +17,8 @@ from incumbent import Agent, AgentError, FakeLeadership, FakeRun, Leadership, Ru
 
 PATIENCE = 60
 STANDBY = {"id": "c", "state": "standby", "token": None, "reason": None, "problem": None}
-SQL = {"fence": ["lock", "check"], "complete": ["complete"]}
+SQL = {"fence": ["lock", "check"], "complete": []}
+TRANSACTIONAL = {"db": SQL | {"complete": ["complete"], "abort": ["abort"]}}
 RUN = {"job": "j", "scheduledForMillis": 1000, "attempt": 2, "idempotencyKey": "k", "manual": False}
 
 logging.getLogger("incumbent").addHandler(logging.NullHandler())
@@ -105,6 +106,19 @@ class LeadershipTest(AgentCase):
         self.elect()
         with self.agent.lead("e") as leadership:
             self.assertRaises(StoppedError, leadership.fence, wait_for_lock)
+
+    async def test_aborts_the_transaction_after_any_failure(self) -> None:
+        stale = mock.Mock(side_effect=[KeyError, None, OSError])
+        cursor = mock.AsyncMock()
+        self.elect(leading(sql={"db": SQL | {"abort": ["a", "b", "c"]}}))
+        with self.agent.lead("e") as leadership:
+            self.assertRaises(KeyError, leadership.fence, lambda sql: stale(sql))
+        self.assertEqual([it.args[0] for it in stale.mock_calls], ["lock", "a", "b"])
+        self.assertRaises(StoppedError, leadership.fence, self.sql.append)
+        self.assertEqual(self.sql, ["a", "b", "c"])
+        with self.assertRaises(StoppedError):
+            await leadership.afence(cursor)
+        self.assertEqual(cursor.execute.await_count, 3)
 
     def test_rejects_an_ambiguous_fence_and_an_asynchronous_cursor(self) -> None:
         self.elect(leading(sql={"a": SQL, "b": SQL}))
@@ -197,6 +211,7 @@ class ServiceTest(AgentCase):
         self.assertRaises(ValueError, Agent, "localhost:1")
         self.assertRaises(ValueError, Agent, self.url, "two\nlines")
         self.assertRaises(RuntimeError, self.agent.start)
+        self.assertRaises(TypeError, self.agent.job("j"), lambda _: (yield))
         self.agent.service("e")(print)
         self.assertRaises(ValueError, self.agent.service("e"), print)
         self.agent.start()
@@ -238,7 +253,7 @@ class JobTest(AgentCase):
         self.server.answer(leading(1), leading(2))
         self.assertEqual(self.server.expect("stopped"), {"token": 2, "error": "KeyError: 1"})
         self.server.answer(leading(3, state="stopping"))
-        self.assertEqual(self.server.expect("stopped"), {"token": 3})
+        self.assertEqual(self.server.expect("stopped"), {"token": 3, "declined": True})
         self.assertEqual([it.args[0].token for it in work.mock_calls], [1, 2])
         self.assertEqual(str(work.call_args.args[0].scheduled_for), "1970-01-01 00:00:01+00:00")
 
@@ -265,14 +280,48 @@ class JobTest(AgentCase):
             run.complete(self.sql.append)
 
         self.start(work)
-        self.server.answer(leading())
+        self.server.answer(leading(sql=TRANSACTIONAL))
         self.assertEqual(self.server.expect("stopped"), {"token": 1})
-        self.assertEqual(self.sql, [])
+        self.assertEqual(self.sql, ["abort"])
+
+    def test_transactional_run_fails_without_its_completion(self) -> None:
+        self.start(lambda run: run.token == 1 or run.complete(self.sql.append))
+        self.server.answer(leading(1, sql=TRANSACTIONAL))
+        self.assertIn("`complete`", self.server.expect("stopped")["error"])
+        self.server.answer(leading(2, sql=TRANSACTIONAL))
+        self.assertEqual(self.server.expect("stopped"), {"token": 2, "returned": True})
+
+    @mock.patch("incumbent._HUNG_SECONDS", 0)
+    def test_leaves_up_to_three_hung_attempts_behind(self) -> None:
+        started, finish = threading.Semaphore(0), threading.Semaphore(0)
+
+        def work(_: Run) -> None:
+            started.release()
+            finish.acquire()
+
+        self.start(work)
+        for count in 1, 2, 3:
+            self.server.answer(leading(count))
+            started.acquire()
+            self.server.answer(leading(count, state="lost", reason="timeout", validMillis=0))
+            if count < 3:
+                self.server.expect("workers")
+        self.assertRaises(queue.Empty, self.server.posts.get, timeout=0.5)
+        finish.release()
+        self.server.expect("leave")
+        self.server.expect("workers")
+        self.assertFalse(self.agent.stop(0.05))
+        finish.release(2)
+
+    def test_survives_an_error_that_cannot_be_printed(self) -> None:
+        self.start(mock.Mock(side_effect=type("Odd", (Exception,), {"__str__": None})))
+        self.server.answer(leading())
+        self.assertEqual(self.server.expect("stopped"), {"token": 1, "error": "Odd"})
 
     def test_registers_again_after_a_restart_of_the_agent(self) -> None:
         first = self.start(print)
         self.server.answer(503, 404)
-        self.server.expect("leave")
+        self.assertEqual(self.server.expect("leave"), {"stopped": True, "declined": True})
         self.assertNotEqual(self.server.expect("workers")["requestId"], first["requestId"])
 
 

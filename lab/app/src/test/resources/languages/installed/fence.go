@@ -43,7 +43,11 @@ func check(name, source string) {
 		}
 		autocommit, current := code(l.FenceNamed(ctx, db, name)), inTransaction()
 		must(db.Exec("UPDATE incumbent_fence SET grant_id = ''"))
-		fmt.Println(name, autocommit, current, inTransaction())
+		tx := must(db.Begin())
+		defer tx.Rollback()
+		stale := l.FenceNamed(ctx, tx, name)
+		_, ignored := tx.Exec("DELETE FROM incumbent_fence")
+		fmt.Println(name, autocommit, current, code(stale), code(ignored))
 		return nil
 	}))
 }

@@ -16,6 +16,9 @@ for (const [name, db] of Object.entries({ postgres, mysql })) {
     for (const step of STEPS) {
       for (const statement of step) await sql.query(statement);
       results.push((await leadership.fence(db, name).catch((e) => e.errno ?? e.code ?? e)) ?? "ok");
+      if (step === STEPS.at(-1)) {
+        results.push(await sql.query("DELETE FROM incumbent_fence").catch((e) => e.errno ?? e.code));
+      }
       await sql.query("ROLLBACK");
     }
   });

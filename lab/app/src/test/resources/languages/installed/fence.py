@@ -11,6 +11,11 @@ import pymysql
 from incumbent import Agent
 
 STEPS = ["SELECT 1"], ["BEGIN"], ["UPDATE incumbent_fence SET grant_id = ''", "BEGIN"]
+ERRORS = psycopg.Error, psycopg2.Error, asyncpg.PostgresError, pymysql.Error
+
+
+def code(error: Exception) -> object:
+    return getattr(error, "sqlstate", getattr(error, "pgcode", error.args[0]))
 
 
 async def check(driver: str, cursor: Any, fence: str = "postgres") -> None:
@@ -30,8 +35,13 @@ async def check(driver: str, cursor: Any, fence: str = "postgres") -> None:
                 else:
                     leadership.fence(cursor, fence)
                 results.append("ok")
-            except (psycopg.Error, psycopg2.Error, asyncpg.PostgresError, pymysql.Error) as error:
-                results.append(getattr(error, "sqlstate", getattr(error, "pgcode", error.args[0])))
+            except ERRORS as error:
+                results.append(code(error))
+            if step is STEPS[-1]:
+                try:
+                    await execute("DELETE FROM incumbent_fence")
+                except ERRORS as error:
+                    results.append(code(error))
             await execute("ROLLBACK")
     print(driver, *results)
 

@@ -15,8 +15,10 @@ public interface SqlFence {
    *
    * @param dialect the database product, in lower case
    * @param statements to be sent one by one, which is how they detect autocommit
+   * @param abort to be sent after a failed check, up to the first error. Afterwards the transaction
+   *     cannot commit any write
    */
-  record Check(String dialect, List<String> statements) {}
+  record Check(String dialect, List<String> statements, List<String> abort) {}
 
   /**
    * Returns the check for a leadership that has claimed this fence, if its database has one. Does

@@ -289,10 +289,14 @@ record JobPlan(JobDefinition job) {
 
   /** The run after an attempt that was cut short by a crash, a lost lease or a shutdown. */
   RunRecord interrupted(RunRecord run, Instant now, String why) {
+    return job.onUnknownOutcome() == UnknownOutcome.SKIP
+        ? run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)
+        : runAgain(run, now, why);
+  }
+
+  /** The run after an attempt that is safe to repeat, and that has not failed. */
+  RunRecord runAgain(RunRecord run, Instant now, String why) {
     int interruptions = run.attempts() - run.failures();
-    if (job.onUnknownOutcome() == UnknownOutcome.SKIP) {
-      return run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why);
-    }
     if (interruptions >= MAX_INTERRUPTIONS) {
       String total = "The run was interrupted " + interruptions + " times. " + why;
       return run.ended(RunState.FAILED, run.failures(), now, Optional.empty(), total);

@@ -267,6 +267,10 @@ final class JobRunner {
   private RunRecord result(JobRun run, Ending ending, @Nullable Throwable error) {
     RunRecord started = run.record();
     Instant now = run.now();
+    if (ending != Ending.TIMED_OUT && task instanceof RemoteTask remote && remote.isDeclined()) {
+      String why = "The worker on " + started.runner() + " did not start the attempt.";
+      return plan.runAgain(started, now, why);
+    }
     return switch (ending) {
       case RETURNED ->
           transactional

@@ -406,7 +406,8 @@ final class JobTable {
 
   /**
    * {@link #complete} on PostgreSQL, as one statement for another process. It raises an error
-   * unless the transaction is fenced and the attempt is still running (J-5).
+   * unless the transaction is fenced and the attempt is still running (J-5). A transaction that its
+   * application never commits would block the write of the failure, so it is ended.
    */
   String completionSql(RunRecord run, GrantId grant) {
     return sql("""
@@ -421,6 +422,9 @@ final class JobTable {
           IF completed IS NULL THEN
             RAISE 'Attempt {attempt} of job {job} was cancelled or has ended.' USING ERRCODE = 'IN002';
           END IF;
+          PERFORM set_config('idle_in_transaction_session_timeout', CAST(LEAST(15000, NULLIF(CAST(
+            1000 * EXTRACT(EPOCH FROM CAST(current_setting('idle_in_transaction_session_timeout')
+            AS interval)) AS bigint), 0)) AS text), true);
         END $incumbent$""")
         .replace("{setting}", SqlFence.SETTING)
         .replace("{grant}", grant.toString())

@@ -106,10 +106,13 @@ abstract sealed class AgentCandidacy permits ServiceCandidacy, JobWorker {
     check.statements().forEach(fence::add);
     JsonArray complete = new JsonArray();
     completion.ifPresent(complete::add);
+    JsonArray abort = new JsonArray();
+    check.abort().forEach(abort::add);
     JsonObject json = new JsonObject();
     json.addProperty("dialect", check.dialect());
     json.add("fence", fence);
     json.add("complete", complete);
+    json.add("abort", abort);
     return json;
   }
 

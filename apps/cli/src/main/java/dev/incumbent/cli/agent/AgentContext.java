@@ -26,6 +26,7 @@ record AgentContext(
     ScheduledExecutorService timer,
     Executor replies,
     Executor workers,
+    AgentRejections rejections,
     LongAdder grants,
     LongAdder losses) {
   private static final int THREADS = 16;
@@ -33,6 +34,8 @@ record AgentContext(
 
   static AgentContext of(
       Coordinator coordinator, LeaseTimings timings, Duration grace, Output output) {
+    AgentRejections rejections = new AgentRejections();
+    var unused = coordinator.reportProblems(rejections::problems);
     return new AgentContext(
         coordinator,
         timings,
@@ -41,6 +44,7 @@ record AgentContext(
         Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-timer", it)),
         Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),
         Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-worker", it)),
+        rejections,
         new LongAdder(),
         new LongAdder());
   }

@@ -25,6 +25,7 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Function;
 import java.util.function.ObjLongConsumer;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /** The agent's HTTP API, which {@code openapi.json} describes. */
@@ -34,8 +35,11 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
   List<Endpoint> endpoints() {
     String candidacy = "/v1/candidacies/{id}";
     return List.of(
-        page("POST", "/v1/candidacies", it -> join(CampaignRequest.of(it))),
-        page("POST", "/v1/workers", it -> join(JobRequest.parse(it, candidacies.fences()))),
+        page("POST", "/v1/candidacies", it -> join("campaign", () -> CampaignRequest.of(it))),
+        page(
+            "POST",
+            "/v1/workers",
+            it -> join("worker", () -> JobRequest.parse(it, candidacies.fences()))),
         new Endpoint("GET", candidacy, this::poll),
         page(
             "POST",
@@ -54,8 +58,16 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
     return new Endpoint(method, path, page.andThen(CompletableFuture::completedStage));
   }
 
-  private HttpPage join(CampaignRequest request) {
-    return ok(candidacies.campaign(request).call(remote -> {}));
+  private HttpPage join(String kind, Supplier<CampaignRequest> request) {
+    try {
+      return ok(candidacies.campaign(request.get()).call(remote -> {}));
+    } catch (IllegalArgumentException e) {
+      String cause = "a " + kind + " was rejected: " + e.getMessage();
+      if (agent.rejections().add("agent", cause)) {
+        agent.output().warn(Secrets.mask(cause).replaceAll("\\p{Cc}+", " "));
+      }
+      throw e;
+    }
   }
 
   private CompletionStage<HttpPage> poll(ApiRequest request) {
@@ -97,18 +109,18 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
   }
 
   private HttpPage stopped(ApiRequest request) {
-    ApiRequest.Body body = request.body("token", "returned", "error");
+    ApiRequest.Body body = request.body("token", "returned", "declined", "error");
     WorkResult result = result(body);
     return withToken(request, body, (remote, token) -> remote.confirm(token, result));
   }
 
   private HttpPage leave(ApiRequest request) {
-    ApiRequest.Body body = request.body("stopped", "token", "returned", "error");
+    ApiRequest.Body body = request.body("stopped", "token", "returned", "declined", "error");
     boolean hasStopped = body.flag("stopped");
     Optional<Long> token = body.number("token", 1, MAX_TOKEN);
     WorkResult result = result(body);
     if (!hasStopped && !result.equals(WorkResult.NONE)) {
-      throw new IllegalArgumentException("returned and error require stopped to be true");
+      throw new IllegalArgumentException("returned, declined and error require stopped to be true");
     }
     if (result.returned() && token.isEmpty()) {
       throw body.missing("token");
@@ -119,10 +131,13 @@ record AgentRoutes(AgentContext agent, AgentCandidacies candidacies, LeaderLooku
   private static WorkResult result(ApiRequest.Body body) {
     Optional<String> error =
         body.text("error").map(it -> Secrets.mask(it.replaceAll("[\\p{Cc}\\p{Cs}]+", " ")));
-    if (error.isPresent() && body.flag("returned")) {
-      throw new IllegalArgumentException("returned contradicts error: send only one of them");
+    boolean returned = body.flag("returned");
+    boolean declined = body.flag("declined");
+    if (Stream.of(returned, declined, error.isPresent()).filter(it -> it).count() > 1) {
+      throw new IllegalArgumentException(
+          "returned, declined and error contradict each other: send only one of them");
     }
-    return new WorkResult(body.flag("returned"), error);
+    return new WorkResult(returned, declined, error);
   }
 
   private CompletionStage<HttpPage> leader(ApiRequest request) {

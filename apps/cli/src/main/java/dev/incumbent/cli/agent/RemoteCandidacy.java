@@ -49,9 +49,11 @@ final class RemoteCandidacy {
    * How the work ended, by the application's word.
    *
    * @param returned whether a job's code returned normally
+   * @param declined whether the work is known not to have started
    */
-  record WorkResult(boolean returned, Optional<String> error) {
-    static final WorkResult NONE = new WorkResult(false, Optional.empty());
+  record WorkResult(boolean returned, boolean declined, Optional<String> error) {
+    static final WorkResult NONE = new WorkResult(false, false, Optional.empty());
+    static final WorkResult DECLINED = new WorkResult(false, true, Optional.empty());
   }
 
   /**
@@ -199,9 +201,8 @@ final class RemoteCandidacy {
    * @param token that of the work that the result is about; by default the newest
    */
   void leave(boolean hasStopped, Optional<Long> token, WorkResult result) {
-    if (hasStopped) {
-      release(
-          holds(reportedToken) && holds(token.orElse(reportedToken)) ? result : WorkResult.NONE);
+    if (hasStopped && holds(reportedToken)) {
+      release(holds(token.orElse(reportedToken)) ? result : WorkResult.NONE);
     }
     end(Reason.LEFT);
   }
@@ -288,8 +289,9 @@ final class RemoteCandidacy {
     return held != null && held.token().value() == token;
   }
 
+  /** For a leadership that no reply has carried. */
   private void release() {
-    release(WorkResult.NONE);
+    release(WorkResult.DECLINED);
   }
 
   private void release(WorkResult result) {

@@ -71,6 +71,7 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
     candidacy = null;
     if (failure.isPresent()) {
       rejection = failure.get().getMessage();
+      agent.rejections().add(request().election().value(), "rejected: " + rejection);
       remote.end(Reason.REJECTED);
     }
     if (refresh() == State.LOST) {

@@ -58,6 +58,11 @@ final class WorkerTask implements RemoteTask {
   }
 
   @Override
+  public boolean isDeclined() {
+    return reserved.orElseThrow().work().getNow(WorkResult.NONE).declined();
+  }
+
+  @Override
   public void release() {
     if (!isCancelled) {
       cancel(false);

@@ -2,6 +2,7 @@ package dev.incumbent.cli.agent;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
@@ -161,6 +162,23 @@ abstract class AgentDatabaseContract {
       late.commit();
     }
     assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'stale'")).isEqualTo("0");
+  }
+
+  @Test
+  void noWriteCommitsAfterAnAbort() throws Exception {
+    JsonObject reply = agent.await(service(agent, "abort"), "leading");
+    try (Connection connection = DriverManager.getConnection(url)) {
+      execute(connection, "BEGIN");
+      execute(connection, "INSERT INTO effect VALUES ('aborted')");
+      catchThrowable(() -> execute(connection, reply, "abort"));
+      assertThatThrownBy(() -> execute(connection, "INSERT INTO effect VALUES ('aborted')"))
+          .isInstanceOf(SQLException.class);
+      execute(connection, "COMMIT");
+
+      catchThrowable(() -> execute(connection, reply, "abort"));
+      execute(connection, "INSERT INTO effect VALUES ('autocommit is unaffected')");
+    }
+    assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'aborted'")).isEqualTo("0");
   }
 
   /** The privileges on the fence's table that the reference lists. */

@@ -202,6 +202,31 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
+  void aDeclinedRunIsNotSkipped() {
+    String skip = ",'onUnknownOutcome':'skip'";
+    String worker = worker(agent, "declined", skip);
+    run(agent, "declined", worker);
+    agent.post(worker + "/leave", "{'stopped':true,'declined':true}");
+    awaitRow("declined", "retrying 1 0");
+
+    worker = worker(agent, "declined", skip);
+    agent.post(worker + "/stopped", token(agent.await(worker, "leading"), ",'returned':true"));
+    awaitRow("declined", "succeeded 2 0");
+  }
+
+  @Test
+  void aCompletionThatIsNeverCommittedIsAFailure() throws Exception {
+    String worker = worker(agent, "open", TRANSACTIONAL);
+    JsonObject run = run(agent, "open", worker);
+    try (Connection forgotten = transaction()) {
+      execute(forgotten, run, "fence");
+      execute(forgotten, run, "complete");
+      agent.post(worker + "/stopped", token(run, ",'returned':true"));
+      awaitRow("open", "failed 1 1 The job returned, but");
+    }
+  }
+
+  @Test
   void followsTheNewestLiveWorkersDefinition() {
     String schedule = "SELECT schedule FROM incumbent_job WHERE run = 0 AND job = 'rolling'";
     worker(agent, "rolling", ",'cron':'0 2 29 2 *','zone':'UTC'");
@@ -240,7 +265,7 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
-  void aJobHasExactlyOneDatabase() {
+  void aJobHasExactlyOneDatabase() throws Exception {
     AgentProcess own = start("--ttl=60s", "--fence=other=" + url + "#schema=second");
     assertThat(own.send("POST", "/v1/workers", "{'job':'two'}").join().body())
         .contains("[db, other]");
@@ -248,6 +273,13 @@ final class PostgresAgentTest extends AgentDatabaseContract {
     assertThat(
             own.send("POST", "/v1/workers", "{'job':'two','database':'other'}").join().statusCode())
         .isEqualTo(409);
+    assertThat(own.output()).contains("a worker was rejected: database is missing");
+    assertThat(own.metrics()).contains("incumbent_problems{problem=\"cannot-start\"} 1");
+
+    JsonObject both =
+        own.await(own.campaign("{'election':'both','fences':['db','other']}"), "lost");
+    assertThat(both.get("problem").getAsString()).contains("append #name=NAME");
+    assertThat(own.send("GET", "/health", "").join().body()).contains("both: rejected");
     own.child().signal("KILL");
   }
 

@@ -226,7 +226,7 @@ class RemoteCandidacyTest {
 
   @Test
   void aResultNeverCountsForALaterLeadership() {
-    WorkResult returned = new WorkResult(true, Optional.empty());
+    WorkResult returned = new WorkResult(true, false, Optional.empty());
     Grant first = lead(1);
     remote.confirm(1, returned);
     Grant second = lead(2);
@@ -234,6 +234,14 @@ class RemoteCandidacyTest {
 
     assertThat(first.released.join()).isEqualTo(returned);
     assertThat(second.released.join()).isEqualTo(WorkResult.NONE);
+  }
+
+  @Test
+  void workIsDeclinedIfNoReplyHasCarriedItsGrant() {
+    Grant grant = new Grant(1);
+    remote.leave(true, Optional.empty(), WorkResult.NONE);
+
+    assertThat(grant.released.join()).isEqualTo(WorkResult.DECLINED);
   }
 
   @Test

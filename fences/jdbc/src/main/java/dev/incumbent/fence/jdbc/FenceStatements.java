@@ -55,6 +55,24 @@ final class FenceStatements {
   private static final String MARIADB_GET_ID =
       "INSERT IGNORE INTO {table} SELECT * FROM {table} WHERE scope = X'{scope}'";
 
+  private static final List<String> POSTGRES_ABORT =
+      List.of(
+          """
+          DO $incumbent$ BEGIN
+            RAISE 'The transaction is not fenced. Roll back.' USING ERRCODE = 'IN002';
+          END $incumbent$""");
+
+  /**
+   * After a mere rollback, later writes could commit. In autocommit mode the release fails, so that
+   * no transaction is left open.
+   */
+  private static final List<String> MYSQL_ABORT =
+      List.of(
+          "SAVEPOINT incumbent_fence_requires_a_transaction",
+          "RELEASE SAVEPOINT incumbent_fence_requires_a_transaction",
+          "ROLLBACK",
+          "START TRANSACTION READ ONLY");
+
   private FenceStatements() {}
 
   static Optional<SqlFence.Check> find(
@@ -62,13 +80,15 @@ final class FenceStatements {
     FenceDialect dialect = database.dialects().known().orElse(null);
     SqlFence.Check template;
     if (dialect instanceof PostgresFenceDialect) {
-      template = new SqlFence.Check("postgresql", POSTGRES);
+      template = new SqlFence.Check("postgresql", POSTGRES, POSTGRES_ABORT);
     } else if (dialect instanceof MysqlFenceDialect mysql) {
       template =
           mysql.isMariadb()
               ? new SqlFence.Check(
-                  "mariadb", Stream.concat(Stream.of(MARIADB_GET_ID), MYSQL.stream()).toList())
-              : new SqlFence.Check("mysql", MYSQL);
+                  "mariadb",
+                  Stream.concat(Stream.of(MARIADB_GET_ID), MYSQL.stream()).toList(),
+                  MYSQL_ABORT)
+              : new SqlFence.Check("mysql", MYSQL, MYSQL_ABORT);
     } else {
       return Optional.empty();
     }
@@ -88,6 +108,7 @@ final class FenceStatements {
               .replace("{evictable}", evictable)
               .replace("{idle}", Long.toString(idleLimit.toMillis())));
     }
-    return Optional.of(new SqlFence.Check(template.dialect(), List.copyOf(statements)));
+    return Optional.of(
+        new SqlFence.Check(template.dialect(), List.copyOf(statements), template.abort()));
   }
 }

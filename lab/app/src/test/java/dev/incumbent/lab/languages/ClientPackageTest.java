@@ -14,6 +14,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -70,10 +71,10 @@ class ClientPackageTest {
   void wheelIsTypedAndFences() throws Exception {
     assertThat(fence(ClientPackage.PYTHON))
         .containsExactly(
-            "psycopg 25P01 ok IN002",
-            "psycopg2 25P01 ok IN002",
-            "asyncpg 25P01 ok IN002",
-            "pymysql 1305 ok 1231");
+            "psycopg 25P01 ok IN002 25P02",
+            "psycopg2 25P01 ok IN002 25P02",
+            "asyncpg 25P01 ok IN002 25P02",
+            "pymysql 1305 ok 1231 1792");
 
     Files.copy(PROGRAMS.resolve("typed.py"), project.resolve("typed.py"));
     run(
@@ -87,7 +88,7 @@ class ClientPackageTest {
   @Test
   void npmPackageSatisfiesStrictTypeScriptAndJestAndFences() throws Exception {
     assertThat(fence(ClientPackage.NODE))
-        .containsExactly("postgres 25P01 ok IN002", "mysql 1305 ok 1231");
+        .containsExactly("postgres 25P01 ok IN002 25P02", "mysql 1305 ok 1231 1792");
 
     for (String name : List.of("typed.test.ts", "typed.mts")) {
       Files.copy(PROGRAMS.resolve("typed.test.ts"), project.resolve(name));
@@ -108,15 +109,26 @@ class ClientPackageTest {
   @Test
   void goModuleFences() throws Exception {
     assertThat(fence(ClientPackage.GO))
-        .containsExactly("postgres 25P01 ok IN002", "mysql 1305 ok 1231");
+        .containsExactly("postgres 25P01 ok IN002 25P02", "mysql 1305 ok 1231 1792");
   }
 
   /**
    * Returns each driver's results in autocommit mode, in a transaction, and after the fence's row
-   * has changed. The lease stays valid, so only the database can reject that.
+   * has changed, and then that of a write that ignores the rejection. The lease stays valid, so
+   * only the database can reject that.
    */
   private List<String> fence(ClientPackage library) throws Exception {
     library.install(project);
+    Path installed =
+        switch (library) {
+          case PYTHON -> project.resolve(".venv/lib");
+          case NODE -> project.resolve("node_modules/incumbent");
+          case GO -> project.resolve("library");
+        };
+    try (Stream<Path> files = Files.walk(installed)) {
+      assertThat(files.filter(it -> it.endsWith("LICENSE")).findAny().orElseThrow())
+          .hasSameTextualContentAs(ClientPrograms.CLIENTS.resolveSibling("LICENSE"));
+    }
     List<String> command = new ArrayList<>(List.of("env", "INCUMBENT_AGENT=" + agent.url()));
     command.addAll(List.of("PGHOST=127.0.0.1", "PGPORT=" + postgres.port(), "PGUSER=postgres"));
     command.addAll(

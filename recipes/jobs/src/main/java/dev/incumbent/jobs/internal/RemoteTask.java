@@ -24,6 +24,9 @@ public interface RemoteTask extends JobTask {
   /** Asks the worker to stop, without waiting. */
   void cancel(boolean timedOut);
 
+  /** Whether the attempt has ended, and its code is known not to have started. */
+  boolean isDeclined();
+
   /** Returns once the leadership can be released. */
   void release();
 
