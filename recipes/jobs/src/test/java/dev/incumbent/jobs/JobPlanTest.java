@@ -12,31 +12,7 @@ import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 /** The decisions, in virtual time. */
-class JobPlanTest {
-  private static final Instant START = Instant.parse("2027-01-01T00:30:00Z");
-  private static final Duration YEAR = Duration.ofDays(365);
-  private static final JobDefinition HOURLY = cron("0 0 * * * *");
-  private static final JobDefinition AT_FORTY = cron("0 40 * * * *");
-  private static final long DELAY_NANOS = Duration.ofSeconds(10).toNanos();
-
-  private final List<RunRecord> missed = new ArrayList<>();
-  private Instant now = START;
-  private JobPlan plan = new JobPlan(HOURLY);
-  private JobRow row = plan.created(0, now);
-  private long token;
-
-  private static JobDefinition cron(String expression) {
-    return JobDefinition.of("job", expression, ZoneOffset.UTC);
-  }
-
-  private static Instant minute(int minute) {
-    return hour(0).plus(Duration.ofMinutes(minute));
-  }
-
-  private static Instant hour(int hour) {
-    return Instant.parse("2027-01-01T00:00:00Z").plus(Duration.ofHours(hour));
-  }
-
+class JobPlanTest extends JobPlanFixture {
   @Test
   void aRunToleratesADelayUnlessThatWouldMakeItMissed() {
     assertThat(toleratesAMinute(HOURLY)).isTrue();
@@ -62,78 +38,6 @@ class JobPlanTest {
 
   private static boolean toleratesAMinute(JobDefinition job) {
     return new JobPlan(job).toleratesDelay(hour(1), Duration.ofMinutes(1));
-  }
-
-  private void deploy(JobDefinition job) {
-    plan = new JobPlan(job);
-    row = plan.deployed(row, now).orElse(row);
-  }
-
-  /** Does what a leader does, up to the start of an attempt. */
-  private Optional<RunRecord> start() {
-    row = JobPlan.rewound(row, now).orElse(row);
-    JobPlan.Leader leader = new JobPlan.Leader("a", ++token);
-    for (var step = plan.step(row, now, leader);
-        step.isPresent();
-        step = plan.step(row, now, leader)) {
-      row = step.get().row();
-      row =
-          row.withSchedule(
-              row.schedule(),
-              JobCursor.parse(row.cursor().format(), row.cursor().formatSkips()),
-              ScheduleChanges.parse(row.changes().format()));
-      step.get().runs().stream().filter(it -> it.state() == RunState.MISSED).forEach(missed::add);
-      if (row.isRunning()) {
-        return row.latest();
-      }
-    }
-    return Optional.empty();
-  }
-
-  /** Runs everything that is due at a time, successfully. */
-  private List<Instant> runAt(Instant time) {
-    now = time;
-    List<Instant> instants = new ArrayList<>();
-    for (Optional<RunRecord> run = start(); run.isPresent(); run = start()) {
-      instants.add(run.get().scheduledFor());
-      row = row.withLatest(run.get().succeeded(now));
-    }
-    return instants;
-  }
-
-  private RunRecord failAt(Instant time) {
-    now = time;
-    RunRecord failed = plan.failed(start().orElseThrow(), now, "boom");
-    row = row.withLatest(failed);
-    return failed;
-  }
-
-  private void setPaused(boolean paused) {
-    row =
-        new JobRow(
-            row.job(),
-            row.revision(),
-            row.schedule(),
-            row.cursor(),
-            row.changes(),
-            paused,
-            row.request(),
-            row.lastRun(),
-            row.earlierSuccess(),
-            row.earlierFailure(),
-            row.latest());
-  }
-
-  private void request() {
-    row = JobPlan.requested(row, Optional.empty(), now).orElseThrow();
-  }
-
-  private JobInfo infoAt(Instant time) {
-    return JobPlan.info(row.parseSchedule(), row, time);
-  }
-
-  private void skip(Instant instant) {
-    row = row.withSchedule(row.schedule(), row.cursor().skip(instant), row.changes());
   }
 
   @Test
@@ -594,87 +498,5 @@ class JobPlanTest {
 
     assertThat(infoAt(hour(4).plusSeconds(5)).overdue()).isEqualTo(Duration.ofSeconds(5));
     assertThat(infoAt(now).lastSuccess()).contains(hour(3));
-  }
-
-  @Test
-  void j4_aWithdrawnCanaryCostsAPausedJobNeitherItsInstantsNorItsSkip() {
-    skip(hour(2));
-    setPaused(true);
-    deploy(cron("0 0 12 * * *"));
-    ScheduleWriteBack survivor = new ScheduleWriteBack(HOURLY);
-
-    assertThat(survivor.polled(row, now, 0)).isEmpty();
-    assertThat(survivor.polled(row, now, DELAY_NANOS - 1)).isEmpty();
-    row = survivor.polled(row, now, DELAY_NANOS).orElseThrow();
-
-    now = hour(3).plusSeconds(60);
-    deploy(HOURLY.catchUp(1_000));
-    setPaused(false);
-    assertThat(runAt(now)).containsExactly(hour(1), hour(3));
-  }
-
-  /** Lets a replica poll for as long as it takes to store its schedule. */
-  private void writeBack(JobDefinition job) {
-    ScheduleWriteBack replica = new ScheduleWriteBack(job);
-    row = replica.polled(row, now, 0).or(() -> replica.polled(row, now, DELAY_NANOS)).orElseThrow();
-    assertThat(row.parseSchedule()).isEqualTo(job.schedule());
-  }
-
-  @Test
-  void j4_aStartDuringARolloutKeepsAWaitingInstantAfterAnOldReplicaHasStoredItsSchedule() {
-    deploy(AT_FORTY);
-    now = minute(41);
-    writeBack(HOURLY);
-
-    deploy(AT_FORTY);
-
-    assertThat(runAt(now)).containsExactly(minute(40));
-  }
-
-  @Test
-  void j4_aReplicaStoresItsScheduleImmediatelyIfTheTableLacksItsDueInstant() {
-    deploy(AT_FORTY);
-    writeBack(HOURLY);
-    now = minute(40);
-
-    row = new ScheduleWriteBack(AT_FORTY).polled(row, now, 0).orElseThrow();
-    deploy(AT_FORTY);
-
-    assertThat(runAt(now)).containsExactly(minute(40));
-  }
-
-  @Test
-  void j4_theTableConvergesWhileBothSchedulesHaveDueInstants() {
-    setPaused(true);
-    deploy(AT_FORTY);
-    now = minute(161);
-
-    writeBack(HOURLY);
-
-    deploy(HOURLY.catchUp(9));
-    setPaused(false);
-    assertThat(runAt(hour(4)))
-        .containsExactly(minute(40), hour(1), minute(100), hour(2), minute(160), hour(3), hour(4));
-  }
-
-  @Test
-  void j4_anOldLeaderRecordsTheWaitingInstantOfTheNewSchedule() {
-    deploy(AT_FORTY);
-    plan = new JobPlan(HOURLY);
-
-    assertThat(runAt(hour(1))).containsExactly(hour(1));
-    assertThat(missed).extracting(RunRecord::scheduledFor).containsExactly(minute(40));
-  }
-
-  @Test
-  void aWriteBackKeepsABoundedNumberOfTheOtherSchedulesInstants() {
-    deploy(cron("* * * * * *"));
-    now = hour(1).plusSeconds(600);
-
-    writeBack(HOURLY);
-
-    deploy(HOURLY.catchUp(2));
-    assertThat(runAt(now))
-        .containsExactly(START.plusSeconds(ScheduleConflict.MAX_INSTANTS), hour(1));
   }
 }
