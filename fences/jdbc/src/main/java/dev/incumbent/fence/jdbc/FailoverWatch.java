@@ -10,8 +10,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
@@ -152,19 +154,27 @@ final class FailoverWatch {
     }
   }
 
-  /** Concurrent cancellations share one probe. */
+  /** Concurrent cancellations share one probe, and its deadline. */
   private void awaitProbe() {
     CompletableFuture<Void> shared;
     synchronized (this) {
       if (cancelProbe.isDone() && probes.get() < MAX_PROBES) {
         probes.incrementAndGet();
-        cancelProbe =
-            CompletableFuture.runAsync(() -> probe(true), threads)
-                .completeOnTimeout(null, CANCEL_PROBE_MILLIS, TimeUnit.MILLISECONDS);
+        cancelProbe = CompletableFuture.runAsync(() -> probe(true), threads);
       }
       shared = cancelProbe;
     }
-    shared.join();
+    boolean interrupted = Thread.interrupted();
+    try {
+      shared.get(CANCEL_PROBE_MILLIS, TimeUnit.MILLISECONDS);
+    } catch (TimeoutException | ExecutionException e) {
+      shared.complete(null);
+    } catch (InterruptedException e) {
+      interrupted = true;
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
   }
 
   private void probe(boolean bypassPool) {
