@@ -170,12 +170,12 @@ abstract class AgentDatabaseContract {
     try (Connection connection = DriverManager.getConnection(url)) {
       execute(connection, "BEGIN");
       execute(connection, "INSERT INTO effect VALUES ('aborted')");
-      catchThrowable(() -> execute(connection, reply, "abort"));
+      var unused = catchThrowable(() -> execute(connection, reply, "abort"));
       assertThatThrownBy(() -> execute(connection, "INSERT INTO effect VALUES ('aborted')"))
           .isInstanceOf(SQLException.class);
       execute(connection, "COMMIT");
 
-      catchThrowable(() -> execute(connection, reply, "abort"));
+      unused = catchThrowable(() -> execute(connection, reply, "abort"));
       execute(connection, "INSERT INTO effect VALUES ('autocommit is unaffected')");
     }
     assertThat(query("SELECT COUNT(*) FROM effect WHERE name = 'aborted'")).isEqualTo("0");
