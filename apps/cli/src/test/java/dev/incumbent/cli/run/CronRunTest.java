@@ -10,6 +10,8 @@ import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cluster.node.Node;
 import dev.incumbent.cluster.node.NodeConfig;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.testing.Await;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -211,6 +213,18 @@ class CronRunTest {
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
     assertThat(run.err()).contains(message);
+  }
+
+  @Test
+  void acceptsAnExpressionThatIsTooLongOnlyOnceItsRangesAreSplit() throws Exception {
+    String cron = "0 1,3,5,7,9,11,13,15,17,19,21,23,25,27,29,31,33,35 10 28-3 NOV-FEB ?";
+    assertThat(CronSchedule.parse(cron, ZoneOffset.UTC).expression() + "UTC")
+        .hasSizeGreaterThan(JobRecord.MAX_CRON_LENGTH);
+
+    RunProcess run = start(cron, "--zone UTC", "true");
+
+    run.awaitSaid("the next instant is");
+    stop(run);
   }
 
   private String[] arguments(String cron, String options, String script) {

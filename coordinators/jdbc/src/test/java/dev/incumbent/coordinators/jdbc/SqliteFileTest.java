@@ -23,6 +23,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.CyclicBarrier;
 import java.util.concurrent.ExecutorService;
@@ -181,11 +182,9 @@ final class SqliteFileTest {
   private void openBy(ClassLoader loader) throws Exception {
     Class.forName("org.sqlite.JDBC", true, loader);
     Method of =
-        loader
-            .loadClass(JdbcAddress.class.getName())
-            .getDeclaredMethod("of", URI.class, Optional.class);
+        loader.loadClass(JdbcAddress.class.getName()).getDeclaredMethod("of", URI.class, Map.class);
     of.setAccessible(true);
-    assertThat(of.invoke(null, URI.create(url()), Optional.empty())).isNotNull();
+    assertThat(of.invoke(null, URI.create(url()), Map.of())).isNotNull();
   }
 
   @Test
