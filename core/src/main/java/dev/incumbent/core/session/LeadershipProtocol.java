@@ -129,9 +129,7 @@ final class LeadershipProtocol {
 
   /** Closing the candidacy cuts its claim short, which must not look like a fault of the fence. */
   void claimFailed(Failure why) {
-    if (leaving) {
-      reasons.detail(why.message());
-    } else {
+    if (!leaving) {
       reasons.failed(why);
     }
     workReturned();

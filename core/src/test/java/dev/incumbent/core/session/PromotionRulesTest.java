@@ -142,6 +142,7 @@ final class PromotionRulesTest {
     rig.tell(new ClientEvent.ClaimFailed(1, ONE, Failure.of(FailureCode.LEADERSHIP_LOST, "late")));
 
     assertThat(rig.lastRelease().reason()).isEqualTo(EndReason.RESIGNED);
+    assertThat(rig.lastRelease().detail()).isEmpty();
     assertThat(rig.requests(Operation.ReportPromoted.class)).isEmpty();
     assertThat(rig.acted(ClientAction.Lead.class)).isEmpty();
   }
