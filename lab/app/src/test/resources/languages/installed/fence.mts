@@ -11,7 +11,7 @@ const mysql = await createConnection(`mysql://${user}:${password}@127.0.0.1:${po
 
 for (const [name, db] of Object.entries({ postgres, mysql })) {
   const sql: { query(statement: string): Promise<unknown> } = db;
-  const results = [name];
+  const results: unknown[] = [name];
   await new Agent().lead({ election: "e", fences: ["postgres", "mysql"] }, async (leadership) => {
     for (const step of STEPS) {
       for (const statement of step) await sql.query(statement);
