@@ -1,10 +1,12 @@
 package incumbent
 
 import (
+	"bufio"
 	"context"
 	"errors"
 	"fmt"
 	"io"
+	"log"
 	"net/http"
 	"net/http/httptest"
 	"path"
@@ -257,12 +259,27 @@ func TestLeavesUpToThreeHungAttemptsBehind(t *testing.T) {
 	finish <- true
 	s.expect("leave", standby)
 	s.expect("workers", 400)
+	equal(t, hasStatus(<-done, 400), true)
 	for i := 0; i < 2; i++ {
-		equal(t, len(done), 0)
 		finish <- true
 		s.expect("leave", standby)
 	}
-	equal(t, hasStatus(<-done, 400), true)
+}
+
+func TestLogsWorkThatDelaysTheStop(t *testing.T) {
+	defer func(delay time.Duration) { hungDelay = delay }(hungDelay)
+	hungDelay = 0
+	logged, writer := io.Pipe()
+	defer log.SetOutput(log.Writer())
+	defer logged.Close()
+	log.SetOutput(writer)
+	ctx, cancel := context.WithCancel(context.Background())
+	equal(t, supervise(ctx, "service e", func() error {
+		cancel()
+		line, err := bufio.NewReader(logged).ReadString('\n')
+		equal(t, strings.Contains(line, "the service e was asked to stop"), true)
+		return err
+	}), nil)
 }
 
 func TestFakeCompletesOnlyAfterTheFence(t *testing.T) {

@@ -5,7 +5,6 @@ import (
 	"encoding/json"
 	"errors"
 	"log"
-	"sync"
 	"time"
 )
 
@@ -67,18 +66,20 @@ func (r *Run) requireCompletion() error {
 type JobFunc func(ctx context.Context, run *Run) error
 
 // Schedule makes this process a worker of the job. One worker runs work for each scheduled time.
-// An error or a panic fails the attempt. Schedule returns as Serve does.
+// An error or a panic fails the attempt. Schedule returns as Serve does, but does not wait for an
+// attempt that it has left behind because it still ran after the end of its lease.
 func (a Agent) Schedule(ctx context.Context, job Job, work JobFunc) error {
-	var workers sync.WaitGroup // the newest, and those whose attempts hang
-	defer workers.Wait()
-	slots := make(chan struct{}, maxHungAttempts)
+	slots := make(chan struct{}, maxHungAttempts) // the newest worker, and those left behind
 	for ; ctx.Err() == nil; sleepUnlessDone(ctx, retryDelay) {
-		slots <- struct{}{}
-		workers.Add(1)
+		select {
+		case slots <- struct{}{}:
+		case <-ctx.Done():
+			return nil
+		}
 		next := make(chan error, 2)
 		go func() {
 			var err error
-			defer func() { <-slots; next <- err; workers.Done() }()
+			defer func() { <-slots; next <- err }()
 			err = a.worker(ctx, job, work, func() {
 				log.Printf("incumbent: an attempt of the job %s does not stop, and is left behind (%d of %d). "+
 					"At that limit, this process takes no runs until one has returned.", job.Job, len(slots), cap(slots))

@@ -47,8 +47,16 @@ func nextBackoff(last time.Duration) time.Duration {
 	return shorter(2*last, maxBackoff)
 }
 
-// supervise turns a panic into an error, and logs any error but a requested stop.
+// supervise turns a panic into an error. It logs a slow stop, and any error but a requested stop.
 func supervise(ctx context.Context, label string, work func() error) (err error) {
+	running, end := context.WithCancel(context.Background())
+	defer end()
+	go func(delay time.Duration) {
+		<-ctx.Done()
+		if sleepUnlessDone(running, delay); running.Err() == nil {
+			log.Printf("incumbent: the %s was asked to stop, and is still running", label)
+		}
+	}(hungDelay)
 	defer func() {
 		if value := recover(); value != nil {
 			err = fmt.Errorf("panic: %v\n%s", value, debug.Stack())

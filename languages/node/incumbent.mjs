@@ -118,28 +118,26 @@ export class Agent {
    */
   job(job, work) {
     const label = `job ${job.job}`;
+    /** The newest, and those that were left behind. @type {Set<Promise<unknown>>} */
+    const workers = new Set();
     this.#register(label, work, async (signal) => {
-      /** The newest, and those whose attempts hang. @type {Set<Promise<unknown>>} */
-      const workers = new Set();
-      try {
-        for (; ; await sleep(RETRY_MILLIS, signal)) {
-          if (workers.size >= MAX_HUNG_ATTEMPTS) await Promise.race(workers);
-          await new Promise((next, reject) => {
-            const onHung = () => {
-              console.error(
-                `incumbent: an attempt of the ${label} does not stop, and is left behind ` +
-                  `(${workers.size} of ${MAX_HUNG_ATTEMPTS}). ` +
-                  "At that limit, this process takes no runs until one has returned.",
-              );
-              next(undefined);
-            };
-            const worker = this.#work(job, work, signal, onHung).then(next, reject);
-            workers.add(worker);
-            void worker.then(() => workers.delete(worker));
-          });
-        }
-      } finally {
-        await Promise.all(workers);
+      for (; ; await sleep(RETRY_MILLIS, signal)) {
+        while (workers.size >= MAX_HUNG_ATTEMPTS && !signal.aborted)
+          await sleep(RETRY_MILLIS, signal);
+        signal.throwIfAborted();
+        await new Promise((next, reject) => {
+          const onHung = () => {
+            console.error(
+              `incumbent: an attempt of the ${label} does not stop, and is left behind ` +
+                `(${workers.size} of ${MAX_HUNG_ATTEMPTS}). ` +
+                "At that limit, this process takes no runs until one has returned.",
+            );
+            next(undefined);
+          };
+          const worker = this.#work(job, work, signal, onHung).then(next, reject);
+          workers.add(worker);
+          void worker.then(() => workers.delete(worker));
+        });
       }
     });
   }
@@ -155,7 +153,10 @@ export class Agent {
     candidacy.outcome = { declined: true };
     try {
       for (let run; (run = await candidacy.awaitGrant(Run, onHung));) {
-        if (!run.signal.aborted) candidacy.outcome = await supervise(`job ${job.job}`, run, work);
+        if (!run.signal.aborted) {
+          candidacy.outcome = {}; // From here on, the run must never count as declined.
+          candidacy.outcome = await supervise(`job ${job.job}`, run, work);
+        }
         if (!(await candidacy.confirm(run))) break;
       }
     } finally {
@@ -190,7 +191,10 @@ export class Agent {
     this.#start((label, error) => console.error(`incumbent: the ${label} was rejected: ${error}`));
   }
 
-  /** Asks all work to stop, and waits until it has ended. The work itself must not await this. */
+  /**
+   * Asks all work to stop, and waits until it has ended or was left behind. The work itself must
+   * not await this.
+   */
   async stop() {
     const running = this.#running;
     this.#running = null;
@@ -676,8 +680,16 @@ class Http {
  * @returns {Promise<Outcome>}
  */
 async function supervise(label, leadership, work) {
+  const ended = new AbortController();
+  leadership.signal.addEventListener("abort", async () => {
+    await sleep(HUNG_MILLIS, ended.signal);
+    if (ended.signal.aborted) return;
+    console.warn(`incumbent: the ${label} was asked to stop, and is still running`);
+  });
   try {
-    await work(leadership);
+    if (/Generator/.test(Object.prototype.toString.call(await work(leadership)))) {
+      throw new TypeError("The function returned a generator, which has not run.");
+    }
     if (uncompleted.has(leadership)) {
       leadership.signal.throwIfAborted();
       throw new Error(
@@ -692,6 +704,8 @@ async function supervise(label, leadership, work) {
       console.error(`incumbent: the ${label} failed:`, error);
     }
     return outcome;
+  } finally {
+    ended.abort();
   }
 }
 

@@ -23,6 +23,7 @@ async function script(t) {
   process.env.INCUMBENT_AGENT = `http://127.0.0.1:${server.address().port}`;
   const agent = new Agent();
   t.mock.method(console, "error", () => {});
+  t.mock.method(console, "warn", () => {});
   t.after(() => {
     server.close().closeAllConnections();
     return agent.stop();
@@ -38,6 +39,13 @@ async function script(t) {
     return body;
   };
   return { agent, answer, expect };
+}
+
+function skipSleeps(t) {
+  const real = setTimeout;
+  t.mock.method(globalThis, "setTimeout", (callback, millis, ...rest) =>
+    real(callback, callback.name === "wake" ? 0 : millis, ...rest),
+  );
 }
 
 test("a service reports each error and backs off up to a minute", async (t) => {
@@ -177,12 +185,54 @@ test("a transactional run fails without its completion", async (t) => {
   await expect("stopped", STANDBY, { token: 2, returned: true });
 });
 
+test("a run that has started is never declined, even if its error cannot be logged", async (t) => {
+  const { agent, expect } = await script(t);
+  console.error.mock.mockImplementationOnce(assert.fail);
+  agent.job({ job: "j" }, () => Promise.reject(new Error("boom")));
+  agent.start();
+  await expect("workers", grant(1));
+  await expect("leave", {}, { stopped: true });
+});
+
+test("a generator behind a wrapper fails", async (t) => {
+  const { agent, expect } = await script(t);
+  agent.job({ job: "j" }, () => (async function* () {})());
+  agent.start();
+  await expect("workers", grant(1));
+  assert.match((await expect("stopped", STANDBY)).error, /generator/);
+});
+
+test("work that delays the stop is logged", async (t) => {
+  const { agent, expect } = await script(t);
+  skipSleeps(t);
+  const logged = new Promise((resolve) => console.warn.mock.mockImplementation(resolve));
+  agent.service({ election: "e" }, () => {
+    void agent.stop();
+    return logged;
+  });
+  agent.start();
+  await expect("candidacies", grant(1));
+  assert.match(await logged, /the service e was asked to stop/);
+  await expect("leave", {}, { stopped: true });
+});
+
+test("an attempt that is left behind delays neither a rejection nor the stop", async (t) => {
+  const { agent, answer, expect } = await script(t);
+  skipSleeps(t);
+  agent.job({ job: "j" }, () => new Promise(() => {}));
+  agent.start();
+  await expect("workers", grant(1));
+  await answer(grant(1, { state: "lost", reason: "timeout", validMillis: 0 }));
+  await expect("workers", 401);
+  await expect("workers", STANDBY);
+  await answer(STANDBY);
+  await Promise.all([agent.stop(), expect("leave", {})]);
+});
+
 test("up to three hung attempts are left behind", async (t) => {
   const { agent, answer, expect } = await script(t);
   const [finish, real] = [[], setTimeout];
-  t.mock.method(globalThis, "setTimeout", (callback, millis, ...rest) =>
-    real(callback, callback.name === "wake" ? 0 : millis, ...rest),
-  );
+  skipSleeps(t);
   agent.job({ job: "j" }, () => new Promise((resolve) => finish.push(resolve)));
   agent.start();
   for (const token of [1, 2, 3]) {
@@ -192,8 +242,9 @@ test("up to three hung attempts are left behind", async (t) => {
   await new Promise((resolve) => real(resolve, 500));
   finish[0]();
   await expect("leave", {}, { stopped: true, token: 1, returned: true });
-  await expect("workers", STANDBY);
-  finish.forEach((resolve) => resolve());
+  await expect("workers", grant(4));
+  await answer(grant(4, { state: "lost", reason: "timeout", validMillis: 0 }));
+  await agent.stop();
 });
 
 test("mistakes in the set-up are rejected", async (t) => {

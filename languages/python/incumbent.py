@@ -165,7 +165,8 @@ class Agent:
     def stop(self, timeout: float | None = None) -> bool:
         """Asks all work to stop, and returns whether it has ended within `timeout` seconds.
 
-        Work that is still running keeps its leadership. Called from the work, it does not wait.
+        Work that is still running keeps its leadership. It does not wait for attempts that were
+        left behind, or if the work itself calls it.
         """
         if not (supervisor := self._supervisor):
             return True
@@ -488,6 +489,7 @@ class _Supervisor:
         self._stopping = False
         self._threads: list[str] = []  # The task's label of each.
         self._candidacies: dict[str, _Candidacy] = {}
+        self._left_behind: set[_Candidacy] = set()
 
     def start(self) -> None:
         atexit.register(self._stop_at_exit)
@@ -504,6 +506,8 @@ class _Supervisor:
         with self._changed:
             if self._candidacies.get(task.label) is hung:
                 del self._candidacies[task.label]
+                self._left_behind.add(hung)
+                self._changed.notify_all()
                 count = self._threads.count(task.label)
                 _LOG.error(
                     "incumbent: an attempt of the %s does not stop, and is left behind (%d of %d). "
@@ -525,16 +529,21 @@ class _Supervisor:
                 self._changed.notify_all()
 
     def join(self, timeout: float | None) -> bool:
-        if self.pid != os.getpid() or not self._threads:
+        if self.pid != os.getpid() or self._has_ended():
             return True
         if timeout == 0 or _CURRENT.get() is self:
             return False
         on_loop = self._loop is not None and self._loop is _running_loop()
         with self._changed:
-            self._changed.wait_for(lambda: not self._threads or (on_loop and self._awaits), timeout)
-        if self._threads and on_loop and self._awaits:
+            self._changed.wait_for(lambda: self._has_ended() or (on_loop and self._awaits), timeout)
+        if not self._has_ended() and on_loop and self._awaits:
             raise RuntimeError("stop would block the work's event loop. Use `await agent.astop()`.")
-        return not self._threads
+        return self._has_ended()
+
+    def _has_ended(self) -> bool:
+        """An attempt that was left behind has nothing to release, and may never return."""
+        with self._changed:
+            return len(self._threads) <= (len(self._left_behind) if self._stopping else 0)
 
     def _stop_at_exit(self) -> None:
         self.request_stop()
@@ -597,14 +606,21 @@ class _Supervisor:
         finally:
             if self.pid == os.getpid():
                 with self._changed:
+                    self._left_behind.discard(candidacy)
                     if self._candidacies.get(task.label) is candidacy:
                         del self._candidacies[task.label]
             candidacy.leave()
 
     def _work(self, task: _Task, leadership: Leadership) -> _Json:
+        ended = threading.Event()
         try:
+            threading.Thread(
+                target=self._watch, args=[task, leadership, ended], daemon=True
+            ).start()
             if inspect.isawaitable(result := task.work(leadership)):
                 self._await(result, leadership, task.cancel_after)
+            elif inspect.isgenerator(result) or inspect.isasyncgen(result):
+                raise TypeError("The function returned a generator, which has not run.")
             if not isinstance(leadership, Run):
                 return {}
             if leadership._lacks_completion:
@@ -619,6 +635,13 @@ class _Supervisor:
             if outcome or not isinstance(error, StoppedError):
                 _LOG.exception("incumbent: the %s failed", task.label)
             return outcome
+        finally:
+            ended.set()
+
+    def _watch(self, task: _Task, leadership: Leadership, ended: threading.Event) -> None:
+        leadership.should_stop(math.inf)
+        if not ended.wait(_HUNG_SECONDS) and self.pid == os.getpid():
+            _LOG.warning("incumbent: the %s was asked to stop, and is still running", task.label)
 
     def _await(self, work: Awaitable[object], leadership: Leadership, cancel_after: float) -> None:
         with self._changed:

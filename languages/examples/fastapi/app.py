@@ -4,7 +4,9 @@ import psycopg
 from fastapi import FastAPI
 from incumbent import Agent, Leadership, Run
 
-DATABASE = "dbname=shop"
+# Without these limits, the work can hang for hours after a database failover.
+LIMITS = "connect_timeout=10 keepalives_idle=10 keepalives_interval=5 tcp_user_timeout=30000"
+DATABASE = f"dbname=shop {LIMITS}"
 
 agent = Agent()
 # If your application has a lifespan function, write `async with agent: yield` in it instead.
@@ -19,7 +21,7 @@ async def ship(leadership: Leadership) -> None:
             await db.execute("UPDATE shipment SET state = 'shipped' WHERE state = 'packed'")
 
 
-@agent.job("invoice", cron="0 2 * * *", zone="UTC", transactional=True)
+@agent.job("invoice", cron="0 2 * * *", zone="UTC", transactional=True, timeout=3600)
 async def invoice(run: Run) -> None:
     async with await psycopg.AsyncConnection.connect(DATABASE) as db:
         await run.afence(db)

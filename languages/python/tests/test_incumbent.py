@@ -187,6 +187,20 @@ class ServiceTest(AgentCase):
         self.assertEqual(self.server.expect("leave"), {"stopped": True})
         self.assertEqual(self.sql, ["lock", "check"])
 
+    @mock.patch("incumbent._HUNG_SECONDS", 0)
+    def test_logs_work_that_delays_the_stop(self) -> None:
+        logged: queue.Queue[str] = queue.Queue()
+
+        @self.agent.service("e")
+        def work(_: Leadership) -> None:
+            self.agent.stop()
+            self.sql.append(logged.get(timeout=5))
+
+        self.elect()
+        with mock.patch("incumbent._LOG.warning", lambda text, *args: logged.put(text % args)):
+            self.agent.run()
+        self.assertIn("the service e was asked to stop", "".join(self.sql))
+
     def test_run_ends_at_sigterm(self) -> None:
         @self.agent.service("e")
         async def work(leadership: Leadership) -> None:
@@ -310,8 +324,13 @@ class JobTest(AgentCase):
         finish.release()
         self.server.expect("leave")
         self.server.expect("workers")
-        self.assertFalse(self.agent.stop(0.05))
+        self.assertTrue(self.agent.stop(5))
         finish.release(2)
+
+    def test_fails_a_generator_behind_a_decorator(self) -> None:
+        self.start(lambda run: (it for it in [run]))
+        self.server.answer(leading())
+        self.assertIn("generator", self.server.expect("stopped").get("error", ""))
 
     def test_survives_an_error_that_cannot_be_printed(self) -> None:
         self.start(mock.Mock(side_effect=type("Odd", (Exception,), {"__str__": None})))

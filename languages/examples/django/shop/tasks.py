@@ -29,7 +29,7 @@ def ship(leadership: Leadership) -> None:
             Shipment.objects.filter(state="packed").update(state="shipped")
 
 
-@agent.job("invoice", cron="0 2 * * *", zone="UTC", transactional=True)
+@agent.job("invoice", cron="0 2 * * *", zone="UTC", transactional=True, timeout=3600)
 def invoice(run: Run) -> None:
     with fenced(run) as cursor:
         Shipment.objects.filter(state="shipped").update(state="invoiced")

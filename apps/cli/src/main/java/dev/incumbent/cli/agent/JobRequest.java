@@ -111,7 +111,9 @@ record JobRequest(
       return ZoneId.of(zone.orElseThrow());
     } catch (DateTimeException e) {
       throw new IllegalArgumentException(
-          "zone is unknown: expected an id such as UTC or Europe/Berlin", e);
+          "zone '%.64s' is unknown: expected an id such as UTC or Europe/Berlin"
+              .formatted(zone.orElseThrow().replaceAll("\\p{Cc}", "?")),
+          e);
     }
   }
 }

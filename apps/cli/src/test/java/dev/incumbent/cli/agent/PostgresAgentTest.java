@@ -275,6 +275,9 @@ final class PostgresAgentTest extends AgentDatabaseContract {
         .isEqualTo(409);
     assertThat(own.output()).contains("a worker was rejected: database is missing");
     assertThat(own.metrics()).contains("incumbent_problems{problem=\"cannot-start\"} 1");
+    own.send("POST", "/v1/workers", "{'job':'z','database':'db','cron':'0 2 * * *','zone':'Mars'}")
+        .join();
+    assertThat(own.output()).contains("a worker was rejected: zone 'Mars' is unknown");
 
     JsonObject both =
         own.await(own.campaign("{'election':'both','fences':['db','other']}"), "lost");
