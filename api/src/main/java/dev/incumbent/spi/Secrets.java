@@ -12,7 +12,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Stream;
 
 /**
  * Reads passwords from the environment or from files, and masks them in messages. For the secrets
@@ -24,10 +26,34 @@ public final class Secrets {
 
   private static final int MAX_FILE_BYTES = 4_096;
 
-  private static final Pattern SETTING =
-      Pattern.compile("(?i)(password\\d?|passwd|\\bpwd) ?= ?(?!…)[^;&\\s\"']+");
+  private static final String PASSWORD = "password\\d?|passwd|\\bpwd";
+  private static final String KEY = "secret|(?:secret|api|access|private)[_-]?key";
 
-  private static final Pattern LOGIN = Pattern.compile("://[\\w.%~-]*:[^\\s'\"]*@");
+  /** The end of a name. A bare {@code token} with an unquoted value is a fencing token. */
+  private static final String NAME =
+      "(?:" + PASSWORD + "|" + KEY + "|(?:access|refresh|auth|api)[_-]?token)";
+
+  /** A quote, which is escaped if the JSON is itself in a string. */
+  private static final String QUOTE = "\\\\?[\"']";
+
+  /**
+   * Applied in this order. Each replaces its group {@code secret}, if that took part in the match.
+   * To stay linear in any text, no pattern fails after it has scanned a value.
+   */
+  private static final List<Pattern> SECRETS =
+      Stream.of(
+              // "password": "…" or password='…', up to the closing quote or the end of the text
+              ("(?:" + NAME + "|token)(?:" + QUOTE + "\\s*+:\\s*+| ?= ?)")
+                  + "(?<escape>\\\\?)(?<quote>[\"'])"
+                  + "(?<secret>(?:\\k<escape>\\\\\\k<escape>?.|(?!\\k<escape>\\k<quote>).)++)",
+              NAME + QUOTE + "\\s*+:\\s*+(?<secret>\\d++)",
+              NAME + " ?= ?(?!…|" + QUOTE + ")(?<secret>[^;&\\s\"']++)",
+              "authorization[\\s\\\\\"':=,\\[]{1,12}+(?:bearer|basic) ++(?<secret>[^\\s\\\\\"',\\]}]++)",
+              // Without the header's name, only what is too long for a word
+              "\\bbearer ++(?<secret>[\\w.~+/=-]{20,}+)",
+              "://(?:(?<secret>[\\w.%~-]*+:[^\\s'\"]*)@|[\\w.%~-]*+:[^\\s'\"]*+)")
+          .map(it -> Pattern.compile(it, Pattern.CASE_INSENSITIVE | Pattern.DOTALL))
+          .toList();
 
   private Secrets() {}
 
@@ -98,9 +124,27 @@ public final class Secrets {
             .formatted(variable, problem));
   }
 
-  /** Masks what looks like a password in any text: {@code password=…} and {@code //user:…@}. */
+  /**
+   * Masks what looks like a secret in any text: a password, secret, token or API key in a setting
+   * or a JSON field, a Bearer or Basic authorization, and {@code //user:…@}.
+   */
   public static String mask(String text) {
-    String masked = SETTING.matcher(text).replaceAll("$1=" + MASK);
-    return LOGIN.matcher(masked).replaceAll("://" + MASK + "@");
+    String masked = text;
+    for (Pattern pattern : SECRETS) {
+      masked = mask(masked, pattern);
+    }
+    return masked;
+  }
+
+  private static String mask(String text, Pattern pattern) {
+    StringBuilder masked = new StringBuilder();
+    int copied = 0;
+    for (Matcher match = pattern.matcher(text); match.find(); ) {
+      if (match.start("secret") >= 0) {
+        masked.append(text, copied, match.start("secret")).append(MASK);
+        copied = match.end("secret");
+      }
+    }
+    return masked.append(text, copied, text.length()).toString();
   }
 }

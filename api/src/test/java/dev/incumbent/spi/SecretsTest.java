@@ -2,10 +2,12 @@ package dev.incumbent.spi;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.junit.jupiter.api.Assertions.assertTimeoutPreemptively;
 
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -46,6 +48,50 @@ final class SecretsTest {
   void masksPasswordsInAnyText() {
     assertThat(Secrets.mask("at x://app:a/b@h and ?sslpassword=c&user=d"))
         .isEqualTo("at x://***@h and ?sslpassword=***&user=d");
+  }
+
+  @Test
+  void masksSecretsInJsonAndInAuthorizationHeaders() {
+    List<String> forms =
+        List.of(
+            "login {\"password\":\"%s\",\"user\":\"app\"}",
+            "{\"clientSecret\" : \"%s\", \"api_key\":\n\"%<s\", \"X-Api-Key\":\"%<s\"}",
+            "{'token': '%s', 'refresh_token': '%<s'}",
+            "{\"body\":\"{\\\"password\\\":\\\"%s\\\",\\\"user\\\":\\\"app\\\"}\"}",
+            "cut short: {\"secret\":\"%s",
+            "Login(password='%s', user='app')",
+            "GET /v1?api_key=%s&client_secret=%<s&access_token=%<s&page=2",
+            "Authorization: Bearer %s was rejected",
+            "{\"authorization\":\"basic %s\"} {Proxy-Authorization=[Basic %<s]}");
+    for (String form : forms) {
+      String masked = form.formatted(Secrets.MASK);
+      assertThat(Secrets.mask(form.formatted("aB3+/x.y=="))).isEqualTo(masked);
+      assertThat(Secrets.mask(masked)).isEqualTo(masked);
+    }
+    assertThat(Secrets.mask("{\"password\":\"a \\\"b' \\\\\",\"pwd\":1234}"))
+        .isEqualTo("{\"password\":\"***\",\"pwd\":***}");
+    assertThat(Secrets.mask("{\\\"password\\\":\\\"a\\\\\\\"b\\\"}"))
+        .isEqualTo("{\\\"password\\\":\\\"***\\\"}");
+    assertThat(Secrets.mask("sent Bearer eyJhbGciOiJIUzI1NiJ9.e30.x")).isEqualTo("sent Bearer ***");
+  }
+
+  @Test
+  void keepsFencingTokensAndProse() {
+    String text =
+        "{\"token\":42,\"password\":\"\"} token=42; the bearer token is missing; basic checks of"
+            + " 'secret': permission denied; invalid token: 'x'; password=… at http://h:80/";
+    assertThat(Secrets.mask(text)).isEqualTo(text);
+  }
+
+  @Test
+  void masksLongTextInLinearTimeAndConstantStack() {
+    List<String> starts = List.of("", "\"token\":\"", "pwd\"", "://a:", "Authorization: Basic ");
+    for (String part : List.of("://:", "\\", " ", "a", "pwd='", "bearer ")) {
+      String rest = part.repeat(400_000 / part.length());
+      for (String start : starts) {
+        assertTimeoutPreemptively(Duration.ofSeconds(20), () -> Secrets.mask(start + rest));
+      }
+    }
   }
 
   @Test
