@@ -47,6 +47,7 @@ import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.boot.actuate.endpoint.InvocationContext;
 import org.springframework.boot.actuate.endpoint.SecurityContext;
 import org.springframework.boot.actuate.endpoint.jmx.JmxEndpointsSupplier;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 import org.springframework.context.annotation.Bean;
 import org.springframework.jdbc.core.JdbcTemplate;
 import org.springframework.jdbc.datasource.DataSourceTransactionManager;
@@ -349,13 +350,17 @@ class ClusterJobTest {
             .isEqualTo(Map.of("changed", false));
         assertThatThrownBy(() -> endpoint(replica, "control", "tick", "skip"))
             .hasMessageContaining("no scheduled run");
-        assertThatThrownBy(() -> endpoint(replica, "controlFor", "tick", "run", "yesterday"))
-            .hasMessageContaining("instant is not valid");
+        assertThat(controlFor(replica, "tick", "run", "yesterday"))
+            .contains("400 ", "instant is not valid");
         String past = "2020-01-31T03:00:00Z";
-        assertThatThrownBy(() -> endpoint(replica, "controlFor", "tick", "skip", past))
-            .hasMessageContaining("takes no instant");
-        endpoint(replica, "controlFor", "tick", "run", past);
+        assertThat(controlFor(replica, "tick", "skip", past)).contains("400 ", "takes no instant");
+        assertThat(controlFor(replica, "tock", "run", past)).contains("400 ", "no such job");
+        assertThat(controlFor(replica, "tick", "run", past)).isEqualTo("200 {changed=true}");
         Await.until(() -> entries().contains(past));
+        replica.bean(Jobs.class).close();
+        assertThat(controlFor(replica, "tick", "run", past)).startsWith("200 ");
+        assertThat(controlFor(replica, "tick", "run", past))
+            .contains("409 ", "changed=false", "reason=An earlier request is still waiting");
       } else {
         assertThatThrownBy(() -> endpoint(replica, "control", "tick", "pause"))
             .hasMessageContaining("control");
@@ -379,6 +384,11 @@ class ClusterJobTest {
       assertThat(replica.bean(ClusterJobsEndpoint.class).control("night", "skip"))
           .isEqualTo(Map.of("skipped", job.nextRun().orElseThrow().toString()));
     }
+  }
+
+  private static String controlFor(Replica replica, String... arguments) {
+    var response = (WebEndpointResponse<?>) endpoint(replica, "controlFor", arguments);
+    return response.getStatus() + " " + response.getBody();
   }
 
   /** Calls an operation as the actuator has discovered it, with its parameters bound by name. */

@@ -21,6 +21,7 @@ import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.actuate.endpoint.annotation.ReadOperation;
 import org.springframework.boot.actuate.endpoint.annotation.Selector;
 import org.springframework.boot.actuate.endpoint.annotation.WriteOperation;
+import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
 
 /**
  * The actuator endpoint {@code clusterjobs}. It is read-only unless {@code
@@ -71,24 +72,33 @@ public class ClusterJobsEndpoint {
     return find(change).orElseThrow(() -> badRequest("There is no such job."));
   }
 
-  /** Applies the action {@code run} for a past instant, such as {@code 2026-01-31T03:00:00Z}. */
+  /**
+   * Applies the action {@code run} for a past instant, such as {@code 2026-01-31T03:00:00Z}. A
+   * refusal has its reason in the body, because Spring Boot hides an exception's message.
+   */
   @WriteOperation
-  public Map<String, Object> controlFor(
+  public WebEndpointResponse<Map<String, Object>> controlFor(
       @Selector String name, @Selector String action, @Selector String instant) {
     if (!action.equals("run")) {
-      throw badRequest("This action takes no instant. Use run, or leave the instant out.");
+      return refusal(400, "This action takes no instant. Use run, or leave the instant out.");
     }
     Instant scheduledFor;
     try {
       scheduledFor = JobArguments.parseInstant(instant);
     } catch (IllegalArgumentException e) {
-      throw badRequest(String.valueOf(e.getMessage()));
+      return refusal(400, String.valueOf(e.getMessage()));
     }
-    if (!find(it -> it.runNow(name, scheduledFor))
-        .orElseThrow(() -> badRequest("There is no such job."))) {
-      throw badRequest("An earlier request is still waiting. Try again when that has started.");
+    Optional<Boolean> requested = find(it -> it.runNow(name, scheduledFor));
+    if (requested.isEmpty()) {
+      return refusal(400, "There is no such job.");
     }
-    return Map.of("changed", true);
+    return requested.get()
+        ? new WebEndpointResponse<>(Map.of("changed", true))
+        : refusal(409, "An earlier request is still waiting. Try again when that has started.");
+  }
+
+  private static WebEndpointResponse<Map<String, Object>> refusal(int status, String reason) {
+    return new WebEndpointResponse<>(Map.of("changed", false, "reason", reason), status);
   }
 
   private static String skip(Jobs jobs, String name) {
