@@ -8,6 +8,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
 import dev.incumbent.test.TestCoordinator;
 import dev.incumbent.testing.Await;
@@ -39,13 +40,15 @@ class WorkProblemsTest {
   @Test
   void reportsFailingMethodsUntilTheySucceed() {
     try (Replica a = start("a")) {
+      a.bean(Work.class).setHealthyShards(0, 1, 3);
       a.bean(Work.class).setBroken(true);
 
-      String error = "() failed: IllegalStateException: no broker at amqp://***@mq";
-      awaitProblem(a, "Work.relay" + error + ", name=outbox, problem=failing");
-      awaitProblem(a, "Work.serve" + error + ", name=tenants, problem=failing");
-      Await.until(() -> published(a, "outbox").equals("Work.relay" + error));
-      Await.until(() -> published(a, "tenants/member/0").equals("Work.serve" + error));
+      String error = " failed: IllegalStateException: no broker at amqp://***@mq";
+      awaitProblem(a, "Work.relay()" + error + ", name=outbox, problem=failing");
+      awaitProblem(a, "Work.serve() for shard 2" + error + ", name=tenants, problem=failing");
+      Await.until(() -> published(a, "outbox").equals("Work.relay()" + error));
+      Await.until(
+          () -> published(a, "tenants/member/0").equals("Work.serve() for shard 2" + error));
       assertThat(
               a.bean(MeterRegistry.class)
                   .get("incumbent.problems")
@@ -259,6 +262,7 @@ class WorkProblemsTest {
     private final AtomicInteger served = new AtomicInteger();
     private volatile String hanging = "";
     private volatile boolean broken;
+    private volatile List<Integer> healthyShards = List.of();
 
     @Scheduled(fixedDelay = 200)
     @LeaderOnly("outbox")
@@ -274,7 +278,9 @@ class WorkProblemsTest {
     @PerShard("tenants")
     public void serve() {
       served.incrementAndGet();
-      run("serve");
+      if (!healthyShards.contains(Shard.current().number())) {
+        run("serve");
+      }
     }
 
     int served() {
@@ -289,6 +295,10 @@ class WorkProblemsTest {
         hung.complete(CurrentLeadership.find().orElseThrow());
         released.join();
       }
+    }
+
+    void setHealthyShards(Integer... numbers) {
+      healthyShards = List.of(numbers);
     }
 
     void setBroken(boolean value) {

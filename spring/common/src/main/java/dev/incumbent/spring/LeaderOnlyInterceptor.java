@@ -86,7 +86,8 @@ final class LeaderOnlyInterceptor {
     if (leadership.isPresent()) {
       try {
         Optional<Object> result =
-            calls.track(leadership.get(), () -> callOutermost(leadership.get(), call));
+            calls.track(
+                method.name(), leadership.get(), () -> callOutermost(leadership.get(), call));
         calls.clearError();
         candidate.succeeded(method);
         return result.orElse(null);

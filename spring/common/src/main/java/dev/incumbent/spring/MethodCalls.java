@@ -18,7 +18,7 @@ import java.util.concurrent.TimeUnit;
  * <p>Threads: thread-safe.
  */
 final class MethodCalls {
-  private record RunningCall(Leadership leadership, Thread thread, long startNanos) {
+  private record RunningCall(String name, Leadership leadership, Thread thread, long startNanos) {
     boolean isAbandoned() {
       return leadership.remaining().isZero();
     }
@@ -38,8 +38,9 @@ final class MethodCalls {
     return method;
   }
 
-  <T> T track(Leadership leadership, Callable<T> work) throws Exception {
-    RunningCall call = new RunningCall(leadership, Thread.currentThread(), System.nanoTime());
+  /** Problems refer to the call as {@code name}. */
+  <T> T track(String name, Leadership leadership, Callable<T> work) throws Exception {
+    RunningCall call = new RunningCall(name, leadership, Thread.currentThread(), System.nanoTime());
     lastStartNanos = call.startNanos();
     running.add(call);
     try {
@@ -48,7 +49,7 @@ final class MethodCalls {
       return result;
     } catch (Exception | Error e) {
       if (method.isJob() && leadership.stopSignal().cause().isEmpty()) {
-        error = Optional.of(method.name() + " failed: " + ServiceErrors.describe(e));
+        error = Optional.of(name + " failed: " + ServiceErrors.describe(e));
       }
       throw e;
     } finally {
@@ -86,7 +87,7 @@ final class MethodCalls {
       String text =
           "%s has been running for %s s on thread '%s'"
               .formatted(
-                  method.name(), TimeUnit.NANOSECONDS.toSeconds(nanos), call.thread().getName());
+                  call.name(), TimeUnit.NANOSECONDS.toSeconds(nanos), call.thread().getName());
       if (call.isAbandoned()) {
         text += ", and its leadership has ended. If it does not return, restart this replica.";
         problems.add(new WorkProblem(Kind.ABANDONED, call.leadership().election().value(), text));

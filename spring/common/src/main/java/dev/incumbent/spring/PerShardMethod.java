@@ -169,6 +169,7 @@ final class PerShardMethod {
               visited.add(shard);
               Shard current = Shard.current();
               return calls.track(
+                  method.name() + " for shard " + shard,
                   current.leadership(),
                   () -> {
                     proceed(current, newlyFailing);
