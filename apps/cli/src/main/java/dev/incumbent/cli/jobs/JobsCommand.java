@@ -18,6 +18,7 @@ import dev.incumbent.jobs.RunState;
 import dev.incumbent.periodic.JobStatus;
 import java.time.Instant;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletionException;
 import java.util.function.Function;
 import picocli.CommandLine.Command;
@@ -67,6 +68,26 @@ public final class JobsCommand {
     JobsSubcommand(GlobalOptions options) {
       this.options = options;
       this.database = new JobDatabase(options);
+    }
+
+    final ElectionName election() {
+      return new ElectionName(HealthReport.JOB_PREFIX + job);
+    }
+
+    /** Empty if no coordinator is given, or it cannot be read. */
+    final Optional<Boolean> isElectionPaused() {
+      if (!options.namesCoordinator()) {
+        return Optional.empty();
+      }
+      try (Coordinator coordinator = options.connectToInspect()) {
+        return Optional.of(
+            Waiting.on(coordinator.elections().find(election(), Freshness.LINEARIZABLE))
+                .value()
+                .filter(it -> it.view().conditions().paused())
+                .isPresent());
+      } catch (CompletionException | IllegalArgumentException e) {
+        return Optional.empty();
+      }
     }
 
     final void setPaused(boolean paused, Function<JobStore, Boolean> call) {
@@ -202,22 +223,12 @@ public final class JobsCommand {
     @Override
     public void run() {
       setPaused(false, store -> noCatchUp ? store.resumeWithoutCatchUp(job) : store.resume(job));
-      if (options.namesCoordinator()) {
-        warnIfPaused(new ElectionName(HealthReport.JOB_PREFIX + job));
-      }
-    }
-
-    private void warnIfPaused(ElectionName election) {
       Output output = options.output();
-      try (Coordinator coordinator = options.connectToInspect()) {
-        if (Waiting.on(coordinator.elections().find(election, Freshness.LINEARIZABLE))
-            .value()
-            .filter(it -> it.view().conditions().paused())
-            .isPresent()) {
-          output.warn("its election is still paused. Run 'incumbent resume " + election + "'");
-        }
-      } catch (CompletionException | IllegalArgumentException e) {
-        output.warn("the coordinator cannot be read, so '" + election + "' may still be paused");
+      Optional<Boolean> paused = isElectionPaused();
+      if (paused.orElse(false)) {
+        output.warn("its election is still paused. Run 'incumbent resume " + election() + "'");
+      } else if (paused.isEmpty() && options.namesCoordinator()) {
+        output.warn("the coordinator cannot be read, so '" + election() + "' may still be paused");
       }
     }
   }

@@ -125,12 +125,19 @@ public final class RunJobCommand extends JobsCommand.JobsSubcommand implements C
                     it.state() == RunState.RUNNING
                         || (it.state() == RunState.RETRYING && scheduledFor != null))
             .map(it -> "It starts after run " + it.number() + ", which has not ended")
-            .orElse(
-                "Check that an application with this job is running and can reach its coordinator");
+            .orElseGet(this::whyIdle);
     return CommandFailedException.of(
         Failure.of(
             FailureCode.NOT_FOUND,
             "no replica has picked up job '%s' within %s. The request stays queued. %s"
                 .formatted(job, JobSchedule.text(wait), why)));
+  }
+
+  private String whyIdle() {
+    Optional<Boolean> paused = isElectionPaused();
+    return paused.orElse(false)
+        ? "Its election is paused. Run 'incumbent resume " + election() + "'"
+        : "Check that an application with this job is running and can reach its coordinator"
+            + (paused.isEmpty() ? ", and that '" + election() + "' is not paused" : "");
   }
 }

@@ -118,6 +118,12 @@ class JobsCommandTest {
     assertThat(CommandLineRun.at(uri, "pause", "job/invoices").exitCode()).isZero();
     assertThat(CommandLineRun.at(uri, "jobs", "resume", "job/invoices").err())
         .contains("is still paused. Run 'incumbent resume job/invoices'");
+    Await.until(() -> jobs("history invoices").out().contains("succeeded"));
+    assertFails(
+        CommandLineRun.at(uri, "jobs", "run", "invoices", "--wait", "1s"),
+        ExitCode.NO,
+        "Its election is paused. Run 'incumbent resume job/invoices'");
+    assertFails(jobs("run invoices --wait 1s"), ExitCode.NO, "'job/invoices' is not paused");
     assertThat(CommandLineRun.at(uri, "resume", "job/invoices").err()).doesNotContain("paused");
     assertThat(CommandLineRun.at(uri, "jobs", "resume", "invoices").err()).doesNotContain("paused");
   }
