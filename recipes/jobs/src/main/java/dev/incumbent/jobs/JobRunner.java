@@ -159,6 +159,10 @@ final class JobRunner {
     }
   }
 
+  boolean isRunning(RunRecord run) {
+    return current.filter(it -> it.isOf(run)).isPresent();
+  }
+
   /** Stops the running attempt if an operator has cancelled its run (J-5). */
   void stopIfCancelled(RunRecord latest) {
     current.filter(it -> latest.isCancelled() && it.isOf(latest)).ifPresent(JobAttempt::stop);

@@ -243,7 +243,7 @@ final class JobScheduler {
       Duration sleep = dispatch(polled, poll);
       for (Entry entry : polled) {
         entry.runner.checkRow(reading);
-        entry.watch.checkSlow(reading, settings.store());
+        entry.watch.checkSlow(reading, settings.store(), entry.candidate);
         entry.watch.checkAbandoned(entry.runner.hungThreads());
       }
       if (pollError.isPresent()) {

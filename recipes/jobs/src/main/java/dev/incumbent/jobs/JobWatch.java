@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentSkipListMap;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The problems that one replica's polls find with one job. It only reports them.
@@ -49,12 +50,17 @@ final class JobWatch {
     }
   }
 
-  void checkSlow(Reading reading, JobStore store) throws SQLException {
+  /** Only for an attempt of this replica's candidate. Monitoring reports those of all replicas. */
+  void checkSlow(Reading reading, JobStore store, @Nullable JobCandidate candidate)
+      throws SQLException {
     SlowAttempts.RunHistory history =
         run ->
             store.autoCommit((table, connection) -> table.longestSuccesses(connection, job, run));
     JobRow row = reading.rows().get(job);
-    if (row == null || !attempts.isSlow(row, reading.now(), history)) {
+    if (row == null
+        || candidate == null
+        || row.latest().filter(candidate.runner()::isRunning).isEmpty()
+        || !attempts.isSlow(row, reading.now(), history)) {
       clear(Kind.SLOW);
     } else if (!problems.containsKey(Kind.SLOW)) {
       RunRecord run = row.latest().orElseThrow();

@@ -173,6 +173,41 @@ class JobLoggingTest {
     }
   }
 
+  @Test
+  void l6_onlyTheReplicaThatRunsASlowAttemptReportsIt() throws SQLException {
+    Semaphore returns = new Semaphore(1);
+    execute("CREATE TABLE test_clock AS SELECT 0 AS millis");
+    String clock = JobTable.clockOf(SqlDialect.H2) + " + (SELECT millis FROM test_clock)";
+    try (Jobs jobs = builder().clock(clock).build();
+        Incumbent other = Incumbent.connect(database);
+        Jobs standby =
+            Jobs.builder(other, FencedDataSource.of(database))
+                .pollInterval(Duration.ofMillis(20))
+                .clock(clock)
+                .build()) {
+      jobs.schedule(JOB, run -> returns.acquireUninterruptibly());
+      JobTester.run(jobs, "cleanup", Instant.EPOCH);
+      jobs.runNow("cleanup");
+      Await.until(returns::hasQueuedThreads);
+      try {
+        // The attempt has its own runner, which a new definition does not replace.
+        jobs.reschedule(JOB);
+        standby.schedule(JOB, run -> {});
+        execute("UPDATE test_clock SET millis = millis + 3600000");
+        awaitProblem(Kind.SLOW, "far longer");
+
+        // The standby has finished a poll once it shows the result of a later one.
+        jobs.pause("cleanup");
+        Await.until(() -> standby.findPolled("cleanup").filter(JobInfo::paused).isPresent());
+        jobs.resume("cleanup");
+        Await.until(() -> standby.findPolled("cleanup").filter(JobInfo::paused).isEmpty());
+        assertThat(other.coordinator().problems()).isEmpty();
+      } finally {
+        returns.release();
+      }
+    }
+  }
+
   private void execute(String sql) throws SQLException {
     try (Connection connection = database.getConnection();
         Statement statement = connection.createStatement()) {
