@@ -133,8 +133,8 @@ class JobSimulationTest {
         arguments(
             "an unknown outcome is never skipped",
             "JobPlan",
-            "if (job.onUnknownOutcome() == UnknownOutcome.SKIP) {",
-            "if (false) {",
+            "? run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)",
+            "? runAgain(run, now, why)",
             "J-3"));
   }
 
