@@ -1,6 +1,5 @@
 package dev.incumbent.jobs;
 
-
 import java.time.Duration;
 import java.time.Instant;
 import java.time.ZoneOffset;
