@@ -187,6 +187,8 @@ class JobsCommandTest {
     assertFails(jobs("run export --wait 300ms"), ExitCode.NO, "starts after run 1");
     fails.countDown();
 
+    // The first run's failure is listed too, until the queued request starts.
+    Await.until(() -> jobs("history export").out().lines().count() == 2);
     Await.until(() -> jobs("list").out().contains("last run failed on replica"));
     assertThat(jobs("list").out()).contains("luck", "FAILED").doesNotContain("\u001b");
     assertThat(jobs("history export").out())
