@@ -53,6 +53,11 @@ type Campaign struct {
 	Priority         int      `json:"priority"`
 	Fences           []string `json:"fences"`
 	AllEffectsFenced bool     `json:"allEffectsFenced"`
+
+	// With PreferAfter above zero, the candidate takes over from a leader of lower priority once it
+	// has campaigned that long, and has seen that leader for PreferInterval (by default 5 minutes).
+	PreferAfter    time.Duration `json:"-"`
+	PreferInterval time.Duration `json:"-"`
 }
 
 // Leader is the current leader of an election.
@@ -263,7 +268,9 @@ func (a Agent) campaign(ctx context.Context, campaign Campaign, work Work) (led 
 		Campaign
 		RequestID string `json:"requestId"`
 		Announce  bool   `json:"announce,omitempty"`
-	}{Campaign: campaign, Announce: true}
+		After     int64  `json:"preferAfterMillis,omitempty"`
+		Interval  int64  `json:"preferIntervalMillis,omitempty"`
+	}{campaign, "", true, campaign.PreferAfter.Milliseconds(), campaign.PreferInterval.Milliseconds()}
 	if request.RequestID, err = newRequestID(); err != nil {
 		return false, err
 	}

@@ -17,6 +17,8 @@ const MAX_HUNG_ATTEMPTS = 3;
  * @property {string} [name]
  * @property {string} [metadata]
  * @property {number} [priority]
+ * @property {number} [preferAfterMillis] take over from a lower priority after campaigning so long
+ * @property {number} [preferIntervalMillis] and after seeing that leader so long; by default 5 min
  * @property {string[]} [fences]
  * @property {boolean} [allEffectsFenced]
  */

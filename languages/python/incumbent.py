@@ -91,14 +91,20 @@ class Agent:
         name: str | None = None,
         metadata: str = "",
         priority: int = 0,
+        prefer_after: float | None = None,
+        prefer_interval: float | None = None,
         fences: list[str] | None = None,
         all_effects_fenced: bool = False,
     ) -> Callable[[_Service], _Service]:
         """Registers a function that runs whenever this process leads the election.
 
         If it raises, the error is reported, and the process campaigns again after a backoff.
+
+        With `prefer_after`, it takes over from a leader of lower priority once it has campaigned
+        for that many seconds, and has seen that leader for `prefer_interval` (by default 300).
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
+        campaign.update(_preference(prefer_after, prefer_interval))
         return self._decorator(f"service {election}", campaign)
 
     def job(
@@ -191,6 +197,8 @@ class Agent:
         name: str | None = None,
         metadata: str = "",
         priority: int = 0,
+        prefer_after: float | None = None,
+        prefer_interval: float | None = None,
         fences: list[str] | None = None,
         all_effects_fenced: bool = False,
     ) -> Iterator[Leadership]:
@@ -199,6 +207,7 @@ class Agent:
         Outages are logged and retried. Raises AgentError if the campaign is rejected.
         """
         campaign = _campaign(election, name, metadata, priority, fences, all_effects_fenced)
+        campaign.update(_preference(prefer_after, prefer_interval))
         while True:
             candidacy = _Candidacy(self._http, campaign)
             try:
@@ -872,6 +881,12 @@ def _campaign(
     }
     json.dumps(campaign)  # Raises TypeError here instead of in the background.
     return campaign
+
+
+def _preference(after: float | None, interval: float | None) -> _Json:
+    """Omits what is not set, because an agent of an earlier version rejects these fields."""
+    fields = {"preferAfterMillis": after, "preferIntervalMillis": interval}
+    return {key: round(seconds * 1000) for key, seconds in fields.items() if seconds is not None}
 
 
 def _failure(leadership: Leadership, error: BaseException) -> _Json:

@@ -222,6 +222,19 @@ public final class LeadOptions {
     return new LeadOptions(candidate, pause, job, it -> more.apply(campaign.apply(it)));
   }
 
+  /**
+   * Takes the candidate name and the campaign settings that these options do not set from {@code
+   * base}. Its period and its {@link #again} delay are not taken.
+   */
+  public LeadOptions withDefaults(LeadOptions base) {
+    Objects.requireNonNull(base, "base");
+    return new LeadOptions(
+        candidate.or(() -> base.candidate),
+        pause,
+        job,
+        it -> campaign.apply(base.campaign.apply(it)));
+  }
+
   CampaignConfig campaign(String election) {
     CandidateName name = candidate.orElseGet(() -> new CandidateName(ThisHost.process()));
     CampaignConfig.Builder builder =

@@ -151,12 +151,12 @@ final class ClusterJobMethod {
 
   /**
    * @param source where the job's transaction must be
-   * @param hasUnfenced whether the application has an {@link Unfenced} method, which a job can call
+   * @param awaitsLease by a property, or because a job could call an {@link Unfenced} method
    */
-  void schedule(Jobs jobs, DataSource source, boolean hasUnfenced) {
+  void schedule(Jobs jobs, DataSource source, boolean awaitsLease) {
     if (transaction.isPresent()) {
       jobs.scheduleWithOwnTransaction(
-          hasUnfenced ? definition.withoutFastFailover() : definition,
+          awaitsLease ? definition.withoutFastFailover() : definition,
           observation.around(transaction.get().around(source, this::invoke)));
     } else {
       jobs.schedule(definition, observation.around(this::invoke));

@@ -43,14 +43,16 @@ final class ClusterJobRegistrar implements SmartLifecycle {
                 + " needs a coordinator and a fenced DataSource. Set incumbent.coordinator (for"
                 + " example to datasource), and leave incumbent.fenced on.");
       }
-      boolean hasUnfenced = beans.getBean(LeaderElections.class).hasUnfenced();
+      boolean awaitsLease =
+          beans.getBean(LeaderElections.class).hasUnfenced()
+              || beans.getBean(CandidateProperties.class).isAfterLease();
       DataSource source =
           database.properties().isUnfencedTest() && database.findFence().isEmpty()
               ? target.dataSource().unfenced()
               : target.dataSource();
       try {
         methods.forEach(it -> it.requireTransactionOn(source));
-        methods.forEach(it -> it.schedule(target, source, hasUnfenced));
+        methods.forEach(it -> it.schedule(target, source, awaitsLease));
       } catch (RuntimeException e) {
         target.close();
         throw e;

@@ -16,7 +16,9 @@ import dev.incumbent.election.Elections.Listed;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
+import dev.incumbent.election.Preference;
 import dev.incumbent.error.PermissionDeniedException;
+import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.internal.ServiceErrors;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
@@ -115,9 +117,20 @@ final class ElectionCampaign implements AsyncLeaderTask {
   }
 
   private CampaignConfig.Builder noteConfig(CampaignConfig.Builder config) {
-    name = Optional.of(config.build().candidate());
-    hasOwnMetadata = config.build().metadata().length() > 0;
+    CampaignConfig chosen = config.build();
+    if (name.isEmpty() && !isGuest) {
+      chosen.preference().ifPresent(it -> logWait(chosen.priority(), it));
+    }
+    name = Optional.of(chosen.candidate());
+    hasOwnMetadata = chosen.metadata().length() > 0;
     return config;
+  }
+
+  private void logWait(int priority, Preference preference) {
+    String wait =
+        PreferenceWait.describe(
+            priority, preference, "incumbent.prefer-after", "incumbent.prefer-interval");
+    LOG.log(Level.INFO, "In election ''{0}'', this replica {1}.", election, wait);
   }
 
   private void finished() {

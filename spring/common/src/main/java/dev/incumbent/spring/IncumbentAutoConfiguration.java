@@ -38,7 +38,7 @@ import org.springframework.core.env.Environment;
       "org.springframework.boot.autoconfigure.jdbc.DataSourceAutoConfiguration",
       "org.springframework.boot.jdbc.autoconfigure.DataSourceAutoConfiguration"
     })
-@EnableConfigurationProperties(IncumbentProperties.class)
+@EnableConfigurationProperties({IncumbentProperties.class, CandidateProperties.class})
 public class IncumbentAutoConfiguration {
   @Bean
   static LeaderOnlyPostProcessor leaderOnlyPostProcessor(ConfigurableListableBeanFactory beans) {
@@ -217,6 +217,21 @@ public class IncumbentAutoConfiguration {
     return new ReplicaStatus(incumbent, elections, properties);
   }
 
+  /** Also for a {@link LeadOptions} bean that the application declares itself. */
+  @Bean
+  static BeanPostProcessor incumbentLeadDefaults(
+      ObjectProvider<CandidateProperties> candidate,
+      ObjectProvider<IncumbentProperties> properties) {
+    return new BeanPostProcessor() {
+      @Override
+      public Object postProcessAfterInitialization(Object bean, String beanName) {
+        return bean instanceof LeadOptions options
+            ? options.withDefaults(candidate.getObject().toOptions(properties.getObject()))
+            : bean;
+      }
+    };
+  }
+
   /**
    * The default campaign options. An application bean that replaces them must register the fence
    * itself.
@@ -224,9 +239,7 @@ public class IncumbentAutoConfiguration {
   @Bean
   @ConditionalOnMissingBean
   LeadOptions leadOptions(IncumbentProperties properties, ApplicationDatabase database) {
-    String candidate = properties.candidate();
-    LeadOptions options =
-        candidate == null ? LeadOptions.defaults() : LeadOptions.defaults().candidate(candidate);
+    LeadOptions options = LeadOptions.defaults();
     Optional<LeadOptions> fenced = database.findFence().map(it -> options.fencedBy(it.fence()));
     if (!properties.fastFailover()) {
       return fenced.orElse(options);

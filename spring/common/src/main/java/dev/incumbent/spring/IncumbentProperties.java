@@ -115,7 +115,7 @@ public record IncumbentProperties(
   }
 
   /** Drops the cause, because Spring Boot shows only the innermost message of a failed startup. */
-  private static void check(String property, Runnable making) {
+  static void check(String property, Runnable making) {
     try {
       making.run();
     } catch (IllegalArgumentException e) {

@@ -6,9 +6,12 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Names;
+import dev.incumbent.election.Preference;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.internal.PreferenceWait;
 import dev.incumbent.spi.ThisHost;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -24,12 +27,14 @@ record CampaignRequest(
     String name,
     String metadata,
     int priority,
+    Optional<Preference> preference,
     List<String> fences,
     boolean allEffectsFenced,
     Optional<String> requestId,
     boolean announce,
     Optional<JobRequest> job) {
   private static final int MAX_NAME_BYTES = 200;
+  private static final long MAX_PREFER_MILLIS = Duration.ofDays(30).toMillis();
 
   CampaignRequest {
     if (Names.require("name", name).getBytes(StandardCharsets.UTF_8).length > MAX_NAME_BYTES) {
@@ -54,6 +59,8 @@ record CampaignRequest(
             "name",
             "metadata",
             "priority",
+            "preferAfterMillis",
+            "preferIntervalMillis",
             "fences",
             "allEffectsFenced",
             "requestId",
@@ -64,11 +71,28 @@ record CampaignRequest(
         body.text("name").orElseGet(ThisHost::name),
         body.text("metadata").orElse(""),
         body.number("priority", -max, max).orElse(0L).intValue(),
+        preference(body),
         body.texts("fences"),
         body.flag("allEffectsFenced"),
         body.text("requestId"),
         body.flag("announce"),
         Optional.empty());
+  }
+
+  private static Optional<Preference> preference(ApiRequest.Body body) {
+    Optional<Duration> after =
+        body.number("preferAfterMillis", 0, MAX_PREFER_MILLIS).map(Duration::ofMillis);
+    Optional<Duration> interval =
+        body.number("preferIntervalMillis", 1_000, MAX_PREFER_MILLIS).map(Duration::ofMillis);
+    if (after.isEmpty() && interval.isPresent()) {
+      throw new IllegalArgumentException("preferIntervalMillis requires preferAfterMillis");
+    }
+    return after.map(it -> new Preference(it, interval.orElse(PreferenceWait.DEFAULT_INTERVAL)));
+  }
+
+  Optional<String> describeWait() {
+    return preference.map(
+        it -> PreferenceWait.describe(priority, it, "preferAfterMillis", "preferIntervalMillis"));
   }
 
   static CampaignRequest ofWorker(ApiRequest.Body body, JobRequest job) {
@@ -77,6 +101,7 @@ record CampaignRequest(
         body.text("name").orElseGet(ThisHost::name),
         "",
         0,
+        Optional.empty(),
         List.of(job.database()),
         job.allEffectsFenced(),
         body.text("requestId"),
@@ -93,10 +118,9 @@ record CampaignRequest(
   }
 
   CampaignConfig.Builder campaign(CandidateName candidate) {
-    return CampaignConfig.of(election, candidate)
-        .priority(priority)
-        .metadata(Bytes.utf8(metadata))
-        .finishAfterLoss();
+    CampaignConfig.Builder campaign = CampaignConfig.of(election, candidate);
+    preference.ifPresent(it -> campaign.preferred(it.after(), it.interval()));
+    return campaign.priority(priority).metadata(Bytes.utf8(metadata)).finishAfterLoss();
   }
 
   /** The application outlives the agent's connections, so only its own word allows suspicion. */

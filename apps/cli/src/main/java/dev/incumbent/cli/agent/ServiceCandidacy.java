@@ -38,6 +38,8 @@ final class ServiceCandidacy extends AgentCandidacy implements AsyncLeaderTask {
 
   @Override
   void start() {
+    String who = "'%s' in '%s' ".formatted(candidate, request().election());
+    request().describeWait().ifPresent(it -> agent.output().note(who + it));
     Executor executor = request().fences().isEmpty() ? Runnable::run : agent.workers();
     executor.execute(this::open);
   }

@@ -5,6 +5,7 @@ import dev.incumbent.cli.run.HealthCommand;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.HealthConfig;
+import dev.incumbent.internal.PreferenceWait;
 import java.time.Duration;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -23,8 +24,8 @@ public final class CandidateOptions {
       paramLabel = "D",
       converter = DurationConverter.class,
       description =
-          "Take over from a leader with a lower priority after being a candidate for D. "
-              + "Default: never.")
+          "Take over from a leader with a lower priority after being a candidate for D, and "
+              + "after --prefer-interval. Default: never.")
   private @Nullable Duration preferAfter;
 
   @Option(
@@ -34,7 +35,7 @@ public final class CandidateOptions {
       description =
           "With --prefer-after, take over only from a leader that has been seen leading for "
               + "at least D. Default: 5m.")
-  private Duration preferInterval = Duration.ofMinutes(5);
+  private Duration preferInterval = PreferenceWait.DEFAULT_INTERVAL;
 
   @Option(
       names = "--metadata",

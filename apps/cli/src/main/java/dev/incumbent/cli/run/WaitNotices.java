@@ -11,9 +11,11 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Preference;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.internal.PreferenceWait;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -203,9 +205,16 @@ final class WaitNotices implements ElectionObserver, AutoCloseable {
                 + config.election()
                 + "': "
                 + it
-                + (config.repetition().isLimited() ? "; nothing to run if it completes" : ""));
+                + (config.repetition().isLimited() ? "; nothing to run if it completes" : "")
+                + config.campaign().preference().map(this::describeWait).orElse(""));
       }
     }
+  }
+
+  private String describeWait(Preference preference) {
+    return "; this candidate "
+        + PreferenceWait.describe(
+            config.campaign().priority(), preference, "--prefer-after", "--prefer-interval");
   }
 
   /** If access is denied, a job exits so that its scheduler reports it. A service keeps trying. */
