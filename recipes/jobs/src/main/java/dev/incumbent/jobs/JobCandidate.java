@@ -54,6 +54,7 @@ final class JobCandidate {
   private final CompletableFuture<?> finished;
   private volatile long dueNanos;
   private volatile boolean hasLed;
+  private volatile boolean isDrained;
   private volatile boolean foundOccupied;
   private volatile @Nullable Throwable error;
 
@@ -113,6 +114,9 @@ final class JobCandidate {
       }
       // After a hand-over the coordinator campaigns again.
       phase.updateAndGet(it -> it == Phase.WITHDRAWN ? it : Phase.WAITING);
+      if (isDrained) {
+        withdraw();
+      }
     }
   }
 
@@ -149,6 +153,13 @@ final class JobCandidate {
       closing.setDaemon(true);
       closing.start();
     }
+  }
+
+  /** Leaves the election now, or when its running attempt has ended. Does not block. */
+  CompletableFuture<?> drain() {
+    isDrained = true;
+    withdraw();
+    return finished;
   }
 
   /** Whether it campaigned ahead, and has neither started the run nor ended. */

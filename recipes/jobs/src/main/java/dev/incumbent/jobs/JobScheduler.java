@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.ThreadLocalRandom;
@@ -115,6 +116,7 @@ final class JobScheduler {
   private final Thread thread = new Thread(this::loop, "incumbent-jobs");
   private volatile Optional<Poll> lastPoll = Optional.empty();
   private volatile boolean stopped;
+  private volatile boolean drained;
   private final List<UpcomingJob> upcoming = new ArrayList<>();
   private volatile Optional<String> pollError = Optional.empty();
   private volatile OptionalLong tickStartNanos = OptionalLong.empty();
@@ -159,6 +161,17 @@ final class JobScheduler {
     entries.values().forEach(JobScheduler::collect);
     entries.values().removeIf(it -> it.candidate == null && it.runner.isRetired());
     return List.copyOf(entries.values());
+  }
+
+  /** Keeps polling while it is drained. The result completes when the present campaigns have. */
+  synchronized CompletableFuture<Void> setDrained(boolean value) {
+    drained = value;
+    wake();
+    return CompletableFuture.allOf(
+        candidates()
+            .filter(it -> value)
+            .map(JobCandidate::drain)
+            .toArray(CompletableFuture<?>[]::new));
   }
 
   void wake() {
@@ -242,7 +255,10 @@ final class JobScheduler {
       polled.forEach(it -> it.watch.checkRollback(reading, poll.nanos()));
       Duration sleep = dispatch(polled, poll);
       for (Entry entry : polled) {
-        entry.runner.checkRow(reading);
+        if (!drained) {
+          // Otherwise the old version of a blue/green deployment would store its schedule again.
+          entry.runner.checkRow(reading);
+        }
         entry.watch.checkSlow(reading, settings.store(), entry.candidate);
         entry.watch.checkAbandoned(entry.runner.hungThreads());
       }
@@ -387,6 +403,7 @@ final class JobScheduler {
 
   private boolean mayCampaign(Entry entry) {
     return !stopped
+        && !drained
         && !entry.runner.isRetired()
         && load.freeSlots() > 0
         && System.nanoTime() - entry.notBeforeNanos >= 0
@@ -490,6 +507,8 @@ final class JobScheduler {
     String why;
     if (row.isRunning()) {
       why = "its previous run on " + row.latest().orElseThrow().runner() + " has not ended";
+    } else if (drained) {
+      why = "this replica is out of service, and no other has started it";
     } else if (load.freeSlots() == 0) {
       why = "this replica runs its maximum of " + settings.maxConcurrentRuns() + " jobs";
     } else if (entry.runner.hasTooManyHungThreads()) {

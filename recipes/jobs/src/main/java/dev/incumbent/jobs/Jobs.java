@@ -17,6 +17,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Consumer;
 import java.util.stream.Stream;
@@ -49,6 +51,7 @@ public final class Jobs implements AutoCloseable {
   private final List<JobListener> listeners = new CopyOnWriteArrayList<>();
   private final Map<String, JobRunner> runners = new LinkedHashMap<>();
   private volatile Optional<JobScheduler> scheduler = Optional.empty();
+  private boolean drained;
 
   private Jobs(JobSettings settings) {
     this.settings = settings;
@@ -153,6 +156,26 @@ public final class Jobs implements AutoCloseable {
     return true;
   }
 
+  /**
+   * Takes this replica out of service until {@link #join}: it starts no attempt of any job, also of
+   * one that is scheduled later. Attempts that are running or just starting finish, without an
+   * interrupt or a time limit. It still reports a due job that no replica starts (L-6). Idempotent.
+   *
+   * @return completes when those attempts have ended, on a thread that must not be blocked
+   */
+  public synchronized CompletionStage<Void> drain() {
+    drained = true;
+    return scheduler
+        .map(it -> it.setDrained(true).minimalCompletionStage())
+        .orElseGet(() -> CompletableFuture.completedStage(null));
+  }
+
+  /** Starts attempts again after {@link #drain}. Due instants are handled as after a restart. */
+  public synchronized void join() {
+    drained = false;
+    var unused = scheduler.map(it -> it.setDrained(false));
+  }
+
   private JobDefinition effective(JobDefinition job) {
     return settings.cronEnabled() ? job : job.withoutSchedule();
   }
@@ -172,6 +195,7 @@ public final class Jobs implements AutoCloseable {
     }
     if (scheduler.isEmpty()) {
       scheduler = Optional.of(current);
+      var unused = current.setDrained(drained);
       current.start();
     }
     runners.put(job.name(), runner);

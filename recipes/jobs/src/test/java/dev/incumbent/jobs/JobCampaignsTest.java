@@ -101,6 +101,48 @@ class JobCampaignsTest {
   }
 
   @Test
+  void aDrainedReplicaGivesUpItsElectionAheadAndReportsTheRunThatNoOtherStarts() throws Exception {
+    Jobs jobs = replica("a", JobCampaignsTest::testClock);
+    Incumbent incumbent =
+        opened.stream()
+            .filter(Incumbent.class::isInstance)
+            .map(Incumbent.class::cast)
+            .findFirst()
+            .orElseThrow();
+    jobs.schedule(DAILY, run -> {});
+    stopClockAt(day(1).minusMillis(900));
+    Await.until(() -> !claims.isEmpty());
+
+    Await.answer(jobs.drain());
+    jobs.schedule(daily("later"), run -> {});
+    Await.until(() -> leaders() == 0);
+    stopClockAt(day(1).plusSeconds(61));
+    Await.until(() -> incumbent.coordinator().problems().size() == 2);
+    assertThat(incumbent.coordinator().problems())
+        .allMatch(it -> it.cause().contains("out of service"));
+    assertThat(count("incumbent_job WHERE run > 0")).isZero();
+
+    jobs.join();
+    Await.until(() -> jobs.list().stream().allMatch(it -> it.lastSuccess().isPresent()));
+    Await.until(() -> incumbent.coordinator().problems().isEmpty());
+  }
+
+  @Test
+  void aDrainedReplicaDoesNotRestoreAJobThatWasRemoved() throws Exception {
+    Jobs jobs = replica("a", JobCampaignsTest::testClock);
+    Await.answer(jobs.drain());
+    jobs.schedule(DAILY, run -> {});
+    jobs.schedule(daily("kept"), run -> {});
+    jobs.store().remove(DAILY.name());
+    for (boolean paused : List.of(true, false)) {
+      boolean unused = paused ? jobs.pause("kept") : jobs.resume("kept");
+      Await.until(() -> jobs.findPolled("kept").filter(it -> it.paused() == paused).isPresent());
+    }
+
+    assertThat(jobs.list()).hasSize(1);
+  }
+
+  @Test
   void onlyTheDatabasesClockStartsARunAndEachInstantHasOneCampaignAhead() throws Exception {
     Jobs jobs = replica("a", JobCampaignsTest::testClock);
     jobs.schedule(DAILY, run -> {});
