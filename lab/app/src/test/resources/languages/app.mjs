@@ -31,7 +31,12 @@ if (mode === "basics") {
   print("vacant", (await agent.leader(election, token)) === null);
 }
 
-while (mode !== "basics") {
+if (mode === "preferred") {
+  const preference = { priority: 1, preferAfterMillis: 500, preferIntervalMillis: 1000 };
+  await agent.lead({ election: name, ...preference }, async () => print("leads"));
+}
+
+while (mode !== "basics" && mode !== "preferred") {
   await agent.lead({ election: "ledger", name, fences: ["db"] }, async (leadership) => {
     for (let call = now(); !leadership.signal.aborted; call = now()) {
       print("valid", leadership.token, call, now());

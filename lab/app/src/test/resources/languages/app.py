@@ -32,6 +32,11 @@ if mode == "basics":
     print("vacant", str(agent.leader("a/" + name, leadership.token) is None).lower())
     sys.exit()
 
+if mode == "preferred":
+    with agent.lead(name, priority=1, prefer_after=0.5, prefer_interval=1):
+        print("leads")
+    sys.exit()
+
 if mode == "careless":
     incumbent.Leadership.remaining = lambda self: 0 if self._lost else 60
 

@@ -93,6 +93,25 @@ class AgentApiTest {
   }
 
   @Test
+  void aPreferredCandidateTakesTheElectionBackAndItsWaitIsLogged() throws Exception {
+    String secondary = agent.campaign("{'election':'back'}");
+    JsonObject leads = agent.await(secondary, "leading");
+    agent.campaign("{'election':'back','priority':1,'preferAfterMillis':5000}");
+    assertThat(agent.output())
+        .contains(
+            "in 'back' takes over from a leader with a priority below 1 after 5m",
+            "for 5m (preferIntervalMillis)");
+
+    String primary =
+        agent.campaign(
+            "{'election':'back','priority':2,'preferAfterMillis':0,'preferIntervalMillis':1000}");
+    assertThat(agent.await(secondary, "stopping").get("reason").getAsString())
+        .isEqualTo("handover");
+    agent.post(secondary + "/stopped", token(leads));
+    agent.await(primary, "leading");
+  }
+
+  @Test
   void repeatedCallsTakeEffectOnce() {
     String body = "{'election':'repeats','requestId':'0123456789abcdef'}";
     String candidacy = agent.campaign(body);
@@ -187,6 +206,9 @@ class AgentApiTest {
             "{'election':'e','fences':['" + directory.toUri() + "']}",
             "{'election':'e','priority':1.5}",
             "{'election':'e','priority':1001}",
+            "{'election':'e','preferAfterMillis':-1}",
+            "{'election':'e','preferIntervalMillis':1000}",
+            "{'election':'e','preferAfterMillis':0,'preferIntervalMillis':999}",
             "{'election':'e','allEffectsFenced':true}",
             "{'election':'e','requestId':'1'}",
             "{'election':'e','name':'" + "n".repeat(201) + "'}",

@@ -90,6 +90,20 @@ class PeriodTest {
   }
 
   @Test
+  void aPreferredCandidateSaysHowLongItWaitsAndWhy() throws Exception {
+    String job = JOB + "until [ -e go ]; do sleep 0.1; done";
+    RunProcess first = start("first", job, "--once");
+    RunProcess.awaitIn(directory.resolve("runs"), "first");
+    RunProcess second = start("second", job, "--once", "--priority=3", "--prefer-after=5s");
+    second.awaitSaid(
+        "priority below 3 after 5m: it must have campaigned for 5s (--prefer-after), and have seen"
+            + " that leader for 5m (--prefer-interval)");
+    Files.createFile(directory.resolve("go"));
+
+    assertThat(List.of(first.exitCode(), second.exitCode())).containsExactly(0, 0);
+  }
+
+  @Test
   void onceWorksWithoutAKeyValueStorage() throws Exception {
     String job = JOB + "until [ -e go ]; do sleep 0.1; done";
     RunProcess first = start("first", job, "--once");

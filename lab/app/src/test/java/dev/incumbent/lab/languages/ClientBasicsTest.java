@@ -2,10 +2,17 @@ package dev.incumbent.lab.languages;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.Incumbent;
 import dev.incumbent.cli.agent.AgentProcess;
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.election.Candidacy;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.testing.Await;
+import dev.incumbent.testing.ServerProgram;
+import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
@@ -33,6 +40,32 @@ class ClientBasicsTest {
   @EnumSource
   void aCopyOfTheReleasedClientKeepsWorking(ClientPrograms program) throws Exception {
     check(program.install(directory, ClientPrograms.APPS.resolve("released")));
+  }
+
+  @ParameterizedTest
+  @EnumSource
+  void aPreferredClientTakesTheElectionOver(ClientPrograms program) throws Exception {
+    List<String> command = new ArrayList<>(program.install(directory));
+    if (program == ClientPrograms.GO) {
+      Files.copy(ClientPrograms.APPS.resolve("preferred.go"), directory.resolve("preferred.go"));
+      String go = ServerProgram.GO.path().toString();
+      ClientPrograms.run(directory, go, "build", "-o", "app", "preferred.go", "incumbent.go");
+    }
+    String uri = "jdbc:sqlite:" + directory.resolve("elections.db");
+    try (ChildProcesses children = new ChildProcesses(directory);
+        Incumbent secondary =
+            Incumbent.connect(uri, ClientConfig.of("secondary").withTtl(Duration.ofMinutes(1)))) {
+      Candidacy leader = secondary.lead("back", leadership -> leadership.stopSignal().await());
+      Await.until(() -> leader.findLeadership().isPresent());
+      AgentProcess agent =
+          AgentProcess.start(children, Ports.free(), "--coordinator=" + uri, "--ttl=60s");
+      command.addAll(List.of(agent.url(), "back", "preferred"));
+
+      assertThat(ClientPrograms.run(directory, command.toArray(String[]::new))).contains("leads");
+      assertThat(agent.log())
+          .content()
+          .contains("for 500ms (preferAfterMillis)", "for 1s (preferIntervalMillis)");
+    }
   }
 
   private void check(List<String> program) throws Exception {
