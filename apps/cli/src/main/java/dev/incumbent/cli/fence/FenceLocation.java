@@ -109,8 +109,12 @@ public final class FenceLocation {
   /** The text that was parsed, unless it may contain a secret. */
   public Optional<String> findTextWithoutSecrets() {
     boolean isFile = uri.scheme().equals("file");
-    boolean mayHaveSecret = !isFile && (text.contains("@") || SECRET.matcher(text).find());
-    return mayHaveSecret ? Optional.empty() : Optional.of(text);
+    return !isFile && mayHaveSecret(text) ? Optional.empty() : Optional.of(text);
+  }
+
+  /** Whether a URI has a login, or a setting whose name suggests a secret. */
+  public static boolean mayHaveSecret(String uri) {
+    return uri.contains("@") || SECRET.matcher(uri).find();
   }
 
   /** Returns the shell command that creates this fence. */

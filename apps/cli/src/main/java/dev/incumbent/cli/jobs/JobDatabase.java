@@ -3,6 +3,7 @@ package dev.incumbent.cli.jobs;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.fence.DatabaseUrl;
+import dev.incumbent.cli.fence.FenceLocation;
 import dev.incumbent.cli.health.ElectionHealth;
 import dev.incumbent.cli.health.HealthReport;
 import dev.incumbent.cli.monitor.DatabaseFile;
@@ -27,6 +28,7 @@ import java.util.concurrent.FutureTask;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
 import java.util.function.Function;
+import java.util.regex.Pattern;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Option;
@@ -45,6 +47,9 @@ public final class JobDatabase {
           "jdbc:sqlite:", List.of("open_mode=2"), // SQLITE_OPEN_READWRITE, without CREATE
           "jdbc:h2:", List.of("IFEXISTS=TRUE", "NETWORK_TIMEOUT=30000"),
           "jdbc:postgresql:", List.of("socketTimeout=30"));
+
+  private static final Pattern PASSWORD =
+      Pattern.compile("(?i)([?&])password=[^&]*&?|(;)password=[^;]*;?");
 
   @Option(
       names = "--url",
@@ -94,6 +99,35 @@ public final class JobDatabase {
     return Optional.of(
         new JobSource(
             label, List.copyOf(arguments), url != null && !showsUrl, timeout(), this::store));
+  }
+
+  /**
+   * The options with which a later command finds the same table. A note says what they leave out. A
+   * URL from the environment is not repeated.
+   */
+  List<String> argumentsWithoutSecrets() {
+    List<String> arguments = new ArrayList<>();
+    Optional<String> login = Optional.ofNullable(user);
+    Optional<String> given =
+        Optional.ofNullable(url).or(() -> options.givenCoordinator().map(DatabaseFile::urlOf));
+    if (given.isPresent()) {
+      CoordinatorUri uri = CoordinatorUri.of(given.get().strip());
+      login = login.or(() -> uri.userInfo().map(CoordinatorUri.UserInfo::user));
+      String shown =
+          PASSWORD.matcher(uri.withoutUserInfo()).replaceAll("$1$2").replaceFirst("[?&;]$", "");
+      // H2 escapes a semicolon in a password with a backslash.
+      if (FenceLocation.mayHaveSecret(shown) || uri.text().contains("\\;")) {
+        shown = "<the same URL>";
+        options.output().warn("the URL may hold a secret, so the command has a placeholder for it");
+      } else if (PASSWORD.matcher(uri.text()).find()
+          || uri.userInfo().flatMap(CoordinatorUri.UserInfo::password).isPresent()) {
+        options.output().warn("the command omits the URL's password. Set $" + DatabaseUrl.PASSWORD);
+      }
+      arguments.addAll(List.of("--url", shown));
+    }
+    login.ifPresent(it -> arguments.addAll(List.of("--user", it)));
+    Optional.ofNullable(schema).ifPresent(it -> arguments.addAll(List.of("--schema", it)));
+    return arguments;
   }
 
   /**

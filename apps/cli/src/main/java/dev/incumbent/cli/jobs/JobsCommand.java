@@ -1,11 +1,13 @@
 package dev.incumbent.cli.jobs;
 
+import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
 import dev.incumbent.cli.health.HealthReport;
 import dev.incumbent.cli.output.Output;
+import dev.incumbent.cli.output.ShellWords;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Freshness;
@@ -17,10 +19,14 @@ import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.periodic.JobStatus;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
-import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.ITypeConverter;
 import picocli.CommandLine.Mixin;
@@ -55,44 +61,34 @@ public final class JobsCommand {
   }
 
   /** What the subcommands share. */
-  abstract static class JobsSubcommand {
+  abstract static class TableSubcommand {
     @Mixin final JobDatabase database;
     final GlobalOptions options;
 
-    @Parameters(
-        paramLabel = "NAME",
-        converter = JobNameConverter.class,
-        description = "The job, or its election job/NAME.")
-    String job = "";
-
-    JobsSubcommand(GlobalOptions options) {
+    TableSubcommand(GlobalOptions options) {
       this.options = options;
       this.database = new JobDatabase(options);
     }
 
-    final ElectionName election() {
-      return new ElectionName(HealthReport.JOB_PREFIX + job);
-    }
-
-    /** Empty if no coordinator is given, or it cannot be read. */
-    final Optional<Boolean> isElectionPaused() {
+    /** Those of the elections that are paused; empty without a coordinator that can be read. */
+    final Optional<List<ElectionName>> findPaused(List<ElectionName> elections) {
       if (!options.namesCoordinator()) {
         return Optional.empty();
       }
       try (Coordinator coordinator = options.connectToInspect()) {
-        return Optional.of(
-            Waiting.on(coordinator.elections().find(election(), Freshness.LINEARIZABLE))
-                .value()
-                .filter(it -> it.view().conditions().paused())
-                .isPresent());
+        Predicate<ElectionName> isPaused =
+            election ->
+                Waiting.on(coordinator.elections().find(election, Freshness.LINEARIZABLE))
+                    .value()
+                    .filter(it -> it.view().conditions().paused())
+                    .isPresent();
+        return Optional.of(elections.stream().filter(isPaused).toList());
       } catch (CompletionException | IllegalArgumentException e) {
         return Optional.empty();
       }
     }
 
-    final void setPaused(boolean paused, Function<JobStore, Boolean> call) {
-      JobInfo unused = database.read(store -> store.get(job));
-      boolean changed = database.write(call);
+    final void printPaused(String job, boolean paused, boolean changed) {
       String change = paused ? "is paused; a running attempt continues" : "is resumed";
       String noChange = paused ? "was already paused" : "was not paused";
       JsonObject object = new JsonObject();
@@ -102,6 +98,28 @@ public final class JobsCommand {
       options
           .output()
           .answer(() -> "job '" + job + "' " + (changed ? change : noChange), () -> object);
+    }
+  }
+
+  /** A subcommand for one job. */
+  abstract static class JobsSubcommand extends TableSubcommand {
+    @Parameters(
+        paramLabel = "NAME",
+        converter = JobNameConverter.class,
+        description = "The job, or its election job/NAME.")
+    String job = "";
+
+    JobsSubcommand(GlobalOptions options) {
+      super(options);
+    }
+
+    final ElectionName election() {
+      return new ElectionName(HealthReport.JOB_PREFIX + job);
+    }
+
+    /** Empty if no coordinator is given, or it cannot be read. */
+    final Optional<Boolean> isElectionPaused() {
+      return findPaused(List.of(election())).map(it -> !it.isEmpty());
     }
   }
 
@@ -196,23 +214,115 @@ public final class JobsCommand {
   }
 
   /** {@code jobs pause}. */
-  @Command(name = "pause", description = "Suspends a job's scheduled runs and retries.")
-  public static final class PauseJob extends JobsSubcommand implements Runnable {
+  @Command(
+      name = "pause",
+      description = "Suspends the scheduled runs and retries of one job or all.")
+  public static final class PauseJob extends TableSubcommand implements Runnable {
+    @Parameters(
+        paramLabel = "NAME",
+        arity = "0..1",
+        converter = JobNameConverter.class,
+        description = "The job, or its election job/NAME.")
+    private @Nullable String name;
+
+    @Option(
+        names = "--all",
+        description =
+            "Pause every job in the table, and print the command that resumes those that were not paused before.")
+    private boolean all;
+
     public PauseJob(GlobalOptions options) {
       super(options);
     }
 
     @Override
     public void run() {
-      setPaused(true, store -> store.pause(job));
+      String job = name;
+      if (all == (job != null)) {
+        throw new IllegalArgumentException(
+            (all ? "--all cannot be used with a name" : "the job is missing")
+                + ": expected either NAME or --all");
+      }
+      if (job == null) {
+        pauseAll();
+      } else {
+        JobInfo unused = database.read(store -> store.get(job));
+        printPaused(job, true, database.write(it -> it.pause(job)));
+      }
+    }
+
+    /**
+     * Prints the command also after a failure. It then includes the job whose outcome is unknown.
+     */
+    private void pauseAll() {
+      List<JobInfo> jobs = database.read(JobStore::list);
+      List<String> paused = new ArrayList<>();
+      try {
+        for (JobInfo job : jobs) {
+          paused.add(job.name());
+          if (!pause(job)) {
+            paused.remove(job.name());
+          }
+        }
+      } catch (CompletionException e) {
+        options
+            .output()
+            .warn(
+                "not all jobs are paused: job '"
+                    + paused.get(paused.size() - 1)
+                    + "' may be, and later ones are unchanged");
+        throw e;
+      } finally {
+        printResume(paused, options.output());
+      }
+    }
+
+    private boolean pause(JobInfo job) {
+      try {
+        boolean changed = !job.paused() && database.write(store -> store.pause(job.name()));
+        printPaused(job.name(), true, changed);
+        return changed;
+      } catch (CompletionException e) {
+        if (!JobDatabase.isMissing(e)) {
+          throw e;
+        }
+        return false;
+      }
+    }
+
+    private void printResume(List<String> jobs, Output output) {
+      String command =
+          jobs.isEmpty()
+              ? null
+              : Stream.concat(database.argumentsWithoutSecrets().stream(), jobs.stream())
+                  .map(ShellWords::quote)
+                  .collect(Collectors.joining(" ", "incumbent jobs resume ", ""));
+      JsonArray names = new JsonArray();
+      jobs.forEach(names::add);
+      JsonObject object = new JsonObject();
+      object.add("jobs", names);
+      object.addProperty("resumeCommand", command);
+      output.answer(
+          () ->
+              command == null
+                  ? "no job was paused, so there is nothing to resume"
+                  : "to resume these jobs, run:\n" + command,
+          () -> object);
     }
   }
 
   /** {@code jobs resume}. */
   @Command(
       name = "resume",
-      description = "Resumes a paused job. By default, it runs once if it missed any runs.")
-  public static final class ResumeJob extends JobsSubcommand implements Runnable {
+      description = "Resumes paused jobs. By default, each runs once if it missed any runs.")
+  public static final class ResumeJob extends TableSubcommand implements Runnable {
+    @Parameters(
+        paramLabel = "NAME",
+        arity = "1..*",
+        converter = JobNameConverter.class,
+        description = "The jobs, or their elections job/NAME.")
+    private List<String> jobs = new ArrayList<>();
+
     @Option(names = "--no-catch-up", description = "Drop the scheduled runs that are due.")
     private boolean noCatchUp;
 
@@ -220,15 +330,43 @@ public final class JobsCommand {
       super(options);
     }
 
+    /** A job that was removed during the pause fails the command, but holds no other job back. */
     @Override
     public void run() {
-      setPaused(false, store -> noCatchUp ? store.resumeWithoutCatchUp(job) : store.resume(job));
       Output output = options.output();
-      Optional<Boolean> paused = isElectionPaused();
-      if (paused.orElse(false)) {
-        output.warn("its election is still paused. Run 'incumbent resume " + election() + "'");
-      } else if (paused.isEmpty() && options.namesCoordinator()) {
-        output.warn("the coordinator cannot be read, so '" + election() + "' may still be paused");
+      List<ElectionName> resumed = new ArrayList<>();
+      Optional<CompletionException> missing = Optional.empty();
+      for (String job : jobs) {
+        try {
+          JobInfo unused = database.read(store -> store.get(job));
+          boolean changed =
+              database.write(
+                  store -> noCatchUp ? store.resumeWithoutCatchUp(job) : store.resume(job));
+          printPaused(job, false, changed);
+          resumed.add(new ElectionName(HealthReport.JOB_PREFIX + job));
+        } catch (CompletionException e) {
+          if (!JobDatabase.isMissing(e)) {
+            throw e;
+          }
+          missing.ifPresent(it -> output.warn("job '" + job + "' does not exist"));
+          missing = missing.or(() -> Optional.of(e));
+        }
+      }
+      if (!resumed.isEmpty() && options.namesCoordinator()) {
+        warnOfPaused(resumed, output);
+      }
+      if (missing.isPresent()) {
+        throw missing.get();
+      }
+    }
+
+    private void warnOfPaused(List<ElectionName> elections, Output output) {
+      Optional<List<ElectionName>> paused = findPaused(elections);
+      for (ElectionName it : paused.orElse(elections)) {
+        output.warn(
+            paused.isPresent()
+                ? "the job's election is still paused. Run 'incumbent resume " + it + "'"
+                : "the coordinator cannot be read, so '" + it + "' may still be paused");
       }
     }
   }

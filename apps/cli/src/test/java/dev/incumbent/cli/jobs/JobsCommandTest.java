@@ -11,12 +11,16 @@ import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.jobs.JobDefinition;
+import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.testing.Await;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.time.ZoneId;
 import java.util.List;
@@ -24,6 +28,7 @@ import java.util.Map;
 import java.util.UUID;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -87,6 +92,64 @@ class JobsCommandTest {
 
     assertThat(jobs("remove invoices").out()).contains("is removed");
     assertThat(jobs("history invoices").out()).doesNotContain("succeeded");
+  }
+
+  private void deploy(String... names) {
+    Stream.of(names).forEach(it -> jobs.schedule(JobDefinition.onRequest(it), run -> {}));
+  }
+
+  private List<String> pausedJobs() {
+    return jobs.list().stream().filter(JobInfo::paused).map(JobInfo::name).toList();
+  }
+
+  /** Runs the last line of the output as a shell would split it. */
+  private CommandLineRun runLastLine(CommandLineRun printed) throws Exception {
+    String command = printed.out().lines().reduce((first, last) -> last).orElseThrow();
+    Process shell =
+        new ProcessBuilder("sh", "-c", "incumbent() { printf '%s\\n' \"$@\"; }; " + command)
+            .start();
+    String[] words = shell.inputReader().lines().toArray(String[]::new);
+    return CommandLineRun.with(Map.of("INCUMBENT_JDBC_PASSWORD", PASSWORD), "", words);
+  }
+
+  @Test
+  void pausesAllAndPrintsTheCommandThatResumesExactlyThose() throws Exception {
+    deploy("a", "before", "c", "d");
+    jobs.pause("before");
+
+    CommandLineRun paused =
+        CommandLineRun.at(url + ";PASSWORD=" + PASSWORD + ";USER=app", "jobs", "pause", "--all");
+    assertThat(paused.out()).endsWith("incumbent jobs resume --url '" + url + ";USER=app' a c d\n");
+    assertThat(paused.err()).contains("Set $INCUMBENT_JDBC_PASSWORD").doesNotContain(PASSWORD);
+    assertThat(pausedJobs()).containsExactly("a", "before", "c", "d");
+    assertThat(jobs("pause --all --json").out()).endsWith("{\"jobs\":[],\"resumeCommand\":null}\n");
+
+    jobs.unschedule("c");
+    jobs.store().remove("c");
+    CommandLineRun resumed = runLastLine(paused);
+    assertThat(resumed.err()).contains("There is no job 'c'");
+    assertThat(resumed.exitCode()).isEqualTo(ExitCode.NO);
+    assertThat(pausedJobs()).containsExactly("before");
+
+    assertFails(jobs("pause"), ExitCode.BAD_INPUT, "either NAME or --all");
+    assertFails(jobs("pause a --all"), ExitCode.BAD_INPUT, "either NAME or --all");
+  }
+
+  @Test
+  void aPauseOfAllThatFailsHalfWayStillPrintsTheCommand() throws Exception {
+    deploy("a", "b", "c");
+    try (Connection connection = DriverManager.getConnection(url, "app", PASSWORD);
+        Statement statement = connection.createStatement()) {
+      statement.execute("ALTER TABLE incumbent_job ADD CHECK (job <> 'b' OR paused = 0)");
+    }
+
+    CommandLineRun failed = jobs("pause --all");
+    assertThat(failed.exitCode()).isNotZero();
+    assertThat(failed.err()).contains("not all jobs are paused: job 'b' may be");
+    assertThat(failed.out()).endsWith(" --user app a b\n");
+    assertThat(pausedJobs()).containsExactly("a");
+    assertThat(runLastLine(failed).exitCode()).isZero();
+    assertThat(pausedJobs()).isEmpty();
   }
 
   @Test
