@@ -14,6 +14,7 @@ import java.util.Arrays;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
+import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.h2.jdbcx.JdbcDataSource;
 import org.junit.jupiter.api.Tag;
@@ -47,11 +48,15 @@ class SettingsTest {
     refuses("incumbent.claims-data-source=none", "incumbent.claims-data-source is 'none', but");
     refuses("incumbent.fast-failover=true", "incumbent.fast-failover requires a fence");
     refuses("incumbent.coordinator=nowhere:1", "no known scheme");
+    refuses("incumbent.priority=1001", "incumbent.priority is 1001: expected -1000 to 1000");
+    refuses("incumbent.prefer-after=-1s", "incumbent.prefer-after: preference delay -1000 ms");
+    refuses("incumbent.prefer-interval=5s", "Also set incumbent.prefer-after");
+    refuses("incumbent.prefer-after=5s;incumbent.prefer-interval=5", "incumbent.prefer-interval: ");
   }
 
   private void refuses(String setting, String message) {
     application
-        .withPropertyValues(setting)
+        .withPropertyValues(setting.split(";", -1))
         .run(
             it -> {
               assertThat(it).hasFailed();
@@ -214,7 +219,9 @@ class SettingsTest {
       assertThat(file).isNotNull();
       metadata = new String(file.readAllBytes(), StandardCharsets.UTF_8);
     }
-    assertThat(Arrays.stream(IncumbentProperties.class.getRecordComponents()))
+    assertThat(
+            Stream.of(IncumbentProperties.class, CandidateProperties.class)
+                .flatMap(it -> Arrays.stream(it.getRecordComponents())))
         .map(RecordComponent::getName)
         .map(it -> it.replaceAll("([A-Z])", "-$1").toLowerCase(Locale.ROOT))
         .allSatisfy(it -> assertThat(metadata).contains("\"incumbent." + it + "\""));

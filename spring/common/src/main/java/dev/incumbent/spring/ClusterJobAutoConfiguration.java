@@ -95,8 +95,10 @@ public class ClusterJobAutoConfiguration {
 
   @Bean
   ClusterJobRegistrar clusterJobRegistrar(
-      ConfigurableListableBeanFactory beans, ApplicationDatabase database) {
-    return new ClusterJobRegistrar(beans, database);
+      ConfigurableListableBeanFactory beans,
+      ApplicationDatabase database,
+      CampaignSwitch campaign) {
+    return campaign.add(new ClusterJobRegistrar(beans, database, campaign));
   }
 
   @Configuration(proxyBeanMethods = false)

@@ -2,8 +2,12 @@ package dev.incumbent.spring;
 
 import dev.incumbent.jobs.Jobs;
 import java.lang.reflect.Method;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Deque;
 import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
 import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 import org.springframework.aop.framework.autoproxy.AutoProxyUtils;
@@ -16,30 +20,68 @@ import org.springframework.core.annotation.AnnotationUtils;
 import org.springframework.scheduling.concurrent.ExecutorConfigurationSupport;
 
 /** Schedules the {@link ClusterJob} methods of all beans, lazy ones too, while the context runs. */
-final class ClusterJobRegistrar implements SmartLifecycle {
+final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Participant {
   private final ConfigurableListableBeanFactory beans;
   private final ApplicationDatabase database;
+  private final CampaignSwitch campaign;
   private @Nullable List<ClusterJobMethod> methods;
+  private final Deque<ClusterJobMethod> unscheduled = new ArrayDeque<>();
   private volatile @Nullable Jobs jobs;
   private volatile boolean running;
 
-  ClusterJobRegistrar(ConfigurableListableBeanFactory beans, ApplicationDatabase database) {
+  ClusterJobRegistrar(
+      ConfigurableListableBeanFactory beans,
+      ApplicationDatabase database,
+      CampaignSwitch campaign) {
     this.beans = beans;
     this.database = database;
+    this.campaign = campaign;
   }
 
   @Override
-  public void start() {
+  public synchronized void start() {
     if (methods == null) {
       methods = findMethods();
     }
-    Jobs target = beans.getBeanProvider(Jobs.class).getIfUnique();
-    jobs = target;
-    if (!methods.isEmpty() && database.properties().campaign()) {
+    unscheduled.clear();
+    unscheduled.addAll(methods);
+    jobs = beans.getBeanProvider(Jobs.class).getIfUnique();
+    if (campaign.isOn()) {
+      try {
+        scheduleAndJoin();
+      } catch (RuntimeException e) {
+        stop();
+        throw e;
+      }
+    } else if (campaign.wasSwitchedOff()) {
+      var unused = switchOff();
+    }
+    running = true;
+  }
+
+  @Override
+  public synchronized void switchOn() {
+    if (running) {
+      scheduleAndJoin();
+    }
+  }
+
+  @Override
+  public synchronized CompletableFuture<Void> switchOff() {
+    Jobs target = jobs;
+    return target == null
+        ? CompletableFuture.completedFuture(null)
+        : target.drain().toCompletableFuture();
+  }
+
+  /** After a failure, the next call continues with the method that failed. */
+  private void scheduleAndJoin() {
+    Jobs target = jobs;
+    if (!unscheduled.isEmpty()) {
       if (target == null) {
         throw new IllegalStateException(
             "@ClusterJob on "
-                + methods.get(0)
+                + unscheduled.peek()
                 + " needs a coordinator and a fenced DataSource. Set incumbent.coordinator (for"
                 + " example to datasource), and leave incumbent.fenced on.");
       }
@@ -50,16 +92,13 @@ final class ClusterJobRegistrar implements SmartLifecycle {
           database.properties().isUnfencedTest() && database.findFence().isEmpty()
               ? target.dataSource().unfenced()
               : target.dataSource();
-      try {
-        methods.forEach(it -> it.requireTransactionOn(source));
-        methods.forEach(it -> it.schedule(target, source, awaitsLease));
-      } catch (RuntimeException e) {
-        target.close();
-        throw e;
+      unscheduled.forEach(it -> it.requireTransactionOn(source));
+      for (; !unscheduled.isEmpty(); unscheduled.remove()) {
+        unscheduled.element().schedule(target, source, awaitsLease);
       }
       beans.getBeanProvider(DatabaseSetup.class).ifAvailable(DatabaseSetup::prepareOnce);
     }
-    running = true;
+    Optional.ofNullable(target).ifPresent(Jobs::join);
   }
 
   static boolean hasJobs(ConfigurableListableBeanFactory beans) {
@@ -99,7 +138,9 @@ final class ClusterJobRegistrar implements SmartLifecycle {
 
   @Override
   public void stop() {
-    running = false;
+    synchronized (this) {
+      running = false;
+    }
     Jobs target = jobs;
     if (target != null) {
       target.close();

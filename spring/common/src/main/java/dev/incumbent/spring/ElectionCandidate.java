@@ -1,6 +1,9 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.spring.ElectionCampaign.Environment;
@@ -11,10 +14,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 
 /**
  * This replica's part in one election: decides from the election's methods whether it campaigns,
@@ -30,6 +35,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   private final String election;
   private final IncumbentProperties properties;
+  private final BooleanSupplier mayCampaign;
   private final PendingAnswer answer;
   private final FailureStreaks failures;
   private final SkippedCalls skippedCalls;
@@ -55,7 +61,12 @@ final class ElectionCandidate implements WorkWatch.Duty {
   /** From the stop of one campaign until the next has started. */
   private boolean mustRejoin;
 
-  ElectionCandidate(String election, IncumbentProperties properties, SkippedCalls skippedCalls) {
+  ElectionCandidate(
+      String election,
+      IncumbentProperties properties,
+      SkippedCalls skippedCalls,
+      BooleanSupplier mayCampaign) {
+    this.mayCampaign = mayCampaign;
     this.skippedCalls = skippedCalls;
     this.election = election;
     this.properties = properties;
@@ -85,11 +96,17 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   /** Whether this replica is a candidate now. */
   boolean campaigns() {
-    return campaign.isPresent();
+    return campaign.isPresent() && mayCampaign.getAsBoolean();
   }
 
+  /** Whether it is a candidate, or may become one when the replica is switched on. */
+  boolean keepsSkippedCalls() {
+    return campaign.isPresent() || !mayCampaign.getAsBoolean();
+  }
+
+  /** Reads the switch under the lock, so that a start cannot overtake the stop that follows it. */
   synchronized void start(Environment shared) {
-    if (environment.isPresent() || suspended.isPresent()) {
+    if (environment.isPresent() || suspended.isPresent() || !mayCampaign.getAsBoolean()) {
       return;
     }
     environment = Optional.of(shared);
@@ -179,9 +196,10 @@ final class ElectionCandidate implements WorkWatch.Duty {
    *
    * @return completes when running methods have returned and the election is released
    */
-  synchronized CompletableFuture<Void> stop() {
+  synchronized CompletableFuture<Void> stop(String why) {
     suspended = Optional.empty();
-    leave("the application is shutting down");
+    leave(why);
+    answer.answer();
     return left;
   }
 
@@ -219,6 +237,18 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   @Override
+  public CompletionStage<Boolean> isVacant(Coordinator coordinator) {
+    return coordinator
+        .elections()
+        .find(new ElectionName(election), Freshness.LINEARIZABLE)
+        .thenApply(
+            read ->
+                !isGuest()
+                    && read.value().stream()
+                        .noneMatch(it -> it.view().holder().isPresent() && !it.isOverdue()));
+  }
+
+  @Override
   public void publishError(Optional<String> error) {
     campaign.ifPresent(it -> it.publishError(error));
   }
@@ -230,7 +260,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   /** The same for a call, which waits if the election's answer is still to come. */
   Optional<Leadership> awaitLeadership(LeaderOnlyMethod method) {
-    if (!properties.campaign()) {
+    if (!mayCampaign.getAsBoolean()) {
       return Optional.empty();
     }
     if (isSuspended() && method.schedule() == Schedule.ON && left.isDone()) {
@@ -291,7 +321,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
   }
 
   private Optional<String> findProblem() {
-    if (stopped || !properties.campaign() || ElectionCampaign.isInListener()) {
+    if (stopped || !mayCampaign.getAsBoolean() || ElectionCampaign.isInListener()) {
       return Optional.empty();
     }
     Optional<ElectionCampaign> current = campaign;

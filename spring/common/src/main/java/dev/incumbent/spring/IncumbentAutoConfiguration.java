@@ -15,6 +15,7 @@ import org.springframework.aop.framework.AopProxyUtils;
 import org.springframework.beans.factory.ObjectProvider;
 import org.springframework.beans.factory.config.BeanPostProcessor;
 import org.springframework.beans.factory.config.ConfigurableListableBeanFactory;
+import org.springframework.boot.actuate.endpoint.annotation.Endpoint;
 import org.springframework.boot.autoconfigure.AutoConfiguration;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBean;
 import org.springframework.boot.autoconfigure.condition.ConditionalOnBooleanProperty;
@@ -51,8 +52,25 @@ public class IncumbentAutoConfiguration {
       ObjectProvider<LeadOptions> options,
       ApplicationEventPublisher events,
       IncumbentProperties properties,
+      CampaignSwitch campaign,
       ConfigurableListableBeanFactory beans) {
-    return new LeaderElections(incumbent, options, events, properties, beans);
+    return campaign.add(
+        new LeaderElections(incumbent, options, events, properties, campaign, beans));
+  }
+
+  @Bean
+  CampaignSwitch incumbentCampaignSwitch(
+      IncumbentProperties properties, ApplicationEventPublisher events) {
+    return new CampaignSwitch(properties.campaign(), events);
+  }
+
+  @Configuration(proxyBeanMethods = false)
+  @ConditionalOnClass(Endpoint.class)
+  static class CampaignActuator {
+    @Bean
+    IncumbentEndpoint incumbentEndpoint(CampaignSwitch campaign) {
+      return new IncumbentEndpoint(campaign);
+    }
   }
 
   @Bean
@@ -213,8 +231,11 @@ public class IncumbentAutoConfiguration {
   @Bean
   @ConditionalOnBean(Incumbent.class)
   ReplicaStatus replicaStatus(
-      Incumbent incumbent, LeaderElections elections, IncumbentProperties properties) {
-    return new ReplicaStatus(incumbent, elections, properties);
+      Incumbent incumbent,
+      LeaderElections elections,
+      CampaignSwitch campaign,
+      IncumbentProperties properties) {
+    return new ReplicaStatus(incumbent, elections, campaign, properties);
   }
 
   /** Also for a {@link LeadOptions} bean that the application declares itself. */

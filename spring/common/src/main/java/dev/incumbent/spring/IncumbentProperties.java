@@ -24,7 +24,8 @@ import org.springframework.core.env.Environment;
  * @param ttl how long an unresponsive leader keeps its leaderships; 500 ms to 1 h
  * @param fenced whether the database rejects writes from a former leader
  * @param createTables whether to create the fence table at startup if it does not exist
- * @param campaign whether this replica campaigns for {@link LeaderOnly} methods
+ * @param campaign whether this replica campaigns at startup; {@link CampaignSwitch} has the current
+ *     setting
  * @param startupWait how long calls after startup wait for the outcome of the election; by default
  *     the TTL plus 10 s
  * @param maxFailures the number of consecutive failures of a job after which the leader hands over;

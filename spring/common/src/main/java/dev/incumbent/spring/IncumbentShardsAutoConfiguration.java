@@ -46,12 +46,13 @@ public class IncumbentShardsAutoConfiguration {
       BeanFactory beans,
       Environment environment,
       IncumbentProperties properties,
-      LeaderElections elections) {
+      LeaderElections elections,
+      CampaignSwitch campaign) {
     List<Shards> groups =
         ShardGroupProperties.bind(environment).keySet().stream()
             .map(it -> group(beans, it))
             .toList();
-    return new GroupLifecycle(properties.campaign() ? groups : List.of(), properties, elections);
+    return campaign.add(new GroupLifecycle(groups, properties, elections, campaign));
   }
 
   private static Shards group(BeanFactory beans, String name) {
@@ -142,27 +143,54 @@ public class IncumbentShardsAutoConfiguration {
   }
 
   /** In the last phase: joins once the web server listens, and drains before it stops. */
-  static final class GroupLifecycle implements SmartLifecycle {
+  static final class GroupLifecycle implements SmartLifecycle, CampaignSwitch.Participant {
     private final List<Shards> groups;
     private final IncumbentProperties properties;
     private final LeaderElections elections;
+    private final CampaignSwitch campaign;
     private volatile boolean running;
 
-    GroupLifecycle(List<Shards> groups, IncumbentProperties properties, LeaderElections elections) {
+    GroupLifecycle(
+        List<Shards> groups,
+        IncumbentProperties properties,
+        LeaderElections elections,
+        CampaignSwitch campaign) {
+      this.campaign = campaign;
       this.groups = groups;
       this.properties = properties;
       this.elections = elections;
     }
 
     @Override
-    public void start() {
+    public synchronized void start() {
+      if (campaign.isOn()) {
+        join();
+      }
+      running = true;
+    }
+
+    @Override
+    public synchronized void switchOn() {
+      if (running) {
+        join();
+      }
+    }
+
+    @Override
+    public synchronized CompletableFuture<Void> switchOff() {
+      return CompletableFuture.allOf(
+          groups.stream()
+              .map(it -> it.drain().toCompletableFuture())
+              .toArray(CompletableFuture<?>[]::new));
+    }
+
+    private void join() {
       if (!groups.isEmpty() && properties.fastFailover() && elections.hasUnfenced()) {
         throw new IllegalStateException(
             "incumbent.fast-failover could run an @Unfenced method for one shard on two replicas."
                 + " Remove the property or the annotation.");
       }
       groups.forEach(Shards::join);
-      running = true;
       if (properties.isUnfencedTest()) {
         awaitOwners();
       }
@@ -191,14 +219,9 @@ public class IncumbentShardsAutoConfiguration {
     }
 
     @Override
-    public void stop(Runnable callback) {
+    public synchronized void stop(Runnable callback) {
       running = false;
-      var unused =
-          CompletableFuture.allOf(
-                  groups.stream()
-                      .map(it -> it.drain().toCompletableFuture())
-                      .toArray(CompletableFuture<?>[]::new))
-              .thenRun(callback);
+      var unused = switchOff().thenRun(callback);
     }
 
     @Override

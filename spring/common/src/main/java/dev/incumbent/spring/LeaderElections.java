@@ -34,7 +34,11 @@ import org.springframework.scheduling.config.ScheduledTaskRegistrar;
  *
  * <p>Threads: thread-safe.
  */
-final class LeaderElections implements SmartLifecycle, DisposableBean, SchedulingConfigurer {
+final class LeaderElections
+    implements SmartLifecycle, DisposableBean, SchedulingConfigurer, CampaignSwitch.Participant {
+  private static final String SHUTDOWN = "the application is shutting down";
+
+  private final CampaignSwitch campaign;
   private final ObjectProvider<Incumbent> incumbent;
   private final ObjectProvider<LeadOptions> options;
   private final ApplicationEventPublisher events;
@@ -47,22 +51,26 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
   private final Map<String, LeaderOnlyMethod> firstMethods = new ConcurrentSkipListMap<>();
 
   private final ScheduledThreadPoolExecutor timer = newTimer();
-  private final WorkWatch watch = new WorkWatch(this::findScheduler);
+  private final WorkWatch watch;
   private volatile Optional<ScheduledTaskRegistrar> registrar = Optional.empty();
   private volatile boolean hasUnfenced;
   private volatile boolean running;
+  private volatile boolean stopped;
 
   LeaderElections(
       ObjectProvider<Incumbent> incumbent,
       ObjectProvider<LeadOptions> options,
       ApplicationEventPublisher events,
       IncumbentProperties properties,
+      CampaignSwitch campaign,
       ConfigurableListableBeanFactory beans) {
+    this.campaign = campaign;
     this.beans = beans;
     this.incumbent = incumbent;
     this.options = options;
     this.events = events;
     this.properties = properties;
+    watch = new WorkWatch(this::findScheduler, campaign::wasSwitchedOff);
   }
 
   private static ScheduledThreadPoolExecutor newTimer() {
@@ -114,7 +122,12 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
 
   ElectionCandidate candidate(String election) {
     return candidates.computeIfAbsent(
-        election, it -> new ElectionCandidate(it, properties, newSkippedCalls()));
+        election,
+        it -> new ElectionCandidate(it, properties, newSkippedCalls(), this::mayCampaign));
+  }
+
+  private boolean mayCampaign() {
+    return campaign.isOn() && !stopped;
   }
 
   /** Only to learn the scheduler, which the application's own configurers can still replace. */
@@ -143,15 +156,33 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
 
   @Override
   public void start() {
+    stopped = false;
     running = true;
     startCandidates();
+  }
+
+  @Override
+  public void switchOn() {
+    if (running) {
+      startCandidates();
+    }
+  }
+
+  @Override
+  public CompletableFuture<Void> switchOff() {
+    return stopCandidates("this replica was taken out of service");
+  }
+
+  private CompletableFuture<Void> stopCandidates(String why) {
+    return CompletableFuture.allOf(
+        candidates.values().stream().map(it -> it.stop(why)).toArray(CompletableFuture<?>[]::new));
   }
 
   private void startCandidates() {
     // All are resolved first, so that no method runs in an application that fails to start.
     Map<String, List<Fence>> fences = new TreeMap<>();
     candidates.keySet().forEach(election -> fences.put(election, fences(election)));
-    if (properties.campaign() && !fences.isEmpty()) {
+    if (campaign.isOn() && !fences.isEmpty()) {
       Incumbent connected = incumbent();
       LeadOptions shared = options();
       fences.forEach(
@@ -214,14 +245,10 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
 
   @Override
   public void stop(Runnable callback) {
+    stopped = true;
     running = false;
     watch.stop();
-    var unused =
-        CompletableFuture.allOf(
-                candidates.values().stream()
-                    .map(ElectionCandidate::stop)
-                    .toArray(CompletableFuture<?>[]::new))
-            .thenRun(callback);
+    var unused = stopCandidates(SHUTDOWN).thenRun(callback);
   }
 
   @Override
@@ -249,7 +276,7 @@ final class LeaderElections implements SmartLifecycle, DisposableBean, Schedulin
     public void stop() {
       for (ElectionCandidate candidate : elections.candidates.values()) {
         if (!candidate.hasListener()) {
-          var unused = candidate.stop();
+          var unused = candidate.stop(SHUTDOWN);
         }
       }
     }

@@ -112,7 +112,7 @@ final class LeaderOnlyInterceptor {
       throw new NotLeadingException(method.name(), method.election());
     }
     candidate.skipped(method);
-    if (method.catchUp() != CatchUp.NEVER && candidate.campaigns()) {
+    if (method.catchUp() != CatchUp.NEVER && candidate.keepsSkippedCalls()) {
       Object proxy = ((ProxyMethodInvocation) invocation).getProxy();
       candidate.skippedCalls().keep(proxy, method, again(proxy, invocation));
       if (candidate

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.election.Coordinator;
 import dev.incumbent.shards.NotOwnerException;
 import dev.incumbent.shards.Shard;
 import dev.incumbent.shards.Shards;
@@ -15,6 +16,8 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -60,6 +63,12 @@ final class PerShardMethod {
     @Override
     public boolean isHeld() {
       return shards.status().owned() > 0;
+    }
+
+    @Override
+    public CompletionStage<Boolean> isVacant(Coordinator coordinator) {
+      // Shards that are moving are unowned for a moment.
+      return CompletableFuture.completedStage(shards.status().longestUnowned().toSeconds() > 1);
     }
 
     @Override

@@ -32,9 +32,15 @@ public final class ReplicaStatus {
 
   private final Incumbent incumbent;
   private final LeaderElections elections;
+  private final CampaignSwitch campaign;
   private final IncumbentProperties properties;
 
-  ReplicaStatus(Incumbent incumbent, LeaderElections elections, IncumbentProperties properties) {
+  ReplicaStatus(
+      Incumbent incumbent,
+      LeaderElections elections,
+      CampaignSwitch campaign,
+      IncumbentProperties properties) {
+    this.campaign = campaign;
     this.properties = properties;
     this.incumbent = incumbent;
     this.elections = elections;
@@ -73,7 +79,8 @@ public final class ReplicaStatus {
   /**
    * Returns the health details: this replica's role in each election ({@code leading}, {@code
    * standby}, {@code cut off}, {@code denied} or {@code not campaigning}), each leader that is
-   * known, the reason if this replica cannot lead, and its {@link WorkProblem}s.
+   * known, the reason if this replica cannot lead, whether its campaign is {@code draining} or
+   * {@code off}, and its {@link WorkProblem}s.
    */
   public Map<String, Object> details() {
     CoordinatorHealth health = incumbent.coordinator().health();
@@ -93,6 +100,9 @@ public final class ReplicaStatus {
     if (!health.why().isEmpty()) {
       details.put("why", health.why());
     }
+    Optional.of(campaign.state())
+        .filter(it -> !it.equals("on"))
+        .ifPresent(it -> details.put("campaign", it));
     details.put("elections", roles);
     List<WorkProblem> problems = incumbent.coordinator().problems();
     if (!problems.isEmpty()) {

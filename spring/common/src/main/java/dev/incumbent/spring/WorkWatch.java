@@ -13,20 +13,24 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.CompletionStage;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Future;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.jspecify.annotations.Nullable;
 import org.springframework.scheduling.SchedulingAwareRunnable;
 import org.springframework.scheduling.TaskScheduler;
 
 /**
  * Reports {@link LeaderOnly} and {@link PerShard} methods that fail or hang, and suspends the
- * elections and shard groups that an abandoned call keeps this replica from serving (L-6). It
- * counts its own checks, one a second, so that a paused process does not look blocked.
+ * elections and shard groups that an abandoned call keeps this replica from serving (L-6). Once the
+ * replica is switched off, it reports those that no other serves. It counts its own checks, one a
+ * second, so that a paused process does not look blocked.
  *
  * <p>Threads: thread-safe.
  */
@@ -40,9 +44,16 @@ final class WorkWatch {
   /** An error's text can differ in every call, and publishing it is a write. */
   private static final int REPUBLISH_CHECKS = 30;
 
+  private static final int VACANCY_CHECKS = 5;
+  private static final int VACANT_READS = 4;
+  private static final String UNSERVED =
+      "This replica is out of service, and no other has taken over '%s'. Switch one on.";
+
   /** An election or a shard group. No method blocks. */
   interface Duty {
     boolean isHeld();
+
+    CompletionStage<Boolean> isVacant(Coordinator coordinator);
 
     void publishError(Optional<String> error);
 
@@ -50,11 +61,14 @@ final class WorkWatch {
   }
 
   private final Supplier<Optional<TaskScheduler>> scheduler;
+  private final BooleanSupplier isSwitchedOff;
   private final Map<Duty, DutyState> duties = new ConcurrentHashMap<>();
   private final Map<String, SchedulerHeartbeat> heartbeats = new ConcurrentHashMap<>();
   private final List<Runnable> onStop = new ArrayList<>();
+  private @Nullable Coordinator coordinator;
 
-  WorkWatch(Supplier<Optional<TaskScheduler>> scheduler) {
+  WorkWatch(Supplier<Optional<TaskScheduler>> scheduler, BooleanSupplier isSwitchedOff) {
+    this.isSwitchedOff = isSwitchedOff;
     this.scheduler = scheduler;
   }
 
@@ -72,6 +86,7 @@ final class WorkWatch {
 
   synchronized void start(Coordinator coordinator, ScheduledExecutorService timer) {
     if (onStop.isEmpty()) {
+      this.coordinator = coordinator;
       onStop.add(coordinator.reportProblems(() -> problems(System.nanoTime()))::close);
       cancelOnStop(timer.scheduleWithFixedDelay(this::check, 1, 1, TimeUnit.SECONDS));
     }
@@ -103,6 +118,7 @@ final class WorkWatch {
     for (DutyState state : duties.values()) {
       try {
         state.publishError();
+        state.checkVacancy(Objects.requireNonNull(coordinator));
         state.suspendIfBlockedBy(abandoned);
         state.scheduled().forEach(it -> startHeartbeat(it.method().scheduler()));
       } catch (RuntimeException e) {
@@ -148,6 +164,7 @@ final class WorkWatch {
     private final Map<LeaderOnlyMethod, MethodCalls> methods = new ConcurrentHashMap<>();
     private volatile Optional<String> suspension = Optional.empty();
     private Optional<String> published = Optional.empty();
+    private final AtomicInteger vacantReads = new AtomicInteger();
     private long checks;
     private long blockedChecks;
 
@@ -183,6 +200,21 @@ final class WorkWatch {
       duty.publishError(published);
     }
 
+    /** A read that fails changes nothing: the client reports the outage. */
+    void checkVacancy(Coordinator coordinator) {
+      if (!isSwitchedOff.getAsBoolean()) {
+        vacantReads.set(0);
+      } else if (checks % VACANCY_CHECKS == 0) {
+        var unused = duty.isVacant(coordinator).thenAccept(this::countVacancy);
+      }
+    }
+
+    private void countVacancy(boolean isVacant) {
+      if (vacantReads.updateAndGet(it -> isVacant ? it + 1 : 0) == VACANT_READS) {
+        LOG.log(Level.WARNING, UNSERVED.formatted(name));
+      }
+    }
+
     /** A scheduler that is only busy suspends nothing: those of all replicas may be. */
     void suspendIfBlockedBy(Optional<MethodCalls> abandoned) {
       boolean isBlocked =
@@ -208,6 +240,9 @@ final class WorkWatch {
     void addProblems(List<WorkProblem> problems, long nowNanos) {
       errors().forEach(it -> problems.add(new WorkProblem(Kind.FAILING, name, it)));
       all().forEach(it -> problems.addAll(it.hungCalls(nowNanos)));
+      if (vacantReads.get() >= VACANT_READS) {
+        problems.add(new WorkProblem(Kind.CANNOT_START, name, UNSERVED.formatted(name)));
+      }
       suspension
           .or(this::findStarved)
           .ifPresent(it -> problems.add(new WorkProblem(Kind.SCHEDULER_BLOCKED, name, it)));

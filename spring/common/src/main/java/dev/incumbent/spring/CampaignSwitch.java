@@ -1,0 +1,124 @@
+package dev.incumbent.spring;
+
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CompletionStage;
+import java.util.concurrent.CopyOnWriteArrayList;
+import org.springframework.context.ApplicationEventPublisher;
+
+/**
+ * Takes this replica out of service and back, by switching {@code incumbent.campaign} in a running
+ * application. The setting lasts until the next restart. A call during startup replaces the
+ * property, and one during shutdown starts nothing that would outlast it.
+ *
+ * <p>Guarantees: S-5 (running calls keep their leadership until they return), and L-6 (a replica
+ * that was switched off reports work that no other takes over). Not affected: candidacies that the
+ * application starts with {@code Incumbent.lead}; see {@link CampaignSwitched}.
+ *
+ * <p>Threads: thread-safe. No method waits for running work.
+ */
+public final class CampaignSwitch {
+  private static final Logger LOG = System.getLogger(CampaignSwitch.class.getName());
+
+  /** One kind of work. It reads {@link #isOn} when it starts, and ignores calls until then. */
+  interface Participant {
+    void switchOn();
+
+    /** Completes when running work has ended. */
+    CompletableFuture<Void> switchOff();
+  }
+
+  private final ApplicationEventPublisher events;
+  private final List<Participant> participants = new CopyOnWriteArrayList<>();
+  private volatile boolean on;
+  private volatile boolean switchedOff;
+  private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
+
+  CampaignSwitch(boolean on, ApplicationEventPublisher events) {
+    this.on = on;
+    this.events = events;
+  }
+
+  <T extends Participant> T add(T participant) {
+    participants.add(participant);
+    return participant;
+  }
+
+  /** Returns whether this replica campaigns for elections, jobs and shards. */
+  public boolean isOn() {
+    return on;
+  }
+
+  /** Unlike the property, which leaves jobs that the application schedules itself running. */
+  boolean wasSwitchedOff() {
+    return switchedOff;
+  }
+
+  /** Returns {@code on}, {@code draining} or {@code off}. */
+  String state() {
+    return on ? "on" : drained.isDone() ? "off" : "draining";
+  }
+
+  /**
+   * Hands over this replica's elections and shards, and starts no further job. Running jobs finish
+   * undisturbed, and other running methods get their stop signal. Idempotent.
+   *
+   * @return completes when that work has ended, on a thread that must not be blocked. Do not wait
+   *     for it in a job or a {@link LeaderOnly} method
+   */
+  public synchronized CompletionStage<Void> switchOff() {
+    if (!switchedOff) {
+      LOG.log(Level.INFO, "Taking this replica out of service: it stops campaigning.");
+      drain();
+      var unused = drained.thenRun(this::logDrained);
+      events.publishEvent(new CampaignSwitched(false));
+    }
+    return drained.minimalCompletionStage();
+  }
+
+  private void drain() {
+    // Replaced first, so that the state is never "off" too early.
+    CompletableFuture<Void> done = new CompletableFuture<>();
+    drained = done;
+    switchedOff = true;
+    on = false;
+    var unused =
+        CompletableFuture.allOf(
+                participants.stream()
+                    .map(Participant::switchOff)
+                    .toArray(CompletableFuture<?>[]::new))
+            .thenAccept(done::complete);
+  }
+
+  private void logDrained() {
+    if (state().equals("off")) {
+      LOG.log(Level.INFO, "This replica is out of service, and its running work has ended.");
+    }
+  }
+
+  /**
+   * Campaigns again, or for the first time if the replica started with {@code
+   * incumbent.campaign=false}. It can wait for the database and the coordinator. Idempotent.
+   *
+   * @throws RuntimeException whatever would have failed the start, such as an unreachable job
+   *     table. The replica is then switched off, and you can try again
+   */
+  public synchronized void switchOn() {
+    if (on) {
+      return;
+    }
+    on = true;
+    switchedOff = false;
+    try {
+      participants.forEach(Participant::switchOn);
+    } catch (RuntimeException e) {
+      drain();
+      LOG.log(Level.WARNING, "This replica stays out of service: " + e.getMessage());
+      throw e;
+    }
+    LOG.log(Level.INFO, "This replica is in service, and campaigns.");
+    events.publishEvent(new CampaignSwitched(true));
+  }
+}
