@@ -105,6 +105,7 @@ public final class JobsCommand {
   abstract static class JobsSubcommand extends TableSubcommand {
     @Parameters(
         paramLabel = "NAME",
+        index = "0",
         converter = JobNameConverter.class,
         description = "The job, or its election job/NAME.")
     String job = "";
@@ -315,13 +316,13 @@ public final class JobsCommand {
   @Command(
       name = "resume",
       description = "Resumes paused jobs. By default, each runs once if it missed any runs.")
-  public static final class ResumeJob extends TableSubcommand implements Runnable {
+  public static final class ResumeJob extends JobsSubcommand implements Runnable {
     @Parameters(
         paramLabel = "NAME",
-        arity = "1..*",
+        index = "1..*",
         converter = JobNameConverter.class,
-        description = "The jobs, or their elections job/NAME.")
-    private List<String> jobs = new ArrayList<>();
+        description = "Further jobs.")
+    private List<String> more = new ArrayList<>();
 
     @Option(names = "--no-catch-up", description = "Drop the scheduled runs that are due.")
     private boolean noCatchUp;
@@ -336,19 +337,19 @@ public final class JobsCommand {
       Output output = options.output();
       List<ElectionName> resumed = new ArrayList<>();
       Optional<CompletionException> missing = Optional.empty();
-      for (String job : jobs) {
+      for (String name : Stream.concat(Stream.of(job), more.stream()).toList()) {
         try {
-          JobInfo unused = database.read(store -> store.get(job));
+          JobInfo unused = database.read(store -> store.get(name));
           boolean changed =
               database.write(
-                  store -> noCatchUp ? store.resumeWithoutCatchUp(job) : store.resume(job));
-          printPaused(job, false, changed);
-          resumed.add(new ElectionName(HealthReport.JOB_PREFIX + job));
+                  store -> noCatchUp ? store.resumeWithoutCatchUp(name) : store.resume(name));
+          printPaused(name, false, changed);
+          resumed.add(new ElectionName(HealthReport.JOB_PREFIX + name));
         } catch (CompletionException e) {
           if (!JobDatabase.isMissing(e)) {
             throw e;
           }
-          missing.ifPresent(it -> output.warn("job '" + job + "' does not exist"));
+          missing.ifPresent(it -> output.warn("job '" + name + "' does not exist"));
           missing = missing.or(() -> Optional.of(e));
         }
       }
