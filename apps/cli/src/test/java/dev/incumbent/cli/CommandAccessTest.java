@@ -158,6 +158,7 @@ class CommandAccessTest {
             "raise-floor orders/eu --above 5",
             "backup " + directory.resolve("backup-" + name),
             "member add " + self,
+            "member move-leader " + self,
             "member remove " + self,
             "member replace " + self + " " + self,
             "clients")

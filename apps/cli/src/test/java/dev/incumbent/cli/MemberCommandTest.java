@@ -46,6 +46,10 @@ class MemberCommandTest {
           .contains("\"failuresTolerated\":0", "\"formatLevel\":2", "\"version\":\"");
       assertThat(commands.said(first)).containsOnlyOnce("audit action=member-add");
 
+      assertThat(CommandLineRun.at(uri, "member", "move-leader", address(1)).out())
+          .contains(address(1) + "  leader    up");
+      assertThat(commands.said(first)).containsOnlyOnce("audit action=member-move-leader");
+
       assertThat(CommandLineRun.at(uri, "member", "remove", address(0)).out())
           .startsWith(address(0) + " was removed");
 

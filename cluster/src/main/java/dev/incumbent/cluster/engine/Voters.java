@@ -69,6 +69,11 @@ public final class Voters {
     return machine.members().state();
   }
 
+  /** Returns whether a change is in its joint configuration, even one of an earlier leader. */
+  public boolean isChanging() {
+    return !node.getRaftConf().getPreviousPeers().isEmpty();
+  }
+
   /** Returns a follower's progress. It is meaningful only while this node leads. */
   public Optional<Follower> follower(String nodeId) {
     return contact.follower(nodeId);

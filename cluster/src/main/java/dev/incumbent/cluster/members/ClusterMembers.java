@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.Supplier;
 
 /**
@@ -153,6 +154,18 @@ public final class ClusterMembers {
   }
 
   /**
+   * Makes a member the Raft leader, and returns when it is. No application loses a leadership
+   * (L-3). The member must be up, and the current leader must not run an earlier release. A
+   * preferred node takes the leadership back after five minutes.
+   *
+   * @throws IncumbentException with {@link FailureCode#NOT_FOUND} if no member has that address
+   */
+  public MemberList moveLeader(String address) throws InterruptedException {
+    MemberMessage request = new MemberMessage.MoveLeader(parse(address), false, label);
+    return request(repeated -> request, false);
+  }
+
+  /**
    * Lists the client connections of one node, with or without a quorum. It requires the {@code
    * admin} permission, and a node whose status has the counter {@link ConnectedClient#SUPPORTED}.
    */
@@ -184,14 +197,23 @@ public final class ClusterMembers {
 
   private MemberList request(Optional<Address> leaving, Optional<Address> joining)
       throws InterruptedException {
+    return request(
+        repeated -> new MemberMessage.Change(leaving, joining, force, repeated, label),
+        leaving.isPresent() || joining.isPresent());
+  }
+
+  /**
+   * @param request is told whether an earlier attempt may have changed the members
+   */
+  private MemberList request(Function<Boolean, MemberMessage> request, boolean changesMembers)
+      throws InterruptedException {
     long deadline = System.nanoTime() + timeout.toNanos();
     boolean repeated = false;
     try (TransportSecurity secured = security.get();
         MemberCalls calls = new MemberCalls(secured)) {
       LeaderSearch search = new LeaderSearch(calls, seeds);
       while (true) {
-        MemberMessage.Change change =
-            new MemberMessage.Change(leaving, joining, force, repeated, label);
+        MemberMessage change = request.apply(repeated);
         Optional<Address> leader =
             search.find(Math.min(deadline - System.nanoTime(), LEADER_TIMEOUT.toNanos()));
         MemberMessage reply =
@@ -202,7 +224,7 @@ public final class ClusterMembers {
           return members.list();
         }
         MemberMessage.Failed failed = (MemberMessage.Failed) reply;
-        repeated |= failed.failure().code() == FailureCode.OUTCOME_UNKNOWN && !change.onlyLists();
+        repeated |= failed.failure().code() == FailureCode.OUTCOME_UNKNOWN && changesMembers;
         if (!failed.retry() || System.nanoTime() - deadline >= 0) {
           throw outcome(failed.failure(), repeated).toException();
         }

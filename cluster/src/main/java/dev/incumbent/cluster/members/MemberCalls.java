@@ -52,9 +52,14 @@ final class MemberCalls implements AutoCloseable {
   /** Probes all nodes at the same time; each reply is an identity or a failure. */
   Map<Address, MemberMessage> probe(Collection<Address> nodes, Optional<FormedCluster> group)
       throws InterruptedException {
+    return callAll(nodes, new MemberMessage.Probe(group));
+  }
+
+  /** Sends a request that is answered immediately to all nodes at the same time. */
+  Map<Address, MemberMessage> callAll(Collection<Address> nodes, MemberMessage request)
+      throws InterruptedException {
     Map<Address, Call> calls = new LinkedHashMap<>();
-    nodes.forEach(
-        node -> calls.computeIfAbsent(node, it -> start(it, new MemberMessage.Probe(group))));
+    nodes.forEach(node -> calls.computeIfAbsent(node, it -> start(it, request)));
     long deadline = System.nanoTime() + PROBE_TIMEOUT.toNanos();
     Map<Address, MemberMessage> replies = new LinkedHashMap<>();
     try {
@@ -129,6 +134,11 @@ final class MemberCalls implements AutoCloseable {
 
     @Override
     public void closed(WireStream stream, boolean byOtherSide) {
+      if (stream.why().contains(MemberCodec.CANNOT_MOVE_LEADER)) {
+        String why =
+            "the Raft leader runs an earlier release, which cannot be asked to hand over. Upgrade that node: it hands over when it stops";
+        reply.complete(new MemberMessage.Failed(Failure.of(FailureCode.REJECTED, why), false));
+      }
       reply.complete(
           stream.isDenied() && probe
               ? new MemberMessage.Failed(Failure.of(FailureCode.REJECTED, stream.why()), false)

@@ -26,6 +26,11 @@ final class MemberCodec {
   private static final int FAILED = 6;
   private static final int LIST_CLIENTS = 7;
   private static final int CLIENTS = 8;
+  private static final int MOVE_LEADER = 9;
+  private static final int HOLD_LEADER = 10;
+
+  /** How releases that cannot move the leader reject that request. */
+  static final String CANNOT_MOVE_LEADER = "unknown kind " + MOVE_LEADER;
 
   private MemberCodec() {}
 
@@ -64,6 +69,10 @@ final class MemberCodec {
       out.u8(LIST_CLIENTS).varint(it.afterId());
     } else if (message instanceof MemberMessage.Clients it) {
       out.u8(CLIENTS).list(it.connections(), MemberCodec::writeClient);
+    } else if (message instanceof MemberMessage.MoveLeader it) {
+      FormCodec.address(out.u8(MOVE_LEADER), it.target()).bool(it.automatic()).string(it.client());
+    } else if (message instanceof MemberMessage.HoldLeader) {
+      out.u8(HOLD_LEADER);
     }
     return out.toArray();
   }
@@ -105,6 +114,9 @@ final class MemberCodec {
       case FAILED -> new MemberMessage.Failed(ValueCodec.readFailure(in), in.bool());
       case LIST_CLIENTS -> new MemberMessage.ListClients(in.varint());
       case CLIENTS -> new MemberMessage.Clients(in.list(MemberCodec::readClient));
+      case MOVE_LEADER ->
+          new MemberMessage.MoveLeader(FormCodec.readAddress(in), in.bool(), in.string());
+      case HOLD_LEADER -> new MemberMessage.HoldLeader();
       default -> throw new IllegalArgumentException("unknown kind " + kind);
     };
   }

@@ -17,6 +17,9 @@ public interface MemberHost {
   /** Returns whether the node was started with {@code join}. */
   boolean joins();
 
+  /** Returns whether the node should be the Raft leader. */
+  boolean isPreferredLeader();
+
   /** Returns whether the node would form its own cluster if its data directory were empty. */
   boolean bootstrapsAlone();
 

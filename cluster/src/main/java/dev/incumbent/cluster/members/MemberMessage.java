@@ -85,6 +85,17 @@ sealed interface MemberMessage {
   }
 
   /**
+   * Asks the leader to transfer the Raft leadership; answered with {@link Failed}, or by the target
+   * with {@link Members}. Earlier releases close the stream instead.
+   *
+   * @param automatic a preferred node asks for itself
+   */
+  record MoveLeader(Address target, boolean automatic, String client) implements MemberMessage {}
+
+  /** Starts the interval without automatic transfers; answered with {@link Identity}. */
+  record HoldLeader() implements MemberMessage {}
+
+  /**
    * Asks for the node's next client connections; answered with {@link Clients} or {@link Failed}.
    * Earlier releases close the stream instead.
    */

@@ -33,7 +33,7 @@ import java.util.function.BiConsumer;
 
 /**
  * A node's part in membership changes: it answers {@link MemberMessage}s, makes one change at a
- * time while it leads, and runs the {@link MemberWatch}.
+ * time while it leads, and runs the {@link MemberWatch} and the {@link LeaderPlacement}.
  *
  * <p>Bounds: {@link #MAX_REQUESTS} requests at a time; more are refused.
  *
@@ -54,6 +54,7 @@ public final class MemberService implements StreamListener, AutoCloseable {
   private final KnownMembers known;
   private final MemberCalls calls;
   private final LostMembers lost;
+  private final LeaderPlacement placement;
   private final ReentrantLock changing = new ReentrantLock();
   private final Thread watcher = Daemon.thread("incumbent-members-watch", this::watch);
   private final ThreadPoolExecutor requests =
@@ -79,6 +80,7 @@ public final class MemberService implements StreamListener, AutoCloseable {
     this.directory = directory;
     this.known = new KnownMembers(directory, host);
     this.lost = new LostMembers(host, calls);
+    this.placement = new LeaderPlacement(host, known, calls);
   }
 
   /** Starts the watch. */
@@ -128,6 +130,7 @@ public final class MemberService implements StreamListener, AutoCloseable {
       try {
         Thread.sleep(WATCH_MILLIS);
         lastOutcome = check(watch, lastOutcome);
+        placement.check();
       } catch (InterruptedException e) {
         return;
       } catch (RuntimeException | Error e) {
@@ -206,6 +209,11 @@ public final class MemberService implements StreamListener, AutoCloseable {
       return change(change, from);
     } else if (request instanceof MemberMessage.ListClients list) {
       return clients(list.afterId());
+    } else if (request instanceof MemberMessage.MoveLeader move) {
+      return moveLeader(move, from);
+    } else if (request instanceof MemberMessage.HoldLeader) {
+      placement.hold();
+      return identity();
     }
     return failed(FailureCode.REJECTED, "a reply was sent as a request", false);
   }
@@ -220,7 +228,8 @@ public final class MemberService implements StreamListener, AutoCloseable {
 
   /** Any other request requires the node permission, such as a probe with a member list. */
   private static Permission required(MemberMessage request) {
-    if (request instanceof MemberMessage.ListClients) {
+    if (request instanceof MemberMessage.ListClients
+        || (request instanceof MemberMessage.MoveLeader move && !move.automatic())) {
       return Permission.ADMIN;
     }
     if (request instanceof MemberMessage.Change change) {
@@ -296,6 +305,41 @@ public final class MemberService implements StreamListener, AutoCloseable {
     } finally {
       changing.unlock();
       audit(request, from.peer(), from.principal().name(), reply);
+    }
+  }
+
+  private MemberMessage moveLeader(MemberMessage.MoveLeader request, WireStream from)
+      throws InterruptedException {
+    Optional<Engine> engine = leadingEngine();
+    if (engine.isEmpty()) {
+      return failed(FailureCode.NOT_LEADER, "the node is not the leader", true);
+    }
+    if (request.target().equals(host.self().front())) {
+      return change(
+          new MemberMessage.Change(
+              Optional.empty(), Optional.empty(), false, false, request.client()),
+          from);
+    }
+    if (!changing.tryLock()) {
+      return failed(FailureCode.UNAVAILABLE, "a membership change is in progress", true);
+    }
+    try {
+      Optional<Failure> failure = placement.move(engine.get(), request);
+      // A preferred node keeps asking, and logs the rejections itself.
+      if (failure.isEmpty() || !request.automatic()) {
+        host.audit(
+            "member-move-leader",
+            request.client(),
+            from.peer(),
+            from.principal().name(),
+            Map.of("new", request.target().toString()),
+            failure.map(it -> "rejected: " + it.message()).orElse("done"));
+      }
+      return failure.isPresent()
+          ? new MemberMessage.Failed(failure.get(), false)
+          : failed(FailureCode.NOT_LEADER, "the new Raft leader is not ready yet", true);
+    } finally {
+      changing.unlock();
     }
   }
 

@@ -33,6 +33,10 @@ import java.util.concurrent.CompletableFuture;
  */
 final class ClientStreams implements StreamListener {
   private static final int PAGE = 1_000;
+
+  /** Two measurements fit into the renewals that the failure detector needs before it suspects. */
+  private static final int RENEWALS_PER_PING = 16;
+
   private static final long RETRY_NANOS = 1_000_000L;
   private static final RefusalLog REFUSALS =
       new RefusalLog(System.getLogger(ClientStreams.class.getName()));
@@ -109,6 +113,10 @@ final class ClientStreams implements StreamListener {
     try {
       ClientMessage message = WireFormat.decodeClientMessage(bytes);
       audit.received(stream, message);
+      if (message instanceof ClientMessage.Renew it && it.renewal() % RENEWALS_PER_PING == 0) {
+        stream.roundTripNanos().ifPresent(n -> deliver(new HostEvent.RoundTrip(stream.id(), n)));
+        stream.ping();
+      }
       deliver(new HostEvent.Received(stream.id(), message));
       giveRoom(stream);
     } catch (CodecException e) {

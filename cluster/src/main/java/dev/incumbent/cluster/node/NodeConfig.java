@@ -30,6 +30,8 @@ import java.util.TreeSet;
  * @param join wait to be admitted to a running cluster if the data directory is empty
  * @param credential the node's key, certificate and trusted CAs, which enable mutual TLS
  * @param bind the local address to listen on, if it differs from {@code listen}
+ * @param preferredLeader whether the node takes the Raft leadership back
+ * @param suspicionTimeoutMin the shortest silence for which the failure detector suspects a session
  */
 public record NodeConfig(
     Address listen,
@@ -42,7 +44,9 @@ public record NodeConfig(
     EngineTimings timings,
     boolean join,
     Optional<CredentialFiles> credential,
-    Optional<Address> bind) {
+    Optional<Address> bind,
+    boolean preferredLeader,
+    Duration suspicionTimeoutMin) {
   /** The default listen port. */
   public static final int DEFAULT_PORT = 7480;
 
@@ -73,6 +77,41 @@ public record NodeConfig(
       requireSize(peers);
     }
     bind.ifPresent(it -> raftPortBeside(it, listen, raft));
+    if (suspicionTimeoutMin.isNegative() || suspicionTimeoutMin.toSeconds() >= 3_600) {
+      throw new IllegalArgumentException(
+          "suspicion timeout minimum "
+              + suspicionTimeoutMin
+              + " is out of range: expected 0 to less than 1 h");
+    }
+  }
+
+  /** The configuration of a node that is not preferred, with the default failure detector. */
+  public NodeConfig(
+      Address listen,
+      Address raft,
+      List<Address> peers,
+      Path data,
+      boolean bootstrap,
+      boolean insecureNetwork,
+      Settings settings,
+      EngineTimings timings,
+      boolean join,
+      Optional<CredentialFiles> credential,
+      Optional<Address> bind) {
+    this(
+        listen,
+        raft,
+        peers,
+        data,
+        bootstrap,
+        insecureNetwork,
+        settings,
+        timings,
+        join,
+        credential,
+        bind,
+        false,
+        Duration.ZERO);
   }
 
   /** The configuration of a node without TLS. */
@@ -202,6 +241,8 @@ public record NodeConfig(
     private Optional<Duration> maxTtl = Optional.empty();
     private OptionalInt historyKept = OptionalInt.empty();
     private EngineTimings timings = EngineTimings.defaults();
+    private boolean preferredLeader;
+    private Duration suspicionTimeoutMin = Duration.ZERO;
 
     private Builder(Address listen, Path data) {
       this.listen = listen;
@@ -307,6 +348,25 @@ public record NodeConfig(
       return this;
     }
 
+    /**
+     * Makes this node take the Raft leadership from a node that is not preferred, once it has been
+     * caught up for 30 s. That happens at most once in five minutes, and never during a membership
+     * change. No application loses a leadership (L-3).
+     */
+    public Builder preferredLeader(boolean value) {
+      preferredLeader = value;
+      return this;
+    }
+
+    /**
+     * Sets the shortest silence for which this node, as the Raft leader, ends an {@code
+     * ON_SUSPICION} leadership. By default the failure detector alone decides, from about 300 ms.
+     */
+    public Builder suspicionTimeoutMin(Duration value) {
+      suspicionTimeoutMin = value;
+      return this;
+    }
+
     public NodeConfig build() {
       int port = raftPort.orElse(listen.port() + RAFT_PORT_OFFSET);
       Address raft = listen.withPort(port);
@@ -325,7 +385,9 @@ public record NodeConfig(
           timings,
           join,
           credential,
-          bind);
+          bind,
+          preferredLeader,
+          suspicionTimeoutMin);
     }
   }
 }

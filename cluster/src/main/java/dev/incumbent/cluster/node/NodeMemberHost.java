@@ -87,6 +87,11 @@ final class NodeMemberHost implements MemberHost {
   }
 
   @Override
+  public boolean isPreferredLeader() {
+    return config.preferredLeader();
+  }
+
+  @Override
   public boolean bootstrapsAlone() {
     return config.mayForm() && config.peers().size() <= 1;
   }

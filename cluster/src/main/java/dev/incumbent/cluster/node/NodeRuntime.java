@@ -250,7 +250,9 @@ final class NodeRuntime {
             });
     CoordinatorState initial =
         Restore.initial(directory, NodeServices.stateConfig(group.settings()));
-    NodeServices services = NodeServices.begin(status, initial, sources, loop, clients, peers);
+    NodeServices services =
+        NodeServices.begin(
+            status, config.suspicionTimeoutMin(), initial, sources, loop, clients, peers);
     disk.watch(services.status().counters(), this::fail);
     serving = Optional.of(services);
   }

@@ -30,6 +30,7 @@ record NodeServices(
    */
   static NodeServices begin(
       NodeStatus.Self self,
+      Duration suspicionTimeoutMin,
       CoordinatorState initial,
       SystemSources sources,
       NodeLoop loop,
@@ -44,7 +45,7 @@ record NodeServices(
             counters,
             status,
             state -> BackupPieces.of(out -> state.writeBackup(origin(self, sources), out)));
-    SessionHost host = new SessionHost(config(self), ports, initial);
+    SessionHost host = new SessionHost(config(self, suspicionTimeoutMin), ports, initial);
     HostDriver driver = new HostDriver(loop, host, clients, peers);
     driver.deliver(members(self.group()));
     peers.serve(new PeerGreeting(self.group(), self.member()), driver);
@@ -63,12 +64,13 @@ record NodeServices(
     return new Backup.Origin(self.group().cluster().toString(), sources.wall().epochMillis());
   }
 
-  private static HostConfig config(NodeStatus.Self self) {
+  private static HostConfig config(NodeStatus.Self self, Duration suspicionTimeoutMin) {
     return new HostConfig(
         self.member().node().toString(),
         self.group().cluster().toString(),
         WireFormat.VERSION,
-        HostLimits.defaults());
+        HostLimits.defaults(),
+        suspicionTimeoutMin.toNanos());
   }
 
   static HostEvent members(FormedCluster group) {

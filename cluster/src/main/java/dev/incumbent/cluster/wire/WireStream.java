@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.channels.SelectionKey;
 import java.nio.channels.SocketChannel;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Function;
@@ -33,6 +34,7 @@ public final class WireStream {
   private final WriteQueue writeQueue = new WriteQueue();
   private final AtomicInteger unconsumed = new AtomicInteger();
   private final Function<WireService, StreamListener> services;
+  private final RoundTrips roundTrips = new RoundTrips();
   private volatile Optional<StreamListener> owner;
   private volatile Optional<SocketConnection> connection = Optional.empty();
   private volatile String why = "";
@@ -282,7 +284,17 @@ public final class WireStream {
     return writeQueue.isEmpty();
   }
 
-  void ping() {
+  /**
+   * Returns the round-trip time, or empty until a {@link #ping} has been answered. It is the least
+   * of the last few, because a lost packet or a busy process only ever lengthens one.
+   */
+  public OptionalLong roundTripNanos() {
+    return roundTrips.least();
+  }
+
+  /** Sends a frame that the other side's transport answers. */
+  public void ping() {
+    roundTrips.sent(System.nanoTime());
     send(WireFrame.bytes(WireFrame.Kind.PING, EMPTY));
   }
 
@@ -302,7 +314,7 @@ public final class WireStream {
         }
       }
       case PING -> send(WireFrame.bytes(WireFrame.Kind.PONG, EMPTY));
-      case PONG -> {}
+      case PONG -> roundTrips.answered(System.nanoTime());
       case END -> {
         frame.denial().ifPresent(this::deny);
         lost(true, frame.body().length == 0 ? "the remote side closed the stream" : frame.text());

@@ -243,6 +243,9 @@ class FrameAccessTest {
         member(ALL, new MemberMessage.Change(none, none, false, false, "x")),
         member(ADMINS, new MemberMessage.Change(stranger, none, false, false, "x")),
         member(ADMINS, new MemberMessage.ListClients(0)),
+        member(ADMINS, new MemberMessage.MoveLeader(stranger.get(), false, "x")),
+        member(NODES, new MemberMessage.MoveLeader(stranger.get(), true, "x")),
+        member(NODES, new MemberMessage.HoldLeader()),
         member(NODES, new MemberMessage.Failed(Failure.rejected("a", "b", "c"), false)));
   }
 

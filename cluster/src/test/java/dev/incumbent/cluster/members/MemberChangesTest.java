@@ -140,6 +140,10 @@ class MemberChangesTest {
       }
       assertThat(cluster.members().list().warnings())
           .anyMatch(it -> it.contains("is not complete"));
+      String follower = cluster.address(1 - cluster.leader());
+      assertThatThrownBy(
+              () -> cluster.members().withTimeout(Duration.ofSeconds(10)).moveLeader(follower))
+          .hasMessageContaining("a membership change is");
       for (int number : List.of(0, 1, 3)) {
         cluster.stop(number);
       }

@@ -23,6 +23,7 @@ import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.hosts.Ports;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -66,6 +67,7 @@ class NodeBoundsTest {
       NodeServices.begin(
           new NodeStatus.Self(
               () -> new NodeIdentity(self.node(), Optional.of(group)), false, gauges -> {}),
+          Duration.ZERO,
           EMPTY,
           sources,
           loop,

@@ -14,8 +14,15 @@ import java.util.Iterator;
  * @param node this node's id
  * @param cluster the cluster id, which a returning client must present
  * @param formatVersion the only version of the wire format that this node supports
+ * @param minSuspicionNanos the shortest silence for which a session is suspected
  */
-public record HostConfig(String node, String cluster, int formatVersion, HostLimits limits) {
+public record HostConfig(
+    String node, String cluster, int formatVersion, HostLimits limits, long minSuspicionNanos) {
+  /** A configuration in which the failure detector alone decides on its threshold. */
+  public HostConfig(String node, String cluster, int formatVersion, HostLimits limits) {
+    this(node, cluster, formatVersion, limits, 0);
+  }
+
   /**
    * The limits of a node's queues. Anything over a limit is rejected, never silently dropped.
    *

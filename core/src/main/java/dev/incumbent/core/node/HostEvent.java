@@ -35,6 +35,8 @@ public sealed interface HostEvent {
 
     void received(Received event);
 
+    void roundTrip(RoundTrip event);
+
     void streamClosed(StreamClosed event);
 
     void peerReceived(PeerReceived event);
@@ -144,6 +146,14 @@ public sealed interface HostEvent {
     @Override
     public void match(Cases cases) {
       cases.received(this);
+    }
+  }
+
+  /** The transport measured the network's round-trip time on a client's stream. */
+  record RoundTrip(long stream, long nanos) implements HostEvent {
+    @Override
+    public void match(Cases cases) {
+      cases.roundTrip(this);
     }
   }
 

@@ -119,6 +119,15 @@ public final class SessionHost {
     }
 
     @Override
+    public void roundTrip(HostEvent.RoundTrip event) {
+      roles
+          .streams
+          .find(event.stream())
+          .flatMap(ClientStreamTable.Stream::session)
+          .ifPresent(session -> roles.silences.roundTrip(session, event.nanos()));
+    }
+
+    @Override
     public void streamClosed(HostEvent.StreamClosed event) {
       if (event.forCredential()) {
         roles

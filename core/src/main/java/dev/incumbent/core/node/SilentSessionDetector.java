@@ -26,6 +26,7 @@ import java.util.TreeSet;
  * session  event                                               next     action
  * -        ready, or the session opened                        tracked
  * tracked  a renewal arrives                                   tracked
+ * tracked  connected at ready, and no renewal in 2 to 4 s      silent   EndLeadership for each
  * tracked  holds such a leadership, silent past the threshold  silent   EndLeadership for each
  * silent   a grant                                             silent   EndLeadership
  * silent   EndLeadership failed, same term                     silent   EndLeadership
@@ -43,12 +44,19 @@ final class SilentSessionDetector {
   /** The time that a node allows for a TLS handshake. */
   private static final long RECONNECT_NANOS = 5_000_000_000L;
 
+  private static final long MIN_FIRST_RENEWAL_NANOS = 2_000_000_000L;
+  private static final long MAX_FIRST_RENEWAL_NANOS = 4_000_000_000L;
+
   private static final double NANOS_PER_MILLI = 1e6;
 
   private static final class Counted {
-    private final RenewalArrivals arrivals = new RenewalArrivals();
+    private final RenewalArrivals arrivals;
     private final TreeSet<FencingToken> held = new TreeSet<>();
     private OptionalLong excusedUntilNanos = OptionalLong.empty();
+
+    private Counted(long minThresholdNanos) {
+      arrivals = new RenewalArrivals(minThresholdNanos);
+    }
   }
 
   private final HostState state;
@@ -102,14 +110,31 @@ final class SilentSessionDetector {
     time.heard();
   }
 
-  /** Tracks a session that is already open when the term starts. */
-  void open(SessionView view) {
-    opened(view.session());
+  /**
+   * Tracks a session that is already open when the term starts.
+   *
+   * <p>A client that is connected to this node hears of the term and renews immediately, or it was
+   * lost with the previous leader. It gets half of its TTL, which is twice the time that a live
+   * client takes to replace a stream that broke unnoticed (L-3).
+   */
+  void open(SessionView view, boolean connected) {
+    Counted counted = track(view.session());
     view.suspectable().forEach(one -> hold(view.session(), one.token()));
+    if (connected && !counted.held.isEmpty()) {
+      long half = Math.min(view.ttlMillis() * 1_000_000 / 2, MAX_FIRST_RENEWAL_NANOS);
+      long wait =
+          Math.max(half, Math.max(MIN_FIRST_RENEWAL_NANOS, state.config().minSuspicionNanos()));
+      counted.excusedUntilNanos = OptionalLong.of(time.nanos() + wait);
+      due.set(view.session(), time.nanos() + wait);
+    }
   }
 
   void opened(SessionId session) {
-    sessions.putIfAbsent(session, new Counted());
+    var unused = track(session);
+  }
+
+  private Counted track(SessionId session) {
+    return sessions.computeIfAbsent(session, s -> new Counted(state.config().minSuspicionNanos()));
   }
 
   void ended(SessionId session) {
@@ -135,6 +160,14 @@ final class SilentSessionDetector {
     }
   }
 
+  /** The round-trip time of the session's stream was measured. */
+  void roundTrip(SessionId session, long nanos) {
+    Counted counted = sessions.get(session);
+    if (counted != null) {
+      counted.arrivals.roundTripNanos = nanos;
+    }
+  }
+
   /**
    * Postpones suspicion, because the session's stream ended over a certificate. The client cannot
    * renew until its next handshake is complete, which can take longer than the threshold.
@@ -143,6 +176,8 @@ final class SilentSessionDetector {
     Counted counted = sessions.get(session);
     if (counted != null && counted.excusedUntilNanos.isEmpty()) {
       counted.excusedUntilNanos = OptionalLong.of(time.nanos() + RECONNECT_NANOS);
+    } else if (counted != null && !counted.arrivals.any) {
+      due.remove(session);
     }
   }
 
@@ -161,7 +196,7 @@ final class SilentSessionDetector {
   }
 
   private void hold(SessionId session, FencingToken token) {
-    Counted counted = sessions.computeIfAbsent(session, s -> new Counted());
+    Counted counted = track(session);
     if (counted.held.add(token)) {
       held++;
       time.start();
@@ -222,17 +257,27 @@ final class SilentSessionDetector {
   }
 
   private static String describe(SessionId session, Counted counted, long silenceNanos) {
+    if (!counted.arrivals.any) {
+      return String.format(
+          Locale.ROOT,
+          "session %s is silent: it has not renewed in the %.0f ms since this node became the"
+              + " Raft leader; leaderships to revoke: %d",
+          session,
+          silenceNanos / NANOS_PER_MILLI,
+          counted.held.size());
+    }
     return String.format(
         Locale.ROOT,
         "session %s is silent: phi %.1f after %.0f ms; its last %d renewals had a"
-            + " mean interval of %.0f ms and a deviation of %.0f ms, which gives a"
-            + " threshold of %.0f ms; leaderships to revoke: %d",
+            + " mean interval of %.0f ms and a deviation of %.0f ms, and its round trip"
+            + " is %.0f ms; the threshold is %.0f ms; leaderships to revoke: %d",
         session,
         counted.arrivals.phi(silenceNanos),
         silenceNanos / NANOS_PER_MILLI,
         counted.arrivals.count(),
         counted.arrivals.meanNanos() / NANOS_PER_MILLI,
         counted.arrivals.deviationNanos() / NANOS_PER_MILLI,
+        counted.arrivals.roundTripNanos / NANOS_PER_MILLI,
         counted.arrivals.thresholdNanos() / NANOS_PER_MILLI,
         counted.held.size());
   }
@@ -277,6 +322,9 @@ final class SilentSessionDetector {
    * least {@value #ACCEPTABLE_NANOS} ns. So a client that was late gets a higher threshold: it is
    * suspected only when it exceeds that longest gap by {@value #DEVIATIONS} deviations.
    *
+   * <p>A lost packet stalls the stream until TCP has repeated it, and is too rare to be learned
+   * from the gaps. So the pause also includes {@value #ROUND_TRIPS} round trips.
+   *
    * <p>A gap of more than twice the threshold is a pause rather than jitter, and is not sampled.
    *
    * <p>Not guaranteed: that a suspected session is dead. Memory: two sets of sums per session.
@@ -311,6 +359,9 @@ final class SilentSessionDetector {
      */
     static final double DEVIATIONS = 5.612;
 
+    /** A retransmission takes up to two round trips, and can itself be lost. */
+    static final int ROUND_TRIPS = 4;
+
     /** The sums over one half of the window, in microseconds so that squares fit. */
     private static final class Half {
       private static final long NANOS = 1_000;
@@ -329,10 +380,16 @@ final class SilentSessionDetector {
       }
     }
 
+    private final long minThresholdNanos;
     private Half older = new Half();
     private Half newer = new Half();
     private boolean any;
     private long lastNanos;
+    private long roundTripNanos;
+
+    RenewalArrivals(long minThresholdNanos) {
+      this.minThresholdNanos = minThresholdNanos;
+    }
 
     /** Records a renewal at this awake time. */
     void arrived(long ownNanos) {
@@ -365,9 +422,10 @@ final class SilentSessionDetector {
       return lastNanos;
     }
 
-    /** The length of silence at which phi reaches 8, and the session is suspected. */
+    /** The silence for which the session is suspected: until phi is 8, or the minimum. */
     long thresholdNanos() {
-      return (long) (meanNanos() + acceptableNanos() + DEVIATIONS * deviationNanos());
+      double nanos = meanNanos() + acceptableNanos() + DEVIATIONS * deviationNanos();
+      return Math.max((long) nanos, minThresholdNanos);
     }
 
     /** The suspicion level of a silence. */
@@ -404,7 +462,7 @@ final class SilentSessionDetector {
 
     private double acceptableNanos() {
       double longest = (double) Math.max(older.longest, newer.longest) * Half.NANOS;
-      return Math.max(longest - meanNanos(), ACCEPTABLE_NANOS);
+      return Math.max(longest - meanNanos(), ACCEPTABLE_NANOS) + ROUND_TRIPS * roundTripNanos;
     }
   }
 }

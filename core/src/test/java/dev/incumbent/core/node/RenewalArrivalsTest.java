@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 class RenewalArrivalsTest {
   private static final long MILLI = 1_000_000;
 
-  private final RenewalArrivals arrivals = new RenewalArrivals();
+  private final RenewalArrivals arrivals = new RenewalArrivals(0);
   private long now = 17 * MILLI;
 
   private void gap(long millis) {

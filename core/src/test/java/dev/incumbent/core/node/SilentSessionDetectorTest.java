@@ -9,6 +9,8 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** Revocation on suspicion, by silence. */
 class SilentSessionDetectorTest extends SilencesScene {
@@ -142,6 +144,76 @@ class SilentSessionDetectorTest extends SilencesScene {
 
     renewBoth(MANY);
     holderSilent(600);
+
+    assertThat(ends()).containsExactly(EndReason.SILENT);
+  }
+
+  @ParameterizedTest
+  @CsvSource({"3000, 2000", "5000, 2500", "20000, 4000"})
+  void aNewLeaderSuspectsAClientThatWasLostWithTheOldOne(long ttl, long wait) {
+    failOver(ttl, () -> {});
+
+    holderSilent(wait - FAST);
+    assertStillLeading();
+    holderSilent(3 * FAST);
+
+    assertThat(ends()).containsExactly(EndReason.SILENT);
+    assertThat(node.warnings()).singleElement().asString().contains("has not renewed");
+  }
+
+  @Test
+  void l3_aNewLeaderKeepsAClientThatFirstHadToReplaceItsStream() {
+    failOver(TTL, () -> {});
+    holderSilent(TTL / 4 + 1_000);
+
+    holder.attach(node, 3);
+    node.receive(3, holder.renew());
+    holderSilent(2_000);
+
+    assertStillLeading();
+  }
+
+  @Test
+  void l3_aNewLeaderLeavesAClientThatItCouldNotNotifyToItsLease() {
+    failOver(TTL, () -> node.on(new HostEvent.StreamClosed(1, false)));
+
+    holderSilent(TTL - FAST);
+
+    assertStillLeading();
+  }
+
+  @Test
+  void l3_aNewLeaderWaitsForAClientThatChangesItsCertificate() {
+    failOver(TTL, () -> {});
+    node.on(new HostEvent.StreamClosed(1, false, true));
+
+    holderSilent(TTL - FAST);
+
+    assertStillLeading();
+  }
+
+  /** Starts term 2, in which only the other client has attached so far. */
+  private void failOver(long ttl, Runnable meanwhile) {
+    node.lead(1);
+    holder = TestClient.open(node, 1, 7, 1, ttl);
+    holder.campaign(node, 1, 1, Revocation.ON_SUSPICION);
+    other = TestClient.open(node, 1, 8, 2, TTL);
+    node.on(new HostEvent.LostLeadership());
+    meanwhile.run();
+    term = 2;
+    node.lead(2);
+    other.attach(node, 2);
+  }
+
+  @Test
+  void allowsADistantClientFourRoundTripsMore() {
+    leading();
+    renewBoth(MANY);
+    node.on(new HostEvent.RoundTrip(1, 150_000_000));
+
+    holderSilent(FUSE + 600 - 1);
+    assertStillLeading();
+    advance(2);
 
     assertThat(ends()).containsExactly(EndReason.SILENT);
   }

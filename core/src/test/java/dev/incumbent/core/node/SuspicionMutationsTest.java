@@ -129,6 +129,11 @@ class SuspicionMutationsTest {
   static Stream<Arguments> ofSilencesThatLast() {
     return Stream.of(
         arguments(
+            "a new leader suspects a client that it could not notify",
+            SeededMutation.of(
+                SilentSessionDetectorTest.class, "SilentSessionDetector", "connected && ", ""),
+            "l3_aNewLeaderLeavesAClientThatItCouldNotNotifyToItsLease"),
+        arguments(
             "a grant to a silent session stands",
             SeededMutation.of(
                 SilentSessionDetectorTest.class,

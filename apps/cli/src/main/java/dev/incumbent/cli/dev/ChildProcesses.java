@@ -120,7 +120,8 @@ public final class ChildProcesses implements AutoCloseable {
     return child;
   }
 
-  private static List<String> javaCommand(
+  /** The command that starts a JVM. */
+  public static List<String> javaCommand(
       String classPath, List<String> options, List<String> call) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());

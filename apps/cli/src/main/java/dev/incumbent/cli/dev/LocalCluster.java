@@ -49,6 +49,7 @@ public final class LocalCluster {
   private final Path directory;
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
   private Optional<Path> credential = Optional.empty();
+  private Optional<Path> settings = Optional.empty();
 
   /** A cluster on loopback with one node per port, and their data under {@code directory}. */
   public LocalCluster(
@@ -88,6 +89,11 @@ public final class LocalCluster {
   /** Makes the nodes that start from now on require TLS. */
   public void credential(Path nodeFile) {
     credential = Optional.of(nodeFile);
+  }
+
+  /** Makes the nodes read the files {@code node-1.yaml}, … in that directory. */
+  public void settings(Path files) {
+    settings = Optional.of(files);
   }
 
   /** Starts every node and waits until all are ready. */
@@ -135,6 +141,7 @@ public final class LocalCluster {
     call.addAll(List.of("--peers", peers()));
     call.addAll(List.of("--data", directory.resolve(name(node)).toString()));
     call.add("--bootstrap");
+    settings.ifPresent(it -> call.add("--config=" + it.resolve(name(node) + ".yaml")));
     if (credential.isPresent()) {
       call.addAll(List.of("--credential", credential.get().toString()));
     } else if (!place.onLoopback()) {

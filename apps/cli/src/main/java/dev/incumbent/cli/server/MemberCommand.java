@@ -21,12 +21,14 @@ import picocli.CommandLine.Parameters;
 @Command(
     name = "member",
     synopsisSubcommandLabel = "COMMAND",
-    description = "Lists, adds, removes and replaces nodes of the built-in cluster while it runs.",
+    description =
+        "Lists, adds, removes and replaces nodes of the built-in cluster, and moves its Raft leader.",
     subcommands = {
       MemberCommand.ListMembers.class,
       MemberCommand.AddMember.class,
       MemberCommand.RemoveMember.class,
-      MemberCommand.ReplaceMember.class
+      MemberCommand.ReplaceMember.class,
+      MemberCommand.MoveLeader.class
     })
 public final class MemberCommand {
   private static final Duration LIST_TIMEOUT = Duration.ofSeconds(15);
@@ -130,6 +132,29 @@ public final class MemberCommand {
           options,
           force.members(options).replace(old, successor),
           successor + " has taken the place of " + old);
+    }
+  }
+
+  /** {@code member move-leader}. */
+  @Command(
+      name = "move-leader",
+      description = {
+        "Makes a member the Raft leader. Applications keep their leaderships.",
+        "Waits up to 30s, or --timeout. A node with --preferred-leader takes it back within about 5m."
+      })
+  public static final class MoveLeader implements Callable<Integer> {
+    @Parameters(index = "0", paramLabel = "HOST[:PORT]", description = "The member's address.")
+    private String address = "";
+
+    private final GlobalOptions options;
+
+    public MoveLeader(GlobalOptions options) {
+      this.options = options;
+    }
+
+    @Override
+    public Integer call() throws InterruptedException {
+      return print(options, members(options, Duration.ofSeconds(30)).moveLeader(address), "");
     }
   }
 

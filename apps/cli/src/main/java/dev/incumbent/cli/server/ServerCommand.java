@@ -85,6 +85,12 @@ public final class ServerCommand implements Runnable {
   private boolean join;
 
   @Option(
+      names = "--preferred-leader",
+      description =
+          "Take the Raft leadership back after 30 s of being caught up, at most once in 5 minutes.")
+  private boolean preferredLeader;
+
+  @Option(
       names = "--insecure-network",
       description =
           "Allow plain connections on a non-loopback address, or beside TLS. Anyone who can reach the node has full access to the cluster.")
@@ -193,12 +199,17 @@ public final class ServerCommand implements Runnable {
             Optional.ofNullable(data),
             given(bootstrap),
             given(join),
+            given(preferredLeader),
             given(insecureNetwork),
             new ServerSettings.Network(
                 Optional.ofNullable(credential).or(options::givenCredential),
                 Optional.ofNullable(bind)),
             new ServerSettings.Tuning(
-                Optional.ofNullable(maxTtl), Optional.empty(), Optional.empty(), Optional.empty()),
+                Optional.ofNullable(maxTtl),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty(),
+                Optional.empty()),
             new ServerSettings.Service(Optional.ofNullable(http), given(verbose)));
     return config == null
         ? given

@@ -35,6 +35,7 @@ final class ServerFile {
           "peers",
           "bootstrap",
           "join",
+          "preferred-leader",
           "insecure-network",
           "credential",
           "bind",
@@ -42,6 +43,7 @@ final class ServerFile {
           "history",
           "election-timeout-min",
           "election-timeout-max",
+          "suspicion-timeout-min",
           "http",
           "verbose");
 
@@ -76,13 +78,15 @@ final class ServerFile {
         data(),
         yes("bootstrap"),
         yes("join"),
+        yes("preferred-leader"),
         yes("insecure-network"),
         new ServerSettings.Network(credential(), text("bind")),
         new ServerSettings.Tuning(
             duration("max-ttl"),
             number("history"),
             duration("election-timeout-min"),
-            duration("election-timeout-max")),
+            duration("election-timeout-max"),
+            duration("suspicion-timeout-min")),
         new ServerSettings.Service(read("http", new AddressConverter()::convert), yes("verbose")));
   }
 

@@ -22,6 +22,7 @@ record ServerSettings(
     Optional<Path> data,
     Optional<Boolean> bootstrap,
     Optional<Boolean> join,
+    Optional<Boolean> preferredLeader,
     Optional<Boolean> insecureNetwork,
     Network network,
     Tuning tuning,
@@ -42,13 +43,15 @@ record ServerSettings(
       Optional<Duration> maxTtl,
       Optional<Integer> history,
       Optional<Duration> electionTimeoutMin,
-      Optional<Duration> electionTimeoutMax) {
+      Optional<Duration> electionTimeoutMax,
+      Optional<Duration> suspicionTimeoutMin) {
     private Tuning orElse(Tuning other) {
       return new Tuning(
           maxTtl.or(other::maxTtl),
           history.or(other::history),
           electionTimeoutMin.or(other::electionTimeoutMin),
-          electionTimeoutMax.or(other::electionTimeoutMax));
+          electionTimeoutMax.or(other::electionTimeoutMax),
+          suspicionTimeoutMin.or(other::suspicionTimeoutMin));
     }
   }
 
@@ -84,6 +87,7 @@ record ServerSettings(
         data.or(other::data),
         bootstrap.or(other::bootstrap),
         join.or(other::join),
+        preferredLeader.or(other::preferredLeader),
         insecureNetwork.or(other::insecureNetwork),
         network.orElse(other.network),
         tuning.orElse(other.tuning),
@@ -95,6 +99,7 @@ record ServerSettings(
         NodeConfig.of(require(listen, "listen"), require(data, "data"))
             .bootstrap(bootstrap.orElse(false))
             .join(join.orElse(false))
+            .preferredLeader(preferredLeader.orElse(false))
             .insecureNetwork(insecureNetwork.orElse(false));
     if (!peers.isEmpty()) {
       builder.peers(peers);
@@ -106,6 +111,7 @@ record ServerSettings(
     network.bind().ifPresent(builder::bind);
     raftPort.ifPresent(builder::raftPort);
     tuning.maxTtl().ifPresent(builder::maxTtl);
+    tuning.suspicionTimeoutMin().ifPresent(builder::suspicionTimeoutMin);
     tuning.history().ifPresent(builder::historyKept);
     if (tuning.electionTimeoutMin().isPresent() || tuning.electionTimeoutMax().isPresent()) {
       builder.electionTimeout(

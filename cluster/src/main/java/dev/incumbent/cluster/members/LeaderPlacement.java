@@ -1,0 +1,140 @@
+package dev.incumbent.cluster.members;
+
+import dev.incumbent.cluster.engine.Engine;
+import dev.incumbent.cluster.engine.EngineStatus;
+import dev.incumbent.cluster.folder.FormedCluster;
+import dev.incumbent.cluster.folder.FormedCluster.Member;
+import dev.incumbent.cluster.folder.RandomId;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import java.lang.System.Logger.Level;
+import java.time.Duration;
+import java.util.Optional;
+
+/**
+ * Moves the Raft leadership, for an operator or to a preferred node.
+ *
+ * <p>A preferred node asks the leader whenever it has followed it, caught up, for {@link #STABLE}.
+ * A leader that agrees first tells all members, and each then rejects such requests for {@link
+ * #INTERVAL}. So a preferred node that keeps crashing cannot cause more elections, although nothing
+ * is stored. The interval also starts when an operator moves the leadership off a preferred node.
+ *
+ * <p>Threads: one calls {@link #check}, and one at a time {@link #move}. Both block.
+ */
+final class LeaderPlacement {
+  static final Duration STABLE = Duration.ofSeconds(30);
+  static final Duration INTERVAL = Duration.ofMinutes(5);
+
+  private static final System.Logger LOG = System.getLogger("dev.incumbent.node");
+
+  /** No lease is renewed during a transfer, so one that hangs must end well within a TTL. */
+  private static final Duration TRANSFER_TIMEOUT = Duration.ofMillis(1_500);
+
+  private final MemberHost host;
+  private final KnownMembers known;
+  private final MemberCalls calls;
+  private final MemberSurvey survey;
+  private volatile long heldUntilNanos = System.nanoTime();
+  private long stableSinceNanos;
+  private long term = -1;
+  private String lastProblem = "";
+
+  LeaderPlacement(MemberHost host, KnownMembers known, MemberCalls calls) {
+    this.host = host;
+    this.known = known;
+    this.calls = calls;
+    this.survey = new MemberSurvey(host, calls);
+  }
+
+  /** Rejects automatic transfers for the next {@link #INTERVAL}. */
+  void hold() {
+    heldUntilNanos = System.nanoTime() + INTERVAL.toNanos();
+  }
+
+  /** Asks for the leadership if this node is preferred and stable. Called about once a second. */
+  void check() throws InterruptedException {
+    Optional<EngineStatus> following =
+        host.engine()
+            .filter(it -> host.isPreferredLeader() && it.isCaughtUp())
+            .map(Engine::status)
+            .filter(it -> it.role() == EngineStatus.Role.FOLLOWER)
+            .filter(
+                it ->
+                    it.contact().ageNanos().orElse(Long.MAX_VALUE)
+                        < host.electionTimeout().toNanos());
+    Optional<Member> leader =
+        following
+            .flatMap(EngineStatus::leaderId)
+            .flatMap(id -> known.group().flatMap(it -> it.member(RandomId.parse(id))));
+    if (leader.isEmpty() || following.orElseThrow().term() != term) {
+      term = leader.isEmpty() ? -1 : following.orElseThrow().term();
+      stableSinceNanos = System.nanoTime();
+    } else if (System.nanoTime() - stableSinceNanos >= STABLE.toNanos()) {
+      stableSinceNanos = System.nanoTime();
+      ask(leader.get());
+    }
+  }
+
+  private void ask(Member leader) throws InterruptedException {
+    MemberMessage request = new MemberMessage.MoveLeader(host.self().front(), true, "automatic");
+    String problem =
+        calls.call(leader.front(), request, STABLE) instanceof MemberMessage.Failed failed
+                && failed.failure().code() != FailureCode.NOT_LEADER
+            ? failed.failure().message()
+            : "";
+    if (!problem.isEmpty() && !problem.equals(lastProblem)) {
+      LOG.log(
+          Level.INFO,
+          "this node is preferred, but {0} remains the Raft leader: {1}",
+          leader.front(),
+          problem);
+    }
+    lastProblem = problem;
+  }
+
+  /** Transfers the leadership from this node. Returns why it did not. */
+  Optional<Failure> move(Engine engine, MemberMessage.MoveLeader request)
+      throws InterruptedException {
+    MemberChange change = new MemberChange(engine, host, known, calls);
+    FormedCluster group = change.group();
+    Optional<Member> target = group.memberAt(request.target());
+    if (target.isEmpty()) {
+      return Optional.of(
+          Failure.of(
+              FailureCode.NOT_FOUND,
+              "%s is not a member: the members are %s"
+                  .formatted(request.target(), group.fronts())));
+    }
+    if (engine.voters().isChanging()
+        || engine.voters().state().pending().filter(change::isHalfDone).isPresent()) {
+      return rejected("a membership change is not complete. Finish it first");
+    }
+    if (request.automatic() && host.isPreferredLeader()) {
+      return rejected("it is preferred too");
+    }
+    if (request.automatic() && System.nanoTime() - heldUntilNanos < 0) {
+      return rejected("the leadership was moved less than 5 minutes ago");
+    }
+    MemberList.Health health = survey.take(engine, group).health().get(target.get());
+    if (health != MemberList.Health.UP && health != MemberList.Health.OUTDATED) {
+      return rejected(
+          request.target() + " is down or behind. Wait until 'member list' shows it as up");
+    }
+    if (request.automatic() || host.isPreferredLeader()) {
+      hold();
+      var unused = calls.callAll(group.fronts(), new MemberMessage.HoldLeader());
+    }
+    Optional<String> id = Optional.of(target.get().node().toString());
+    return engine.transferLeadership(id, TRANSFER_TIMEOUT).toCompletableFuture().join()
+        ? Optional.empty()
+        : Optional.of(
+            Failure.of(
+                FailureCode.UNAVAILABLE,
+                request.target()
+                    + " did not take over in time. List the members, and try again if it does not lead"));
+  }
+
+  private static Optional<Failure> rejected(String why) {
+    return Optional.of(Failure.of(FailureCode.REJECTED, why));
+  }
+}
