@@ -33,7 +33,8 @@ import java.util.concurrent.TimeUnit;
  * says {@code finished}.
  */
 final class BenchCandidate implements LeaderTask {
-  static final ElectionName ELECTION = new ElectionName("bench");
+  static final ElectionName ELECTION =
+      new ElectionName(System.getProperty("bench.election", "bench"));
 
   /** Of a candidate that counts: what a fence costs does not depend on it, and it is not lost. */
   static final Duration COUNTERS_TTL = Duration.ofSeconds(60);

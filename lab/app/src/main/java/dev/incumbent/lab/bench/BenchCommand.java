@@ -36,6 +36,7 @@ import picocli.CommandLine.Parameters;
       "'bench jobs' runs scheduled jobs under faults beside ShedLock and db-scheduler, on a "
           + "PostgreSQL that it starts.",
       "'bench jobs-burst' measures jobs that are due together, beside db-scheduler.",
+      "'bench regions' measures three distant regions beside etcd. It requires root.",
       "Exits with 1 if a guarantee is violated. Run it on an otherwise idle machine."
     })
 public final class BenchCommand implements Callable<Integer> {
@@ -71,7 +72,8 @@ public final class BenchCommand implements Callable<Integer> {
       names = "--duration",
       paramLabel = "D",
       converter = DurationConverter.class,
-      description = "How long 'bench jobs' injects faults. Range: 1m to 1h. Default: 5m.")
+      description =
+          "How long 'bench jobs' injects faults (default: 5m), or 'bench regions' observes (10m). Range: 1m to 1h.")
   private @Nullable Duration duration;
 
   @Mixin private final ScaleOptions scale = new ScaleOptions();
@@ -111,8 +113,12 @@ public final class BenchCommand implements Callable<Integer> {
     if (name.equals(JobsBenchmark.NAME)) {
       return measureJobs();
     }
+    if (name.equals(RegionsBenchmark.NAME)) {
+      return measureRegions();
+    }
     if (duration != null) {
-      throw CommandFailedException.badInput("--duration is only for 'bench jobs'. Use --runs");
+      throw CommandFailedException.badInput(
+          "--duration is only for 'bench jobs' and 'bench regions'. Use --runs");
     }
     if (name.equals(BurstBenchmark.NAME)) {
       return measureBursts();
@@ -135,6 +141,20 @@ public final class BenchCommand implements Callable<Integer> {
       output.answer(() -> BenchmarkText.table(result), () -> BenchmarkJson.of(result));
       return result.clean() ? ExitCode.DONE : ExitCode.NO;
     }
+  }
+
+  private int measureRegions() throws InterruptedException {
+    scale.requireFitting(false, false);
+    if (tls || !against.stream().allMatch("etcd"::equals)) {
+      throw CommandFailedException.badInput(
+          "'bench regions' always runs beside etcd, without TLS. Omit --tls and --against");
+    }
+    Output output = options.output();
+    BenchmarkResult result =
+        new RegionsBenchmark(Optional.ofNullable(duration), Optional.ofNullable(runs), output::note)
+            .run(options.surroundings().environment());
+    output.answer(() -> BenchmarkText.table(result), () -> BenchmarkJson.of(result));
+    return result.clean() ? ExitCode.DONE : ExitCode.NO;
   }
 
   private int measureBursts() throws InterruptedException {

@@ -262,10 +262,11 @@ record Benchmark(
         PeerSettings.DEFAULT);
   }
 
-  /** Includes {@code jobs}, which has a driver of its own. */
+  /** Includes those that have a driver of their own. */
   static List<String> names() {
     return Stream.concat(
-            ALL.stream().map(Benchmark::word), Stream.of(JobsBenchmark.NAME, BurstBenchmark.NAME))
+            ALL.stream().map(Benchmark::word),
+            Stream.of(JobsBenchmark.NAME, BurstBenchmark.NAME, RegionsBenchmark.NAME))
         .toList();
   }
 

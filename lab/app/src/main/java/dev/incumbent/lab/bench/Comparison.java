@@ -84,8 +84,7 @@ final class Comparison implements AutoCloseable {
   }
 
   /** What a benchmark waits for may fail to happen: its leader is replaced when it starves, say. */
-  private static CommandFailedException unfinished(
-      ComparedSystem system, IllegalStateException why) {
+  static CommandFailedException unfinished(ComparedSystem system, IllegalStateException why) {
     String message =
         "%s could not be measured: %s. If the machine had other work, try again without it"
             .formatted(system.name(), why.getMessage());

@@ -4,6 +4,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Ports;
 import java.io.IOException;
 import java.io.InputStream;
@@ -18,17 +19,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three etcd processes on loopback. */
+/** Three etcd processes on loopback, or each on a host of a reachable lab. */
 final class EtcdServers implements PeerServers {
   private static final int TIMEOUT_MILLIS = 2_000;
 
   private final ChildProcesses children;
   private final Path directory;
   private final List<String> options;
+  private final List<Host> hosts;
   private final List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   EtcdServers(ChildProcesses children, Path directory, List<String> options) {
+    this(children, directory, options, List.of());
+  }
+
+  EtcdServers(ChildProcesses children, Path directory, List<String> options, List<Host> hosts) {
+    this.hosts = hosts;
     this.options = options;
     this.children = children;
     this.directory = directory;
@@ -96,7 +103,7 @@ final class EtcdServers implements PeerServers {
             "--initial-advertise-peer-urls=" + peerUrl(server),
             "--initial-cluster=" + cluster,
             "--initial-cluster-state=new"));
-    return command;
+    return hosts.isEmpty() ? command : hosts.get(server).inside(command);
   }
 
   @Override
@@ -110,12 +117,26 @@ final class EtcdServers implements PeerServers {
     return "etcd-" + (server + 1);
   }
 
-  private String clientUrl(int server) {
-    return "http://127.0.0.1:" + ports.get(server);
+  String clientUrl(int server) {
+    return url(server) + ports.get(server);
   }
 
   private String peerUrl(int server) {
-    return "http://127.0.0.1:" + ports.get(OurSystem.SERVERS + server);
+    return url(server) + ports.get(OurSystem.SERVERS + server);
+  }
+
+  private String url(int server) {
+    return "http://" + (hosts.isEmpty() ? "127.0.0.1" : hosts.get(server).address()) + ":";
+  }
+
+  /** Asks the leader to hand over, and returns when that server leads. */
+  void moveLeader(int server) throws InterruptedException {
+    int leader = awaitLeader();
+    var unused =
+        status(server)
+            .map(it -> "{\"targetID\":" + it.getAsJsonObject("header").get("member_id") + "}")
+            .flatMap(target -> ask(leader, "/v3/maintenance/transfer-leadership", target));
+    ServerStart.await(children, process(server), () -> leads(server));
   }
 
   /** It answers so only while it sees a leader. */
@@ -132,8 +153,8 @@ final class EtcdServers implements PeerServers {
         .orElse(false);
   }
 
-  /** A log index that a server tells; −1 if it does not answer. */
-  private long index(int server, String name) {
+  /** A number in a server's status; −1 if it does not answer. */
+  long index(int server, String name) {
     return status(server)
         .filter(status -> status.has(name))
         .map(status -> status.get(name).getAsLong())

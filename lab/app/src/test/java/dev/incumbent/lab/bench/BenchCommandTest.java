@@ -90,6 +90,9 @@ class BenchCommandTest {
           jobs-burst --runs 0 | allowed 1 to 50
           jobs-burst --against shedlock | allowed db-scheduler, none
           jobs-burst | db-scheduler is not built
+          regions --duration 30s | expected 1m to 1h
+          regions --runs 21 | allowed 1 to 20
+          regions --against zookeeper | always runs beside etcd
           jobs --count 5 | are only for
           handover --limit 5s | are only for
           """)

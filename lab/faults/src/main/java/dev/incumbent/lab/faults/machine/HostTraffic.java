@@ -38,6 +38,31 @@ public final class HostTraffic {
     filter(host, "-s", sender.address(), "-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset");
   }
 
+  /** Drops everything that the sender sends, whatever other rules there are, or stops that. */
+  public static void cut(Host host, Host sender, boolean cut) {
+    Shell.run(
+        host.inside(
+            List.of(
+                "iptables",
+                "-w",
+                cut ? "-I" : "-D",
+                "INPUT",
+                "-s",
+                sender.address(),
+                "-j",
+                "DROP")));
+  }
+
+  /** Drops that share of the sender's packets at random, and queues the others. */
+  static void queue(Host host, Host sender, double loss, String number) {
+    String from = sender.address();
+    filter(
+        host,
+        ("-s " + from + " -m statistic --mode random --probability " + loss + " -j DROP")
+            .split(" ", -1));
+    filter(host, "-s", from, "-j", "NFQUEUE", "--queue-num", number);
+  }
+
   /** Hands over what it is sent to the program that reads that queue. */
   static void queue(Host host, String number) {
     filter(host, "-j", "NFQUEUE", "--queue-num", number);

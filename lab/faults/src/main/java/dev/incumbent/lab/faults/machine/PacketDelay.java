@@ -36,20 +36,32 @@ public final class PacketDelay {
    * @param jitter how much longer at most
    */
   public static PacketDelay at(Host host, Duration base, Duration jitter) {
+    PacketDelay delay = start(host, QUEUE, base, jitter);
+    HostTraffic.queue(host, QUEUE);
+    return delay;
+  }
+
+  /** Delays one sender's packets as {@link #at} does, and drops a share, until the lab ends. */
+  public static void from(Host sender, Host host, Duration base, Duration jitter, double loss) {
+    String queue = sender.address().substring(sender.address().lastIndexOf('.') + 1);
+    var unused = start(host, queue, base, jitter);
+    HostTraffic.queue(host, sender, loss, queue);
+  }
+
+  private static PacketDelay start(Host host, String queue, Duration base, Duration jitter) {
     CompletableFuture<String> holding = new CompletableFuture<>();
     CompletableFuture<String> counts = new CompletableFuture<>();
     ChildProcess process =
         host.start(
             List.of(
                 Compiled.delay(host.registry().folder()).toString(),
-                QUEUE,
+                queue,
                 Long.toString(base.toMillis()),
                 Long.toString(jitter.toMillis())),
             Map.of(),
             host.registry().folder().resolve(host.name() + ".delay.log"),
             line -> (line.equals("holding") ? holding : counts).complete(line));
     var unused = holding.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
-    HostTraffic.queue(host, QUEUE);
     return new PacketDelay(host, process, counts);
   }
 
