@@ -42,6 +42,9 @@ final class ConnectionTransaction {
 
   private boolean mayBeReadOnly;
 
+  /** The open transaction is one data statement of autocommit mode. */
+  private boolean isOneStatement;
+
   /** The open transaction has run statements without the fence. */
   private boolean hasUnfencedWork;
 
@@ -129,7 +132,7 @@ final class ConnectionTransaction {
     try {
       ElectionRow free = row == null ? rows.take(target, worker) : row;
       row = free;
-      LockedFence lock = free.fence().hold(watched, mayBeReadOnly);
+      LockedFence lock = free.fence().hold(watched, mayBeReadOnly, isOneStatement);
       if (adopts) {
         free.fence().requireClaimVisible(target);
       }
@@ -240,7 +243,11 @@ final class ConnectionTransaction {
    * before the commit, which would close a cursor.
    */
   @Nullable Object executeAlone(
-      FencedWriter writer, Statement statement, Method method, @Nullable Object @Nullable [] args)
+      FencedWriter writer,
+      Statement statement,
+      Method method,
+      @Nullable Object @Nullable [] args,
+      boolean isDataStatement)
       throws Throwable {
     if (begunByCommand) {
       throw FenceRefusals.begunByCommand(writer).toException();
@@ -251,6 +258,7 @@ final class ConnectionTransaction {
     }
     target.setAutoCommit(false);
     try {
+      isOneStatement = isDataStatement;
       enter(writer);
       Object result = DriverProxy.pass(statement, method, args);
       commit(writer);
@@ -413,6 +421,7 @@ final class ConnectionTransaction {
     hasLostWork = false;
     hasUnfencedWork = false;
     begunByCommand = false;
+    isOneStatement = false;
   }
 
   /** Rolls back, and returns what to throw. */

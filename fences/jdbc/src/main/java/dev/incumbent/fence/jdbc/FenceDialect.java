@@ -50,6 +50,16 @@ sealed interface FenceDialect
     return hold(connection, scope, grant, idle);
   }
 
+  /**
+   * As {@link #holdOrRead}, for a transaction that consists of one {@linkplain
+   * SqlCommands#isDataStatement data statement} and is rolled back if that fails. It cannot end
+   * unnoticed, so it needs no marker for {@link #isStillHeld}.
+   */
+  default LockedFence holdForOneStatement(
+      Connection connection, String scope, GrantId grant, IdleLimit idle) throws SQLException {
+    return holdOrRead(connection, scope, grant, idle, false);
+  }
+
   /** Whether {@link #hold} can have the server end a transaction that stays idle. */
   default boolean limitsIdling() {
     return false;

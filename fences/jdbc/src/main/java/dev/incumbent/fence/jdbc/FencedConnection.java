@@ -447,7 +447,10 @@ final class FencedConnection {
       if (statement.getResultSetConcurrency() == ResultSet.CONCUR_UPDATABLE) {
         throw updatableInAutocommit();
       }
-      return transaction.executeAlone(writer, statement, method, args);
+      // A batch can continue after a deadlock, in a new transaction.
+      boolean isDataStatement =
+          !method.getName().endsWith("Batch") && SqlCommands.isDataStatement(commands.get(0));
+      return transaction.executeAlone(writer, statement, method, args, isDataStatement);
     }
   }
 }

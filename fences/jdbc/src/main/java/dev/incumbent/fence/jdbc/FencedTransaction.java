@@ -62,13 +62,17 @@ final class FencedTransaction {
    * database refuses every write of that transaction, the row is only read.
    *
    * @param mayBeReadOnly whether a command may have made it so, of which the driver does not know
+   * @param isOneStatement see {@link FenceDialect#holdForOneStatement}
    */
-  LockedFence hold(WatchedConnection connection, boolean mayBeReadOnly) throws SQLException {
+  LockedFence hold(WatchedConnection connection, boolean mayBeReadOnly, boolean isOneStatement)
+      throws SQLException {
     return check.hold(
         connection,
         writer,
         (dialect, same, scope, grant, idle) ->
-            dialect.holdOrRead(same, scope, grant, idle, mayBeReadOnly),
+            isOneStatement && !mayBeReadOnly
+                ? dialect.holdForOneStatement(same, scope, grant, idle)
+                : dialect.holdOrRead(same, scope, grant, idle, mayBeReadOnly),
         mayBeReadOnly);
   }
 

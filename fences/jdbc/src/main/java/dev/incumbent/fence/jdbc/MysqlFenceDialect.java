@@ -1,6 +1,5 @@
 package dev.incumbent.fence.jdbc;
 
-import dev.incumbent.error.Failure;
 import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
@@ -58,7 +57,10 @@ final class MysqlFenceDialect implements FenceDialect {
              AND held.LOCK_STATUS = 'GRANTED' AND held.OBJECT_NAME = 'incumbent_fence'
              AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
 
-  /** A waiter blocks only later waiters. All transactions that have not written share the id 0. */
+  /**
+   * A waiter blocks only later waiters. All transactions that have not written share the id 0. The
+   * quotes around the table's name depend on {@code sql_mode}.
+   */
   private static final String MARIADB_HOLDERS =
       """
           SELECT DISTINCT holder.trx_mysql_thread_id
@@ -68,7 +70,7 @@ final class MysqlFenceDialect implements FenceDialect {
             JOIN information_schema.INNODB_LOCKS AS held ON held.lock_id = waits.blocking_lock_id
             JOIN information_schema.INNODB_TRX AS holder ON holder.trx_id = waits.blocking_trx_id
            WHERE waiting.trx_mysql_thread_id = ? AND waits.blocking_trx_id <> 0
-             AND held.lock_table LIKE '%`incumbent_fence`'
+             AND held.lock_table RLIKE '[.][`"]*incumbent_fence[`"]*$'
              AND waits.blocking_lock_id NOT IN
                  (SELECT requested_lock_id FROM information_schema.INNODB_LOCK_WAITS)
              AND (SELECT token FROM {table} WHERE scope = ?) < ?""";
@@ -119,22 +121,8 @@ final class MysqlFenceDialect implements FenceDialect {
           + " WHERE VARIABLE_NAME = 'UPTIME' AND "
           + IS_WRITABLE;
 
-  private static final String HOLD =
-      "SELECT "
-          + FenceTable.COLUMNS
-          + ", "
-          + IS_WRITABLE
-          + " FROM {table} WHERE scope = ? LOCK IN SHARE MODE";
-
-  /**
-   * Fails, since the row is there, and takes no further lock; but from then on MariaDB has a number
-   * for the transaction, by which a claim finds its session.
-   */
-  private static final String GET_NUMBER =
-      "INSERT INTO {table} SELECT * FROM {table} WHERE scope = ?";
-
-  /** Ends with the transaction in which it was made, whatever ends that. */
-  private static final String SAVEPOINT = "incumbent_fence_held";
+  /** In place of a savepoint's name, for a transaction that needs none. */
+  private static final String UNMARKED = "";
 
   private static final String START_CLAIM =
       "SELECT "
@@ -158,15 +146,7 @@ final class MysqlFenceDialect implements FenceDialect {
   /** For so long MariaDB tells the same to everybody who asks for locks. */
   private static final long SAME_ANSWER_MILLIS = 110;
 
-  /**
-   * MariaDB's driver says in its URL all that it was told. When it loses one of several servers it
-   * runs the whole transaction again at the next, the check included, and looks at no answer.
-   */
-  private static final Pattern REPEATING =
-      Pattern.compile("jdbc:mariadb:[\\w-]+:.*[?&]transactionReplay=true.*");
-
   private static final int DEADLOCK = 1213;
-  private static final int DUPLICATE_KEY = 1062;
   private static final int ERROR_AT_COMMIT = 1180;
   private static final int IN_TRANSACTION = 1568;
   private static final int NO_SAVEPOINT = 1305;
@@ -180,6 +160,7 @@ final class MysqlFenceDialect implements FenceDialect {
 
   private final FenceTable table;
   private final boolean isMariadb;
+  private final MysqlRowLock lock;
 
   /**
    * Takes the session that waits, the scope, and the token that must be larger than the committed
@@ -193,6 +174,7 @@ final class MysqlFenceDialect implements FenceDialect {
   MysqlFenceDialect(Optional<String> schema, boolean isMariadb) {
     this.table = new FenceTable(schema, '`');
     this.isMariadb = isMariadb;
+    this.lock = new MysqlRowLock(table, isMariadb);
     this.holders = isMariadb ? MARIADB_HOLDERS : MYSQL_HOLDERS;
     this.right =
         isMariadb
@@ -257,30 +239,15 @@ final class MysqlFenceDialect implements FenceDialect {
   @Override
   public LockedFence hold(Connection connection, String scope, GrantId grant, IdleLimit idle)
       throws SQLException {
-    requireNotRepeated(connection);
-    Optional<FenceRecord> row;
-    try (PreparedStatement statement = connection.prepareStatement(table.sql(HOLD))) {
-      statement.setString(1, scope);
-      try (ResultSet rows = statement.executeQuery()) {
-        row = rows.next() ? Optional.of(record(rows)) : Optional.empty();
-      }
-    }
-    if (isMariadb && row.isPresent()) {
-      getNumber(connection, scope);
-    }
-    execute(connection, "SAVEPOINT " + SAVEPOINT);
-    return new LockedFence(row, SAVEPOINT);
+    return new LockedFence(lock.acquire(connection, scope, true), MysqlRowLock.SAVEPOINT);
   }
 
-  private static void requireNotRepeated(Connection connection) throws SQLException {
-    if (REPEATING.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
-      throw Failure.rejected(
-              "JDBC driver setting",
-              "transactionReplay=true",
-              "transactionReplay=false, because the driver could replay a transaction"
-                  + " after a successor has claimed the fence")
-          .toException();
-    }
+  @Override
+  public LockedFence holdForOneStatement(
+      Connection connection, String scope, GrantId grant, IdleLimit idle) throws SQLException {
+    return isMariadb && connection.isReadOnly()
+        ? holdOrRead(connection, scope, grant, idle, false)
+        : new LockedFence(lock.acquire(connection, scope, false), UNMARKED);
   }
 
   /**
@@ -295,13 +262,13 @@ final class MysqlFenceDialect implements FenceDialect {
       return hold(connection, scope, grant, idle);
     }
     try {
-      getNumber(connection, scope);
+      lock.getNumber(connection, scope);
       return hold(connection, scope, grant, idle);
     } catch (SQLException e) {
       if (e.getErrorCode() == READ_ONLY_TRANSACTION || isReadOnlySession(connection)) {
         Optional<FenceRecord> row = table.read(connection, scope);
-        execute(connection, "SAVEPOINT " + SAVEPOINT);
-        return new LockedFence(row, SAVEPOINT);
+        execute(connection, "SAVEPOINT " + MysqlRowLock.SAVEPOINT);
+        return new LockedFence(row, MysqlRowLock.SAVEPOINT);
       }
       if (!connection.isReadOnly()) {
         throw e;
@@ -321,25 +288,6 @@ final class MysqlFenceDialect implements FenceDialect {
         ResultSet rows = statement.executeQuery("SELECT @@SESSION.tx_read_only")) {
       return rows.next() && rows.getBoolean(1);
     }
-  }
-
-  private void getNumber(Connection connection, String scope) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(table.sql(GET_NUMBER))) {
-      statement.setString(1, scope);
-      statement.executeUpdate();
-    } catch (SQLException e) {
-      if (e.getErrorCode() != DUPLICATE_KEY) {
-        throw e;
-      }
-    }
-  }
-
-  /** An administrator can also write to a replica, where claims do not arrive in time. */
-  private static FenceRecord record(ResultSet rows) throws SQLException {
-    if (!rows.getBoolean(7)) {
-      throw new SQLException("the server is read-only: fenced work requires the primary", "25006");
-    }
-    return FenceTable.record(rows);
   }
 
   /** The next transaction's mode cannot be set inside one that has read or written a table. */
@@ -409,6 +357,9 @@ final class MysqlFenceDialect implements FenceDialect {
   /** Every DDL statement commits and a deadlock rolls back, and the session continues. */
   @Override
   public boolean isStillHeld(Connection connection, LockedFence held) throws SQLException {
+    if (held.transaction().equals(UNMARKED)) {
+      return true;
+    }
     try {
       execute(connection, "RELEASE SAVEPOINT " + held.transaction());
       return true;
@@ -452,7 +403,8 @@ final class MysqlFenceDialect implements FenceDialect {
                   + " its host can lose a claim. Set innodb_flush_log_at_trx_commit = 1 and"
                   + " sync_binlog = 1.");
         }
-        return new ClaimStart(Optional.of(record(rows)), (int) rows.getLong(8), List.of());
+        return new ClaimStart(
+            Optional.of(MysqlRowLock.record(rows)), (int) rows.getLong(8), List.of());
       }
     }
   }
@@ -548,7 +500,7 @@ final class MysqlFenceDialect implements FenceDialect {
         : "";
   }
 
-  private static void execute(Connection connection, String sql) throws SQLException {
+  static void execute(Connection connection, String sql) throws SQLException {
     try (Statement statement = connection.createStatement()) {
       statement.execute(sql);
     }

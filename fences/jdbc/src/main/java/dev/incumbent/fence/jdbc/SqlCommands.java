@@ -54,7 +54,20 @@ final class SqlCommands {
   private static final Pattern BEFORE_QUERIES =
       command("(?:SET|LOCK|BEGIN|START|XA|COMMIT|END|ABORT|ROLLBACK)\\b");
 
+  /** Without leading comments, because MySQL executes some of them. */
+  private static final Pattern DATA_STATEMENT =
+      Pattern.compile(
+          "\\s*+(?:SELECT|INSERT|UPDATE|DELETE|REPLACE)\\s[^;]*+", Pattern.CASE_INSENSITIVE);
+
   private SqlCommands() {}
+
+  /**
+   * Whether it is a single statement that ends its transaction only by failing. Triggers and
+   * functions can neither commit nor handle an error that has rolled the transaction back.
+   */
+  static boolean isDataStatement(String sql) {
+    return DATA_STATEMENT.matcher(sql).matches();
+  }
 
   /** Whether an earlier query in the same transaction leaves the statement's effect unchanged. */
   static boolean mayFollowQuery(String sql) {

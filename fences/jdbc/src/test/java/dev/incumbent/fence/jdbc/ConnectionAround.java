@@ -48,6 +48,24 @@ final class ConnectionAround {
         });
   }
 
+  /** Runs the prelude just before a plain statement with this text is executed. */
+  static Connection beforeStatement(Connection connection, String sql, Prelude prelude) {
+    return replacing(
+        "createStatement",
+        connection,
+        it -> {
+          Statement statement = it.createStatement();
+          return proxy(
+              Statement.class,
+              (method, args) -> {
+                if (args != null && sql.equals(args[0])) {
+                  prelude.run(connection);
+                }
+                return invoke(statement, method, args);
+              });
+        });
+  }
+
   /** Counts the result sets that were obtained through the target and not closed. */
   static <T> T countingResultSets(Class<T> type, Object target, AtomicInteger open) {
     return proxy(

@@ -68,6 +68,19 @@ final class DeadlockRival implements AutoCloseable {
    * @param closing runs {@link #CLOSING_UPDATE} on the victim's connection
    */
   void defeat(Connection victim, int session, Step closing) throws Exception {
+    FutureTask<Boolean> waiting = contend(victim);
+    if (!(database instanceof MysqlDatabase)) {
+      Await.until(() -> database.isAnybodyWaitingFor(session));
+    }
+    try {
+      closing.run();
+    } finally {
+      waiting.get(60, TimeUnit.SECONDS);
+    }
+  }
+
+  /** Locks a row for the victim and waits for it, so that {@link #CLOSING_UPDATE} deadlocks. */
+  FutureTask<Boolean> contend(Connection victim) throws SQLException {
     execute(victim, OPENING_UPDATE);
     FutureTask<Boolean> waiting =
         new FutureTask<>(
@@ -77,14 +90,7 @@ final class DeadlockRival implements AutoCloseable {
               return true;
             });
     new Thread(waiting).start();
-    if (!(database instanceof MysqlDatabase)) {
-      Await.until(() -> database.isAnybodyWaitingFor(session));
-    }
-    try {
-      closing.run();
-    } finally {
-      waiting.get(60, TimeUnit.SECONDS);
-    }
+    return waiting;
   }
 
   static void execute(Connection connection, String sql) throws SQLException {

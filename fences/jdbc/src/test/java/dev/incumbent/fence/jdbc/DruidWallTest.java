@@ -8,6 +8,7 @@ import com.alibaba.druid.wall.WallConfig;
 import com.alibaba.druid.wall.WallFilter;
 import java.sql.Connection;
 import java.util.function.Consumer;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -55,6 +56,18 @@ final class DruidWallTest {
       scene.lead(6, () -> FencedDataSourceContract.insert(scene, "current", 6));
 
       assertThat(scene.entries()).containsExactly("current");
+
+      DataSource wrapped =
+          new DataSourceAround(pool) {
+            @Override
+            Connection changed(Connection connection) {
+              return ConnectionAround.beforeCommit(connection, it -> {});
+            }
+          };
+      FencedScene hidden = FencedScene.created(database, wrapped);
+      hidden.claim(5);
+      hidden.lead(5, () -> FencedDataSourceContract.insert(hidden, "behind a wrapper", 5));
+      assertThat(hidden.entries()).containsExactly("behind a wrapper");
     }
   }
 }

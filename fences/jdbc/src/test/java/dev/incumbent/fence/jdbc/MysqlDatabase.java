@@ -19,11 +19,22 @@ final class MysqlDatabase implements Database {
 
   private final MysqlServer server;
   private final String driver;
+  private final String settings;
 
   private MysqlDatabase(MysqlServer server, String driver) {
+    this(server, driver, "");
+    Runtime.getRuntime().addShutdownHook(new Thread(server::stop));
+  }
+
+  private MysqlDatabase(MysqlServer server, String driver, String settings) {
     this.server = server;
     this.driver = driver;
-    Runtime.getRuntime().addShutdownHook(new Thread(server::stop));
+    this.settings = settings;
+  }
+
+  /** The same server, with further settings in the URL. */
+  MysqlDatabase with(String more) {
+    return new MysqlDatabase(server, driver, settings + "&" + more);
   }
 
   /** MariaDB, by its own driver. */
@@ -72,7 +83,7 @@ final class MysqlDatabase implements Database {
   }
 
   private Address address(String database) {
-    String url = server.url(server.port(), database);
+    String url = server.url(server.port(), database) + settings;
     return new Address(url, MysqlServer.USER, MysqlServer.PASSWORD);
   }
 

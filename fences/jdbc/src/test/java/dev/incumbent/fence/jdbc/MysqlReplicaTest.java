@@ -19,11 +19,15 @@ final class MysqlReplicaTest {
   void s3_refusesWritesAndClaimsAlsoToAnAdministrator() throws Exception {
     Database database = MysqlDatabase.mariadb();
     Scene scene = Scene.claimed(database, 5);
+    JdbcFence ordinary =
+        JdbcFence.of(MysqlDatabase.mariadb().user("ordinary"), scene.scope(), "ledger");
     database.run("SET GLOBAL read_only = 1");
     try {
       database.run("INSERT INTO ledger VALUES ('" + scene.scope() + "', 'past the fence', 0)");
       assertThatThrownBy(() -> Writes.write(scene.fence(), scene, 5))
           .isInstanceOf(SQLException.class)
+          .hasMessageContaining("requires the primary");
+      assertThatThrownBy(() -> Writes.write(ordinary, scene, 5))
           .hasMessageContaining("requires the primary");
       assertThatThrownBy(() -> scene.fence().claim(Scene.claim(6)))
           .isInstanceOf(UnavailableException.class)

@@ -1,0 +1,157 @@
+package dev.incumbent.fence.jdbc;
+
+import dev.incumbent.error.Failure;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.sql.Connection;
+import java.sql.PreparedStatement;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.util.Optional;
+import java.util.Set;
+import java.util.regex.Pattern;
+
+/**
+ * The statements with which a transaction locks the fence row on MySQL and MariaDB. MariaDB gets
+ * them in one round trip, as a compound statement, until that is rejected once.
+ *
+ * <p>Threads: thread-safe.
+ */
+final class MysqlRowLock {
+  /** Ends with the transaction in which it was made, whatever ends that. */
+  static final String SAVEPOINT = "incumbent_fence_held";
+
+  private static final Logger LOG = System.getLogger(MysqlRowLock.class.getName());
+
+  private static final String HOLD =
+      "SELECT "
+          + FenceTable.COLUMNS
+          + ", "
+          + MysqlFenceDialect.IS_WRITABLE
+          + " FROM {table} WHERE scope = ? LOCK IN SHARE MODE";
+
+  /**
+   * Fails, since the row is there, and takes no further lock; but from then on MariaDB has a number
+   * for the transaction, by which a claim finds its session.
+   */
+  private static final String GET_NUMBER =
+      "INSERT INTO {table} SELECT * FROM {table} WHERE scope = ?";
+
+  private static final int DUPLICATE_KEY = 1062;
+
+  /** The insert's errors under {@code read_only} and {@code innodb_read_only}. */
+  private static final Set<Integer> READ_ONLY_SERVER = Set.of(1036, 1290, 1836);
+
+  /** Takes the scope twice. */
+  private static final String COMPOUND =
+      "BEGIN NOT ATOMIC DECLARE CONTINUE HANDLER FOR %d BEGIN END; %s; %s; SAVEPOINT %s; END"
+          .formatted(DUPLICATE_KEY, HOLD, GET_NUMBER, SAVEPOINT);
+
+  /** A syntax error, as under {@code sql_mode = ORACLE}; a statement that cannot be prepared. */
+  private static final Set<Integer> NOT_PARSED = Set.of(1064, 1295);
+
+  /**
+   * MariaDB's driver says in its URL all that it was told. When it loses one of several servers it
+   * runs the whole transaction again at the next, the check included, and looks at no answer.
+   */
+  private static final Pattern REPEATING =
+      Pattern.compile("jdbc:mariadb:[\\w-]+:.*[?&]transactionReplay=true.*");
+
+  private final FenceTable table;
+  private final boolean isMariadb;
+  private volatile boolean usesCompound;
+
+  MysqlRowLock(FenceTable table, boolean isMariadb) {
+    this.table = table;
+    this.isMariadb = isMariadb;
+    this.usesCompound = isMariadb;
+  }
+
+  /**
+   * Locks the row and returns it.
+   *
+   * @param needsSavepoint whether {@link #SAVEPOINT} must exist afterwards
+   */
+  Optional<FenceRecord> acquire(Connection connection, String scope, boolean needsSavepoint)
+      throws SQLException {
+    requireNotRepeated(connection);
+    // Druid's filters parse every statement, and reject or log one that they do not know.
+    if (usesCompound && !connection.getClass().getName().startsWith("com.alibaba.druid.")) {
+      try {
+        return acquireInCompound(connection, scope);
+      } catch (SQLException e) {
+        // An error without a state is a filter's. Others can have ended the transaction, which
+        // locking again would hide.
+        if (e.getSQLState() != null && !NOT_PARSED.contains(e.getErrorCode())) {
+          throw READ_ONLY_SERVER.contains(e.getErrorCode()) ? readOnly() : e;
+        }
+        LOG.log(Level.DEBUG, "The fence's check continues with separate statements", e);
+        usesCompound = false;
+      }
+    }
+    Optional<FenceRecord> row;
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(HOLD))) {
+      statement.setString(1, scope);
+      row = read(statement.executeQuery());
+    }
+    if (isMariadb && row.isPresent()) {
+      getNumber(connection, scope);
+    }
+    if (needsSavepoint) {
+      MysqlFenceDialect.execute(connection, "SAVEPOINT " + SAVEPOINT);
+    }
+    return row;
+  }
+
+  private Optional<FenceRecord> acquireInCompound(Connection connection, String scope)
+      throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(COMPOUND))) {
+      // A driver that streams would return the row before an error of the later statements.
+      statement.setFetchSize(0);
+      statement.setString(1, scope);
+      statement.setString(2, scope);
+      statement.execute();
+      return read(statement.getResultSet());
+    }
+  }
+
+  void getNumber(Connection connection, String scope) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(table.sql(GET_NUMBER))) {
+      statement.setString(1, scope);
+      statement.executeUpdate();
+    } catch (SQLException e) {
+      if (e.getErrorCode() != DUPLICATE_KEY) {
+        throw e;
+      }
+    }
+  }
+
+  private static Optional<FenceRecord> read(ResultSet rows) throws SQLException {
+    try (rows) {
+      return rows.next() ? Optional.of(record(rows)) : Optional.empty();
+    }
+  }
+
+  /** An administrator can also write to a replica, where claims do not arrive in time. */
+  static FenceRecord record(ResultSet rows) throws SQLException {
+    if (!rows.getBoolean(7)) {
+      throw readOnly();
+    }
+    return FenceTable.record(rows);
+  }
+
+  private static SQLException readOnly() {
+    return new SQLException("the server is read-only: fenced work requires the primary", "25006");
+  }
+
+  private static void requireNotRepeated(Connection connection) throws SQLException {
+    if (REPEATING.matcher(String.valueOf(connection.getMetaData().getURL())).matches()) {
+      throw Failure.rejected(
+              "JDBC driver setting",
+              "transactionReplay=true",
+              "transactionReplay=false, because the driver could replay a transaction"
+                  + " after a successor has claimed the fence")
+          .toException();
+    }
+  }
+}
