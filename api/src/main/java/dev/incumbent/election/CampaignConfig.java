@@ -260,9 +260,9 @@ public record CampaignConfig(
     }
 
     /**
-     * On PostgreSQL, lets a standby take over a fraction of a second after this leader's process
-     * dies, instead of after its lease expires (L-1). The built-in cluster does this for every
-     * fenced leader. Other stores log a warning and wait for the lease.
+     * On PostgreSQL, MySQL and MariaDB, lets a standby take over a fraction of a second after this
+     * leader's process dies, instead of after its lease expires (L-1). The built-in cluster does
+     * this for every fenced leader. Other stores log a warning and wait for the lease.
      *
      * <p>Not guaranteed: that the replaced leader is dead. Effects that bypass the fence can
      * overlap (S-2), so {@link #build} throws {@link IllegalArgumentException} if there is no fence

@@ -6,8 +6,8 @@ import java.util.TreeSet;
 
 /**
  * Locks that a store releases as soon as their owner's connection closes, such as PostgreSQL's
- * advisory locks. Fast failover uses them to detect a crashed leader before its lease expires
- * (L-1).
+ * advisory locks and MySQL's user-level locks. Fast failover uses them to detect a crashed leader
+ * before its lease expires (L-1).
  *
  * <p>Each client holds one lock, under a random key. Not guaranteed: that the owner of a released
  * lock is dead. A released lock therefore ends only fenced leaderships (S-3).
@@ -15,7 +15,7 @@ import java.util.TreeSet;
  * <p>Threading and errors are the same as for {@link LeaseStore}.
  */
 public interface LivenessLocks {
-  /** Receives changes of this client's own lock, in order, on one of the store's threads. */
+  /** Receives changes of this client's own lock, in order and one at a time. */
   interface Owner {
     /** The lock is held. After a loss the store acquires the same key again as soon as it can. */
     void acquired(long key);
@@ -45,6 +45,13 @@ public interface LivenessLocks {
 
   /** Registers the receiver. Called once, before {@link LeaseStore#onChange}; does not block. */
   void onOwnLock(Owner owner);
+
+  /**
+   * Signals that a candidate has enabled fast failover. A store whose lock has a cost can wait for
+   * this before it acquires the lock. Called for each such campaign, after {@link #onOwnLock}; does
+   * not block.
+   */
+  default void requestOwnLock() {}
 
   /** Determines in one request which of these locks are currently held. It keeps none of them. */
   Probe probe(Set<Long> keys);

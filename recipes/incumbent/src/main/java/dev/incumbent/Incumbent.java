@@ -90,9 +90,9 @@ public final class Incumbent implements AutoCloseable {
    * Uses the application's own database as the coordinator. Elections are stored in two tables,
    * which are created if they do not exist.
    *
-   * <p>This instance keeps two connections from the pool (up to three on PostgreSQL) until it is
-   * closed, so that leases are renewed even when the application exhausts the pool. Increase the
-   * pool size by that number, and close this instance before the pool.
+   * <p>This instance keeps two connections from the pool (up to three on PostgreSQL, MySQL and
+   * MariaDB) until it is closed, so that leases are renewed even when the application exhausts the
+   * pool. Increase the pool size by that number, and close this instance before the pool.
    *
    * @throws dev.incumbent.error.UnavailableException if the database is unreachable or rejects the
    *     user; the message says which

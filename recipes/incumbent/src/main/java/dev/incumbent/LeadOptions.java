@@ -178,8 +178,8 @@ public final class LeadOptions {
    *
    * <p>By calling this method, you declare that every write of the work, and every read that must
    * be current, goes through one of these fences. The built-in cluster then replaces a crashed
-   * leader immediately, without waiting for its lease. For the same behaviour on PostgreSQL, add
-   * {@link #fastFailover}.
+   * leader immediately, without waiting for its lease. For the same behaviour on PostgreSQL, MySQL
+   * and MariaDB, add {@link #fastFailover}.
    */
   public LeadOptions fencedBy(Fence... fences) {
     for (Fence fence : Objects.requireNonNull(fences, "fences")) {
@@ -189,9 +189,10 @@ public final class LeadOptions {
   }
 
   /**
-   * On PostgreSQL, replaces this leader about 200 ms after its process dies, instead of when its
-   * lease expires. Other stores log a warning and wait for the lease. This option requires {@link
-   * #fencedBy}; without it, {@link Incumbent#lead} throws {@link IllegalArgumentException}.
+   * On PostgreSQL, MySQL and MariaDB, replaces this leader a fraction of a second after its process
+   * dies, instead of when its lease expires. Other stores log a warning and wait for the lease.
+   * This option requires {@link #fencedBy}; without it, {@link Incumbent#lead} throws {@link
+   * IllegalArgumentException}.
    *
    * <p>Not guaranteed: that the replaced leader is dead. Effects that bypass the fence can overlap
    * with those of its successor.

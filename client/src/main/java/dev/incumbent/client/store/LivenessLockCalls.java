@@ -1,5 +1,7 @@
 package dev.incumbent.client.store;
 
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.records.StoreAction;
 import dev.incumbent.core.records.StoreEvent;
 import dev.incumbent.error.IncumbentException;
@@ -28,7 +30,16 @@ final class LivenessLockCalls implements LivenessLocks.Owner {
         .livenessLocks()
         .ifPresentOrElse(
             locks -> locks.onOwnLock(owner),
-            () -> owner.unavailable("PostgreSQL is the only store that supports it"));
+            () -> owner.unavailable("only PostgreSQL, MySQL and MariaDB support it"));
+  }
+
+  /** Requests this client's lock if the message is a campaign that will advertise it. */
+  static void requestFor(ClientMessage message, LeaseStore store) {
+    if (message instanceof ClientMessage.Request request
+        && request.operation() instanceof Operation.Campaign campaign
+        && campaign.fastFailover()) {
+      store.livenessLocks().ifPresent(LivenessLocks::requestOwnLock);
+    }
   }
 
   /** Blocks. A failed probe is not an outage, because elections fall back to their leases. */

@@ -88,6 +88,7 @@ final class StoreNode implements Transport {
 
   @Override
   public void send(long connection, ClientMessage message) {
+    LivenessLockCalls.requestFor(message, setup.store());
     loop.tell(new StoreEvent.Received(connection, message));
   }
 

@@ -117,10 +117,11 @@ final class DatabaseSetup implements LeadershipListener, SmartLifecycle, Disposa
 
   private Optional<PoolBudget> budget(DataSource pool, PoolSizes sizes) {
     try {
-      int kept = properties.isInDataSource() ? PoolBudget.keptByElections(pool) : 0;
+      OptionalInt size = sizes.of(pool);
+      int kept = properties.isInDataSource() ? PoolBudget.keptByElections(pool, size.orElse(0)) : 0;
       int claims =
           PoolBudget.keptByClaims(fenced.isPresent() && properties.claimsDataSource() == null);
-      return sizes.of(pool).stream().mapToObj(it -> new PoolBudget(it, kept, claims)).findAny();
+      return size.stream().mapToObj(it -> new PoolBudget(it, kept, claims)).findAny();
     } catch (SQLException e) {
       LOG.log(Level.DEBUG, "Connecting to the elections will report this failure", e);
       return Optional.empty();

@@ -35,7 +35,8 @@ import org.springframework.core.env.Environment;
  * @param keepIdleTimeout whether PostgreSQL terminates a fenced transaction that is idle for the
  *     length of a lease
  * @param downOnOutage whether health is DOWN while an external coordinator is unavailable
- * @param fastFailover whether a crashed leader on PostgreSQL is replaced before its lease expires
+ * @param fastFailover whether a crashed leader is replaced before its lease expires, on PostgreSQL,
+ *     MySQL and MariaDB
  */
 @ConfigurationProperties("incumbent")
 public record IncumbentProperties(

@@ -28,12 +28,18 @@ record PoolBudget(int size, int elections, int claims) {
 
   static final String PROPERTY = "spring.datasource.hikari.maximum-pool-size";
 
-  /** The number of connections that elections in this database keep. */
-  static int keptByElections(DataSource pool) throws SQLException {
+  /** On MySQL and MariaDB, fast failover keeps a connection only in a pool of this size or more. */
+  private static final int MIN_SIZE_FOR_LOCK = 9;
+
+  /** The most connections that elections in this database keep in a pool of that size. */
+  static int keptByElections(DataSource pool, int size) throws SQLException {
     try (Connection connection = pool.getConnection()) {
       String url = String.valueOf(connection.getMetaData().getURL());
       if (url.startsWith("jdbc:sqlite:")) {
         return 0;
+      }
+      if (url.startsWith("jdbc:mysql:") || url.startsWith("jdbc:mariadb:")) {
+        return size >= MIN_SIZE_FOR_LOCK ? 3 : 2;
       }
       return url.startsWith("jdbc:postgresql:") && Postgres.canListen(connection) ? 3 : 2;
     }

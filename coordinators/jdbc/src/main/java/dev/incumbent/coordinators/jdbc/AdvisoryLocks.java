@@ -1,15 +1,11 @@
 package dev.incumbent.coordinators.jdbc;
 
-import dev.incumbent.store.LivenessLocks;
-import java.security.SecureRandom;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.HashSet;
-import java.util.Optional;
 import java.util.Set;
-import java.util.function.Function;
 
 /**
  * Liveness locks on PostgreSQL. The owner holds an exclusive session-level advisory lock on its
@@ -17,10 +13,8 @@ import java.util.function.Function;
  * other, and work through any pooler.
  *
  * <p>Source: PostgreSQL's "Advisory Locks" and "Advisory Lock Functions".
- *
- * <p>Threads: {@link #probe} by any; the owner's side by the listener's thread.
  */
-final class AdvisoryLocks implements LivenessLocks {
+final class AdvisoryLocks extends SessionLocks {
   private static final String PROBE =
       "SELECT "
           + PostgresStoreDialect.SERVER
@@ -28,30 +22,14 @@ final class AdvisoryLocks implements LivenessLocks {
 
   private static final String NO_PRIVILEGE = "42501";
 
-  private final long key = new SecureRandom().nextLong();
-  private final Function<Set<Long>, Probe> prober;
-  private volatile Optional<Owner> owner = Optional.empty();
-  private boolean held;
   private boolean unavailable;
 
-  /**
-   * @param prober runs {@link #probe(Connection, Set)} on one of the store's connections
-   */
-  AdvisoryLocks(Function<Set<Long>, Probe> prober) {
-    this.prober = prober;
+  AdvisoryLocks(JdbcLeaseStore store) {
+    super(store);
   }
 
   @Override
-  public void onOwnLock(Owner receiver) {
-    owner = Optional.of(receiver);
-  }
-
-  @Override
-  public Probe probe(Set<Long> keys) {
-    return prober.apply(keys);
-  }
-
-  static Probe probe(Connection connection, Set<Long> keys) throws SQLException {
+  Probe probe(Connection connection, Set<Long> keys) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(PROBE)) {
       statement.setArray(1, connection.createArrayOf("bigint", keys.toArray()));
       String server = "";
@@ -78,37 +56,24 @@ final class AdvisoryLocks implements LivenessLocks {
    * @return false if it is to be tried again
    */
   boolean acquire(Connection connection) throws SQLException {
-    if (held || unavailable) {
+    if (unavailable) {
       return true;
     }
     try (PreparedStatement statement =
         connection.prepareStatement("SELECT pg_try_advisory_lock(?)")) {
       statement.setLong(1, key);
       try (ResultSet rows = statement.executeQuery()) {
-        held = rows.next() && rows.getBoolean(1);
+        boolean held = rows.next() && rows.getBoolean(1);
+        setHeld(held);
+        return held;
       }
     } catch (SQLException e) {
       if (!SqlCodes.state(e).equals(NO_PRIVILEGE)) {
         throw e;
       }
-      unavailable("the database user may not execute pg_try_advisory_lock");
+      unavailable = true;
+      reportUnavailable("the database user may not execute pg_try_advisory_lock");
       return true;
     }
-    if (held) {
-      owner.ifPresent(it -> it.acquired(key));
-    }
-    return held;
-  }
-
-  void connectionLost() {
-    if (held) {
-      held = false;
-      owner.ifPresent(Owner::lost);
-    }
-  }
-
-  void unavailable(String reason) {
-    unavailable = true;
-    owner.ifPresent(it -> it.unavailable(reason));
   }
 }

@@ -84,12 +84,8 @@ final class JdbcLeaseStore implements LeaseStore {
   private final LockoutNotice lockedOut;
   private final OldSnapshot oldSnapshot;
   private final Runnable leave;
-  private final AdvisoryLocks locks =
-      new AdvisoryLocks(
-          keys ->
-              reading(
-                  session -> AdvisoryLocks.probe(session.connection(), keys),
-                  "the liveness locks"));
+  private final AdvisoryLocks advisoryLocks = new AdvisoryLocks(this);
+  private final UserLocks userLocks;
   private final AtomicReference<Optional<PostgresListener>> listener =
       new AtomicReference<>(Optional.empty());
   private volatile Optional<String> cluster = Optional.empty();
@@ -115,6 +111,7 @@ final class JdbcLeaseStore implements LeaseStore {
     this.lockedOut =
         new LockoutNotice(address.label(), () -> dialect.explainLockout(address.url()));
     this.oldSnapshot = new OldSnapshot(address);
+    this.userLocks = new UserLocks(this, address, timeouts);
     this.leave = dialect.enter(address);
     int unreserved = (borrowed ? MOST_OF_POOL : MAX_OWN) - 1;
     this.batches =
@@ -204,11 +201,15 @@ final class JdbcLeaseStore implements LeaseStore {
     }
     String server = file.isEmpty() ? rows.getString(1) : file;
     if (server == null) {
-      throw new SQLException(
-          "the server has become read-only, or a proxy has switched to another server", "08000");
+      throw otherServer();
     }
     requireSame(Optional.of(rows.getString(6)));
     return server.isEmpty() ? Optional.empty() : Optional.of(server);
+  }
+
+  static SQLException otherServer() {
+    return new SQLException(
+        "the server has become read-only, or a proxy has switched to another server", "08000");
   }
 
   static Optional<StoredRecord> stored(ResultSet rows) throws SQLException {
@@ -353,18 +354,22 @@ final class JdbcLeaseStore implements LeaseStore {
   @Override
   public void onChange(Consumer<ElectionName> changed) {
     if (capabilities.pushes()) {
-      PostgresListener started = PostgresListener.start(address, timeouts, locks, changed);
+      PostgresListener started = PostgresListener.start(address, timeouts, advisoryLocks, changed);
       listener.getAndSet(Optional.of(started)).ifPresent(PostgresListener::close);
     }
   }
 
   @Override
   public Optional<LivenessLocks> livenessLocks() {
-    return dialect instanceof PostgresStoreDialect ? Optional.of(locks) : Optional.empty();
+    if (dialect instanceof MysqlStoreDialect) {
+      return Optional.of(userLocks);
+    }
+    return capabilities.pushes() ? Optional.of(advisoryLocks) : Optional.empty();
   }
 
   @Override
   public void close() {
+    userLocks.close();
     listener.getAndSet(Optional.empty()).ifPresent(PostgresListener::close);
     batches.ifPresent(GroupCommit::close);
     sessions.close();

@@ -39,7 +39,8 @@ public final class JdbcProvider implements CoordinatorProvider {
    * Connects to elections in the application's own database.
    *
    * <p>While it is open, the coordinator keeps up to two connections from the data source, plus a
-   * listener connection on PostgreSQL, so that renewals never wait for an exhausted pool. These
+   * listener connection on PostgreSQL, so that renewals never wait for an exhausted pool. On MySQL
+   * and MariaDB, fast failover keeps one more, if the pool is HikariCP's with nine or more. These
    * connections are closed before they are returned. A SQLite file is opened directly instead.
    *
    * @throws dev.incumbent.error.UnavailableException if the database is unreachable or rejects the

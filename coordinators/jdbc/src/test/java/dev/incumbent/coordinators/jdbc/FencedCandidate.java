@@ -24,7 +24,11 @@ final class FencedCandidate implements Fence, AutoCloseable {
   final List<Long> claimed = new CopyOnWriteArrayList<>();
 
   FencedCandidate(String url, String name, Duration ttl, boolean fast) {
-    coordinator = Coordinators.connect(url, ClientConfig.of(name).withTtl(ttl));
+    this(Coordinators.connect(url, ClientConfig.of(name).withTtl(ttl)), name, fast);
+  }
+
+  FencedCandidate(Coordinator coordinator, String name, boolean fast) {
+    this.coordinator = coordinator;
     CampaignConfig.Builder config =
         CampaignConfig.of(Leading.ORDERS, new CandidateName(name)).fencedBy(this);
     Candidacy unused =

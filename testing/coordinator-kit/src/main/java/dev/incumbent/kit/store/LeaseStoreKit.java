@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Random;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.stream.Stream;
@@ -35,8 +36,8 @@ import org.opentest4j.TestAbortedException;
  * elections on the store, and {@link StoreFaultsKit} tests their recovery from faults.
  *
  * <p>Covered: conditional writes and their results, including lost responses; reads, sizes, names
- * and paging; the store's id; change notifications; rotated secrets; and losing, reopening and
- * closing connections. The checks call the store as the protocol does, through {@link
+ * and paging; the store's id; change notifications; liveness locks; rotated secrets; and losing,
+ * reopening and closing connections. The checks call the store as the protocol does, through {@link
  * LeaseStore#sightLater} and {@link LeaseStore#compareAndSetLater}.
  *
  * <p>Not covered: durability, failover, and restored backups.
@@ -433,6 +434,30 @@ public abstract class LeaseStoreKit {
           long version = store.version(ORDERS);
           return store.set(ORDERS, version, record(version + 1, "next"));
         });
+  }
+
+  /** Fast failover ends the leadership of a client whose lock is free (L-1). */
+  @Test
+  public final void holdsItsLivenessLockAsLongAsItsConnection() throws Exception {
+    StoreUnderTest underTest = store();
+    try (TcpProxy proxy = underTest.wire();
+        StoreClient standby = underTest.open()) {
+      long key;
+      try (StoreClient leader = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
+        OwnLockRecorder lock = OwnLockRecorder.request(leader.store());
+        leader.until("the lock is acquired", () -> lock.held().isPresent());
+        key = lock.held().orElseThrow();
+        assertThat(standby.probe(Set.of(key, key + 1))).containsExactly(key);
+        assertThat(leader.probe(Set.of(key, key + 1))).containsExactly(key);
+        proxy.cut();
+        leader.until("the loss is reported", () -> lock.held().isEmpty());
+        standby.until("the lock is free", () -> standby.probe(Set.of(key)).isEmpty());
+        proxy.mend();
+        leader.until("the lock is regained", () -> lock.held().isPresent());
+        assertThat(standby.probe(Set.of(key))).as("the same key").containsExactly(key);
+      }
+      standby.until("closing releases the lock", () -> standby.probe(Set.of(key)).isEmpty());
+    }
   }
 
   @Test

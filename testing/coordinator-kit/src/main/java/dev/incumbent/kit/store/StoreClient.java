@@ -12,6 +12,7 @@ import java.util.ArrayDeque;
 import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
@@ -72,6 +73,11 @@ final class StoreClient implements AutoCloseable {
     return call("a list", () -> store.list(prefix, after, limit)).stream()
         .map(ElectionName::value)
         .toList();
+  }
+
+  /** Those of these liveness locks that are held. */
+  Set<Long> probe(Set<Long> keys) {
+    return call("a probe", () -> store.livenessLocks().orElseThrow().probe(keys)).held();
   }
 
   private <T> T ask(String what, Callable<? extends CompletionStage<T>> call) {

@@ -11,6 +11,7 @@ import dev.incumbent.error.UnavailableException;
 import dev.incumbent.kit.store.RecordServer.Request;
 import dev.incumbent.spi.Secrets;
 import dev.incumbent.store.LeaseStore;
+import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.store.Sighting;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
@@ -20,18 +21,21 @@ import java.net.SocketTimeoutException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /** An honest client of a {@link RecordServer}, unless it has a lie to tell. */
-final class RecordClient implements LeaseStore {
+final class RecordClient implements LeaseStore, LivenessLocks {
   private static final int SHORT_BODY = 1_000;
   private static final Duration CACHED = Duration.ofMillis(200);
 
@@ -57,6 +61,7 @@ final class RecordClient implements LeaseStore {
   private final RecordConnections connections;
   private final Map<ElectionName, Memory> memories = new ConcurrentHashMap<>();
   private final Set<ElectionName> made = ConcurrentHashMap.newKeySet();
+  private final CompletableFuture<Void> lockRequest = new CompletableFuture<>();
   private volatile long newest;
   private volatile boolean stuck;
   private volatile boolean closed;
@@ -278,6 +283,35 @@ final class RecordClient implements LeaseStore {
   @Override
   public void onChange(Consumer<ElectionName> changed) {
     connections.watch(changed, lie == StoreLie.TELLS_ONE_CHANGE_ONLY);
+  }
+
+  @Override
+  public Optional<LivenessLocks> livenessLocks() {
+    return Optional.of(this);
+  }
+
+  @Override
+  public void onOwnLock(Owner owner) {
+    Runnable lost = lie == StoreLie.OVERLOOKS_A_LOST_LOCK ? () -> {} : owner::lost;
+    long key = ThreadLocalRandom.current().nextLong();
+    var unused = lockRequest.thenRun(() -> connections.hold(key, () -> owner.acquired(key), lost));
+  }
+
+  @Override
+  public void requestOwnLock() {
+    lockRequest.complete(null);
+  }
+
+  @Override
+  public Probe probe(Set<Long> keys) {
+    Set<Long> held = new HashSet<>();
+    for (long key : keys) {
+      if (call(
+          false, wire -> wire.request(Request.IS_LOCKED).number(key), in -> in.readBoolean())) {
+        held.add(key);
+      }
+    }
+    return new Probe("", lie == StoreLie.TAKES_EVERY_LOCK_FOR_FREE ? Set.of() : held);
   }
 
   private <T> T call(boolean writes, RecordConnections.Asking request, Answer<T> answer) {

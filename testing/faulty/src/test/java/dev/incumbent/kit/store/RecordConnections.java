@@ -28,6 +28,7 @@ final class RecordConnections {
   private final int timeoutMillis;
   private final ConcurrentLinkedDeque<Socket> idle = new ConcurrentLinkedDeque<>();
   private volatile Optional<Socket> watching = Optional.empty();
+  private volatile Optional<Socket> locking = Optional.empty();
   private volatile boolean closed;
 
   /**
@@ -125,6 +126,32 @@ final class RecordConnections {
     }
   }
 
+  /** Holds a lock on a connection of its own, and connects again when that is lost. */
+  void hold(long key, Runnable acquired, Runnable lost) {
+    Thread thread = new Thread(() -> keepHolding(key, acquired, lost), "record-lock");
+    thread.setDaemon(true);
+    thread.start();
+  }
+
+  private void keepHolding(long key, Runnable acquired, Runnable lost) {
+    while (!closed) {
+      try (Socket socket = connect(0)) {
+        locking = Optional.of(socket);
+        new RecordWire()
+            .request(RecordServer.Request.LOCK)
+            .number(key)
+            .sendTo(socket.getOutputStream());
+        DataInputStream in = new DataInputStream(socket.getInputStream());
+        while (!closed && in.readBoolean()) {
+          acquired.run();
+        }
+      } catch (IOException e) {
+        lost.run();
+        pause();
+      }
+    }
+  }
+
   private static void pause() {
     try {
       TimeUnit.MILLISECONDS.sleep(RETRY_MILLIS);
@@ -136,6 +163,7 @@ final class RecordConnections {
   void close() {
     closed = true;
     watching.ifPresent(RecordConnections::close);
+    locking.ifPresent(RecordConnections::close);
     idle.forEach(RecordConnections::close);
   }
 

@@ -44,7 +44,10 @@ final class RecordServer implements StoreServer {
     PUT,
     LIST,
     /** No answer but the names of what changes, for as long as the connection lives. */
-    WATCH
+    WATCH,
+    /** Holds a lock for as long as the connection lives. */
+    LOCK,
+    IS_LOCKED
   }
 
   private static final long BIND_NANOS = 10_000_000_000L;
@@ -53,6 +56,7 @@ final class RecordServer implements StoreServer {
   private final Map<ElectionName, Long> revisions = new HashMap<>();
   private final AtomicLong written = new AtomicLong();
   private final List<Socket> clients = new CopyOnWriteArrayList<>();
+  private final List<Long> locks = new CopyOnWriteArrayList<>();
   private final StoreLie lie;
   private volatile boolean hasId;
   private volatile String password = "";
@@ -154,6 +158,18 @@ final class RecordServer implements StoreServer {
         }
       }
       case WATCH -> tellChanges(pushed);
+      case LOCK -> holdLock(in.readLong(), in, pushed);
+      case IS_LOCKED -> answer.flag(locks.contains(in.readLong()));
+    }
+  }
+
+  private void holdLock(Long key, DataInputStream in, DataOutputStream out) throws IOException {
+    locks.add(key);
+    try {
+      new RecordWire().flag(true).sendTo(out);
+      in.readBoolean();
+    } finally {
+      locks.remove(key);
     }
   }
 

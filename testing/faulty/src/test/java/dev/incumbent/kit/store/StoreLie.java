@@ -47,7 +47,10 @@ enum StoreLie implements Liar {
       "doesNotKnowAWriteWhoseReplyWasLost"),
   READS_ITS_PASSWORD_ONCE(Kit.STORE, "readsARotatedSecretFile"),
   NEEDS_ITS_PASSWORD_FILE(Kit.STORE, "readsARotatedSecretFile"),
-  LEAVES_CONNECTIONS_OPEN(Kit.STORE, "leavesNoConnectionOpen"),
+  LEAVES_CONNECTIONS_OPEN(
+      Kit.STORE, "leavesNoConnectionOpen", "holdsItsLivenessLockAsLongAsItsConnection"),
+  OVERLOOKS_A_LOST_LOCK(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
+  TAKES_EVERY_LOCK_FOR_FREE(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
   CLOSES_ONCE(Kit.STORE, "closesTwice"),
 
   NEEDS_FAST_ANSWERS(Kit.FAULTS, "electsWhileEveryCallIsSlow"),

@@ -1,0 +1,145 @@
+package dev.incumbent.coordinators.jdbc;
+
+import java.sql.Connection;
+import java.sql.ResultSet;
+import java.sql.SQLException;
+import java.sql.Statement;
+import java.sql.Wrapper;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Liveness locks on MySQL and MariaDB. The owner holds a user-level lock on a dedicated connection,
+ * which it opens for the first candidate that enables fast failover. It polls to notice a loss: it
+ * must not wait in a statement such as {@code SLEEP()}, during which the server ignores a closed
+ * socket.
+ *
+ * <p>Source: MySQL's "Locking Functions"; MariaDB's "GET_LOCK" and "IS_USED_LOCK".
+ */
+final class UserLocks extends SessionLocks {
+  /** Leaves the application four, besides two for elections, two for claims and this one. */
+  static final int MIN_POOL_SIZE = 9;
+
+  /** A third of the standbys' grace period, which leaves time to withdraw or regain the lock. */
+  private static final int CHECK_MILLIS = 40;
+
+  /** Giving up releases the lock, so a stall that a lease survives must not time out. */
+  private static final int NETWORK_MILLIS = 60_000;
+
+  private final JdbcAddress address;
+  private final DedicatedConnection dedicated;
+  private final AtomicBoolean requested = new AtomicBoolean();
+
+  UserLocks(JdbcLeaseStore store, JdbcAddress address, StoreTimeouts timeouts) {
+    super(store);
+    this.address = address;
+    this.dedicated = new DedicatedConnection(address, timeouts, "liveness");
+  }
+
+  @Override
+  public void requestOwnLock() {
+    if (requested.getAndSet(true)) {
+      return;
+    }
+    if (address.pool().filter(it -> size(it) < MIN_POOL_SIZE).isPresent()) {
+      reportUnavailable(
+          "it keeps one more connection, so the data source must be a HikariCP pool of at least "
+              + MIN_POOL_SIZE
+              + " connections. Enlarge the pool, or connect to the elections with a URL");
+    } else {
+      dedicated.start(this::hold);
+    }
+  }
+
+  void close() {
+    dedicated.close();
+  }
+
+  @Override
+  Probe probe(Connection connection, Set<Long> keys) throws SQLException {
+    List<Long> ordered = List.copyOf(keys);
+    StringBuilder query = new StringBuilder("SELECT " + MysqlStoreDialect.SERVER);
+    ordered.forEach(it -> query.append(", IS_USED_LOCK(").append(name(it)).append(") IS NOT NULL"));
+    try (Statement statement = connection.createStatement();
+        ResultSet row = statement.executeQuery(query.toString())) {
+      String server = row.next() ? row.getString(1) : null;
+      if (server == null) {
+        throw JdbcLeaseStore.otherServer();
+      }
+      Set<Long> held = new HashSet<>();
+      for (int i = 0; i < ordered.size(); i++) {
+        if (row.getBoolean(i + 2)) {
+          held.add(ordered.get(i));
+        }
+      }
+      return new Probe(server, held);
+    }
+  }
+
+  /** Also leaves a demoted primary, where the lock would stay held and no standby would see it. */
+  private void hold(Connection connection) throws SQLException, InterruptedException {
+    String check =
+        "SELECT IS_USED_LOCK(%s) = CONNECTION_ID() AND %s IS NOT NULL"
+            .formatted(name(key), MysqlStoreDialect.SERVER);
+    try (Statement statement = connection.createStatement()) {
+      if (!isDirect(connection, query(statement, "SELECT CONNECTION_ID()"))) {
+        reportUnavailable("the connection goes through a proxy, or uses an unknown driver");
+        dedicated.stop();
+        return;
+      }
+      connection.setNetworkTimeout(Runnable::run, NETWORK_MILLIS);
+      statement.execute("SELECT GET_LOCK(" + name(key) + ", 0)");
+      do {
+        if (query(statement, check) != 1) {
+          throw new SQLException("an earlier session has the lock, or the server is read-only");
+        }
+        dedicated.markEstablished();
+        setHeld(true);
+      } while (dedicated.staysOpenFor(CHECK_MILLIS));
+    } finally {
+      setHeld(false);
+    }
+  }
+
+  /**
+   * A proxy that speaks the protocol greets with an id of its own. It can keep a dead client's
+   * session, or replace a live one's.
+   */
+  private static boolean isDirect(Connection connection, long sessionId) {
+    return findNumber(connection, "org.mariadb.jdbc.Connection", "getThreadId")
+        .or(() -> findNumber(connection, "com.mysql.cj.jdbc.JdbcConnection", "getId"))
+        .filter(greeted -> greeted.intValue() == (int) sessionId)
+        .isPresent();
+  }
+
+  /** 0 if it is unknown: the connection for the lock could then be the application's last. */
+  private static int size(Wrapper pool) {
+    return findNumber(pool, "com.zaxxer.hikari.HikariDataSource", "getMaximumPoolSize")
+        .map(Number::intValue)
+        .orElse(0);
+  }
+
+  /** By reflection, because this module depends on neither the drivers nor the pool. */
+  private static Optional<Number> findNumber(Wrapper wrapper, String className, String getter) {
+    try {
+      Class<?> type = Class.forName(className);
+      return Optional.ofNullable((Number) type.getMethod(getter).invoke(wrapper.unwrap(type)));
+    } catch (ReflectiveOperationException | SQLException | RuntimeException | LinkageError e) {
+      return Optional.empty();
+    }
+  }
+
+  /** The names are shared by all databases of a server. */
+  private static String name(long key) {
+    return "'incumbent-" + Long.toHexString(key) + "'";
+  }
+
+  private static long query(Statement statement, String sql) throws SQLException {
+    try (ResultSet row = statement.executeQuery(sql)) {
+      return row.next() ? row.getLong(1) : 0;
+    }
+  }
+}
