@@ -31,8 +31,8 @@ import picocli.CommandLine.Parameters;
       "Runs a benchmark on three servers and three candidates, and checks the history.",
       "Each is a separate process. Other systems are measured by the same driver on "
           + "their own servers, alternating with Incumbent.",
-      "'bench crash --coordinator jdbc:postgresql:...' measures fast failover in that "
-          + "database, using temporary schemas.",
+      "'bench crash --coordinator jdbc:...' measures fast failover in that PostgreSQL, "
+          + "MySQL or MariaDB, using temporary schemas.",
       "'bench jobs' runs scheduled jobs under faults beside ShedLock and db-scheduler, on a "
           + "PostgreSQL that it starts.",
       "'bench jobs-burst' measures jobs that are due together, beside db-scheduler.",

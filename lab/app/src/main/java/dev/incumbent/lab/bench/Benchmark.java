@@ -24,7 +24,8 @@ record Benchmark(
    *
    * @param usual unless it is said
    * @param most that can be asked for
-   * @param uncounted before those that are counted, in each round, but not more than those
+   * @param uncounted before those that are counted, in each round; a {@link RateWorkload} has its
+   *     own rule
    */
   record Runs(int usual, int most, int uncounted) {}
 
@@ -61,7 +62,7 @@ record Benchmark(
           "writes",
           "fenced replicated writes of 256 bytes a second, one client",
           MeasuredUnit.A_SECOND,
-          new Runs(15, 1_000, 3),
+          new Runs(15, 1_000, 0),
           new OperationRate("write", 1),
           PeerSettings.DEFAULT);
 
@@ -70,7 +71,7 @@ record Benchmark(
           "writes-64",
           "fenced replicated writes of 256 bytes a second, 64 clients",
           MeasuredUnit.A_SECOND,
-          new Runs(15, 1_000, 3),
+          new Runs(15, 1_000, 0),
           new OperationRate("write", 64),
           PeerSettings.DEFAULT);
 
@@ -79,7 +80,7 @@ record Benchmark(
           "cycles",
           "an election acquired and released, times a second, one election",
           MeasuredUnit.A_SECOND,
-          new Runs(15, 1_000, 3),
+          new Runs(15, 1_000, 0),
           new OperationRate("cycle", 1),
           PeerSettings.DEFAULT);
 
@@ -88,7 +89,7 @@ record Benchmark(
           "cycles-64",
           "an election acquired and released, times a second, 64 elections at once",
           MeasuredUnit.A_SECOND,
-          new Runs(15, 1_000, 3),
+          new Runs(15, 1_000, 0),
           new OperationRate("cycle", 64),
           PeerSettings.DEFAULT);
 
@@ -161,7 +162,7 @@ record Benchmark(
           "renewals",
           "acknowledged renewals of sessions a second, 10,000 sessions in four processes",
           MeasuredUnit.A_SECOND,
-          new Runs(15, 200, 3),
+          new Runs(15, 200, 0),
           new RenewalsBenchmark(4, 2_500, 5_000),
           PeerSettings.ETCD_ALONE);
 

@@ -71,7 +71,7 @@ final class Comparison implements AutoCloseable {
 
   private void measure(Benchmark benchmark, BenchmarkResult.Measured one, int runs)
       throws InterruptedException {
-    int uncounted = Math.min(runs, benchmark.runs().uncounted());
+    int uncounted = benchmark.runs().uncounted();
     BenchmarkRun run =
         new BenchmarkRun(one.side(), newFolder(), uncounted, runs, one.figure(), this::opened);
     try {

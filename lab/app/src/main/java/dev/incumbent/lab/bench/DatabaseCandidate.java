@@ -6,7 +6,6 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.fence.jdbc.ClaimReservation;
-import dev.incumbent.fence.jdbc.DriverDataSource;
 import dev.incumbent.fence.jdbc.FencedDataSource;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
@@ -18,7 +17,6 @@ import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.util.Objects;
-import javax.sql.DataSource;
 
 /**
  * A candidate process of {@link DatabaseCrashBenchmark}. Prints {@code started}, and {@code elected
@@ -41,9 +39,9 @@ public final class DatabaseCandidate {
     String schema = args[1];
     long number = Long.parseLong(args[2]);
     if (system == DatabaseSystem.ADVISORY_LOCK) {
-      try (Connection connection = database(url).getConnection()) {
+      try (Connection connection = BenchSchema.database(url).getConnection()) {
         System.out.println("started");
-        while (!tryLock(connection, schema)) {
+        while (!tryLock(connection, url, schema)) {
           Thread.sleep(LOCK_POLL_MILLIS);
         }
         elected(number);
@@ -51,7 +49,8 @@ public final class DatabaseCandidate {
       }
       return;
     }
-    FencedDataSource fenced = FencedDataSource.builder(database(url)).schema(schema).build();
+    FencedDataSource fenced =
+        FencedDataSource.builder(BenchSchema.database(url)).schema(schema).build();
     fenced.create();
     CampaignConfig.Builder config =
         CampaignConfig.of(new ElectionName("bench"), new CandidateName("c" + number))
@@ -59,7 +58,8 @@ public final class DatabaseCandidate {
     ClaimReservation kept = fenced.reserveClaimConnections();
     try (kept;
         Coordinator coordinator =
-            Coordinators.connect(inSchema(url, schema), ClientConfig.ofThisProcess())) {
+            Coordinators.connect(
+                new BenchSchema(url, schema).coordinatorUrl(), ClientConfig.ofThisProcess())) {
       Candidacy unused =
           coordinator.campaign(
               (system == DatabaseSystem.FAST_FAILOVER ? config.fastFailover() : config).build(),
@@ -73,19 +73,13 @@ public final class DatabaseCandidate {
     }
   }
 
-  static DataSource database(String url) {
-    return new DriverDataSource(
-        url, "", System.getenv().getOrDefault("INCUMBENT_JDBC_PASSWORD", ""));
-  }
-
-  static String inSchema(String url, String schema) {
-    String without = url.replaceAll("(?i)(?<=[?&])incumbentSchema=[^&]*", "");
-    return without + (without.contains("?") ? "&" : "?") + "incumbentSchema=" + schema;
-  }
-
-  private static boolean tryLock(Connection connection, String name) throws SQLException {
-    try (PreparedStatement statement =
-        connection.prepareStatement("SELECT pg_try_advisory_lock(hashtextextended(?, 0))")) {
+  private static boolean tryLock(Connection connection, String url, String name)
+      throws SQLException {
+    String query =
+        BenchSchema.isMysql(url)
+            ? "SELECT GET_LOCK(?, 0)"
+            : "SELECT pg_try_advisory_lock(hashtextextended(?, 0))";
+    try (PreparedStatement statement = connection.prepareStatement(query)) {
       statement.setString(1, name);
       try (ResultSet rows = statement.executeQuery()) {
         return rows.next() && rows.getBoolean(1);

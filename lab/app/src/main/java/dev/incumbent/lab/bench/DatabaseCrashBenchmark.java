@@ -2,20 +2,15 @@ package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.dev.ChildProcesses;
-import dev.incumbent.error.Failure;
-import dev.incumbent.error.FailureCode;
 import dev.incumbent.lab.CandidateProcess;
-import java.sql.Connection;
-import java.sql.SQLException;
-import java.sql.Statement;
 import java.time.Duration;
 import java.util.Arrays;
 import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Crashes of a leader that is elected in the user's PostgreSQL database. Each turn works in a
- * schema of its own, and drops it afterwards.
+ * Crashes of a leader that is elected in the user's database. Each turn works in a schema of its
+ * own, and drops it afterwards.
  */
 final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
@@ -36,17 +31,13 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   /**
    * {@code crash} in that database.
    *
-   * @throws CommandFailedException if it is not PostgreSQL, as bad input
+   * @throws CommandFailedException if it has no fast failover, as bad input
    */
   static Benchmark at(String url) {
-    if (!url.startsWith("jdbc:postgresql:")) {
-      throw CommandFailedException.badInput(
-          "bench crash --coordinator measures fast failover, which needs PostgreSQL. Give a"
-              + " jdbc:postgresql: URL, or leave the option out to measure the built-in cluster.");
-    }
+    BenchSchema.requireSupported(url, "crash");
     return new Benchmark(
         Benchmark.CRASH.word(),
-        "kill -9 of the leader's process, to the start of its successor's work, on PostgreSQL",
+        "kill -9 of the leader's process, to the start of its successor's work, in a database",
         MeasuredUnit.MILLIS,
         // Every successor is a new process, so there is nothing to warm up.
         new Benchmark.Runs(10, Benchmark.CRASH.runs().most(), 0),
@@ -57,19 +48,19 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   @Override
   public List<ComparedSystem> sides() {
     return Arrays.stream(DatabaseSystem.values())
-        .<ComparedSystem>map(DatabaseSystem.Compared::new)
+        .<ComparedSystem>map(it -> new DatabaseSystem.Compared(it, BenchSchema.isMysql(url)))
         .toList();
   }
 
   @Override
   public List<String> take(BenchmarkRun benchmarkRun) throws InterruptedException {
-    String schema = "incumbent_bench_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
-    execute(url, "CREATE SCHEMA " + schema);
+    BenchSchema schema = new BenchSchema(url, BenchSchema.randomName());
+    schema.create();
     ChildProcesses children = new ChildProcesses(benchmarkRun.folder());
     Runnable cleanUp =
         () -> {
           children.close();
-          execute(url, "DROP SCHEMA IF EXISTS " + schema + " CASCADE");
+          schema.drop();
         };
     benchmarkRun.opened().accept(cleanUp);
     try {
@@ -95,31 +86,21 @@ final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   }
 
   private CandidateProcess start(
-      ChildProcesses children, DatabaseSystem system, String schema, int number)
+      ChildProcesses children, DatabaseSystem system, BenchSchema schema, int number)
       throws InterruptedException {
     String name = "c" + number;
     CandidateProcess candidate = new CandidateProcess(name);
     List<String> call =
-        List.of(DatabaseCandidate.class.getName(), system.name(), schema, Integer.toString(number));
+        List.of(
+            DatabaseCandidate.class.getName(),
+            system.name(),
+            schema.name(),
+            Integer.toString(number));
     candidate.started(children.java(name, OurSystem.CANDIDATE_VM, call, candidate::said));
     candidate.child().say(url);
     if (candidate.await(CandidateProcess.word("started"), PATIENCE).isEmpty()) {
       throw new IllegalStateException("a candidate did not start: " + children.lastWords(name));
     }
     return candidate;
-  }
-
-  static void execute(String url, String sql) {
-    try (Connection connection = DatabaseCandidate.database(url).getConnection();
-        Statement statement = connection.createStatement()) {
-      statement.execute(sql);
-    } catch (SQLException e) {
-      String cause =
-          String.valueOf(e.getMessage()).replace(url, "the URL").lines().findFirst().orElse("");
-      throw CommandFailedException.of(
-          Failure.of(
-              FailureCode.UNAVAILABLE,
-              sql + " failed: " + cause + " The benchmark needs a user that can create schemas."));
-    }
   }
 }

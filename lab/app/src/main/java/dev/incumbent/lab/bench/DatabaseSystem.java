@@ -6,14 +6,14 @@ import java.nio.file.Path;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** The ways to elect a leader in PostgreSQL that {@link DatabaseCrashBenchmark} compares. */
+/** The ways to elect a leader in a database that {@link DatabaseCrashBenchmark} compares. */
 enum DatabaseSystem {
   FAST_FAILOVER,
   LEASE,
   ADVISORY_LOCK;
 
   /** It runs on the user's database, so it has no servers to deploy. */
-  record Compared(DatabaseSystem system) implements ComparedSystem {
+  record Compared(DatabaseSystem system, boolean isMysql) implements ComparedSystem {
     @Override
     public String name() {
       return switch (system) {
@@ -28,8 +28,8 @@ enum DatabaseSystem {
       SortedMap<String, String> settings = new TreeMap<>();
       settings.put("candidates", "2 JVMs, " + String.join(" ", OurSystem.CANDIDATE_VM));
       if (system == ADVISORY_LOCK) {
-        settings.put(
-            "session", "pg_try_advisory_lock every " + DatabaseCandidate.LOCK_POLL_MILLIS + " ms");
+        String function = isMysql ? "GET_LOCK" : "pg_try_advisory_lock";
+        settings.put("session", function + " every " + DatabaseCandidate.LOCK_POLL_MILLIS + " ms");
         settings.put("fence", "none, and no token");
       } else {
         String fast = system == FAST_FAILOVER ? ", fast failover" : "";

@@ -9,7 +9,7 @@ import java.time.Duration;
  *
  * @param order the word that tells the process what to do
  */
-record OperationRate(String order, int clients) implements Workload {
+record OperationRate(String order, int clients) implements RateWorkload {
   static final long RUN_MILLIS = 2_000;
   private static final Duration PATIENCE = Duration.ofSeconds(60);
 

@@ -14,7 +14,7 @@ import java.util.stream.IntStream;
  * @param sessions a process
  * @param ttlMillis of each, where sessions may have any
  */
-record RenewalsBenchmark(int processes, int sessions, long ttlMillis) implements Workload {
+record RenewalsBenchmark(int processes, int sessions, long ttlMillis) implements RateWorkload {
   private static final long RUN_MILLIS = 2_000;
   private static final Duration PATIENCE = Duration.ofMinutes(2);
   private static final long LOOK_MILLIS = 5;

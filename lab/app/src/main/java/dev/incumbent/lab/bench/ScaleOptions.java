@@ -61,7 +61,7 @@ final class ScaleOptions {
       description = "For shards: start a PostgreSQL, and count its statements too.")
   private boolean postgresql;
 
-  @Option(names = "--fast-failover", description = "For shards on PostgreSQL: use fast failover.")
+  @Option(names = "--fast-failover", description = "For shards in a database: use fast failover.")
   private boolean fastFailover;
 
   @Option(
@@ -103,16 +103,13 @@ final class ScaleOptions {
    * @param url the user's database, if there is one
    */
   ShardsBenchmark applyTo(ShardsBenchmark named, Optional<String> url) {
-    reject(
-        url.filter(it -> !it.startsWith("jdbc:postgresql:")).isPresent(),
-        "bench shards --coordinator needs PostgreSQL. Give a jdbc:postgresql: URL, or leave the"
-            + " option out to measure the built-in cluster.");
+    url.ifPresent(it -> BenchSchema.requireSupported(it, "shards"));
     reject(
         postgresql && url.isPresent(),
         "--postgresql starts a database of its own. Leave out --coordinator");
     reject(
         fastFailover && !postgresql && url.isEmpty(),
-        "--fast-failover requires PostgreSQL. Add --postgresql or --coordinator");
+        "--fast-failover requires a database. Add --postgresql or --coordinator");
     return new ShardsBenchmark(
         count == null ? named.count() : requireCount(count, Shards.MAX_COUNT),
         ttl == null ? named.ttl() : require("--ttl", ttl, SECOND, Duration.ofMinutes(1)),

@@ -1,5 +1,6 @@
 package dev.incumbent.lab.bench;
 
+import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
 import dev.incumbent.client.Daemon;
@@ -17,11 +18,9 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
-import org.h2.jdbcx.JdbcConnectionPool;
-import org.postgresql.ds.PGConnectionPoolDataSource;
 
 /**
- * A member process of {@link ShardsBenchmark}. Takes the shard count, the TTL and, for PostgreSQL,
+ * A member process of {@link ShardsBenchmark}. Takes the shard count, the TTL and, for a database,
  * a schema and whether to use fast failover. Reads the coordinator's URI and then commands from
  * stdin, starting with {@code join}, and exits when that closes.
  */
@@ -40,7 +39,8 @@ public final class ShardsBenchMember {
     boolean inDatabase = args.length > 2;
     ClientConfig config = ClientConfig.ofThisProcess().withTtl(Duration.parse(args[1]));
     Incumbent incumbent =
-        Incumbent.connect(inDatabase ? DatabaseCandidate.inSchema(uri, args[2]) : uri, config);
+        Incumbent.connect(
+            inDatabase ? new BenchSchema(uri, args[2]).coordinatorUrl() : uri, config);
     Shards.Builder builder = Shards.of(incumbent, "bench").count(Integer.parseInt(args[0]));
     if (inDatabase) {
       LeadOptions fenced = LeadOptions.defaults().fencedBy(fenced(uri, args[2]).fence());
@@ -70,11 +70,9 @@ public final class ShardsBenchMember {
   }
 
   private static FencedDataSource fenced(String url, String schema) throws SQLException {
-    PGConnectionPoolDataSource source = new PGConnectionPoolDataSource();
-    source.setPassword(System.getenv("INCUMBENT_JDBC_PASSWORD"));
-    source.setURL(url);
-    JdbcConnectionPool pool = JdbcConnectionPool.create(source);
-    pool.setMaxConnections(FENCE_POOL);
+    HikariDataSource pool = new HikariDataSource();
+    pool.setDataSource(BenchSchema.database(url));
+    pool.setMaximumPoolSize(FENCE_POOL);
     FencedDataSource fenced = FencedDataSource.builder(pool).schema(schema).build();
     fenced.create();
     return fenced;

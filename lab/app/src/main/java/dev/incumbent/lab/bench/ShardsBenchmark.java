@@ -28,7 +28,6 @@ import java.util.Optional;
 import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -37,9 +36,9 @@ import java.util.stream.Stream;
  * Five member processes divide shards, idle, lose one by a drain, get it back, and lose one by a
  * crash.
  *
- * <p>On PostgreSQL the shards have the JDBC fence. On the built-in cluster they have none.
+ * <p>In a database the shards have the JDBC fence. On the built-in cluster they have none.
  *
- * @param database the user's PostgreSQL
+ * @param database the user's PostgreSQL, MySQL or MariaDB
  * @param startsDatabase whether to start a PostgreSQL instead, which also counts statements
  * @param limit how long the shards may take to balance
  */
@@ -86,6 +85,10 @@ record ShardsBenchmark(
     return startsDatabase || database.isPresent();
   }
 
+  private boolean isMysql() {
+    return database.filter(BenchSchema::isMysql).isPresent();
+  }
+
   @Override
   public ComparedSystem ours() {
     if (startsDatabase) {
@@ -99,14 +102,13 @@ record ShardsBenchmark(
     List<String> failures = new ArrayList<>();
     for (int run = 0; run < benchmarkRun.runs(); run++) {
       Path directory = createDirectory(benchmarkRun.folder().resolve("run-" + run));
-      String schema = "incumbent_bench_" + Long.toHexString(ThreadLocalRandom.current().nextLong());
-      database.ifPresent(it -> DatabaseCrashBenchmark.execute(it, "CREATE SCHEMA " + schema));
+      String schema = BenchSchema.randomName();
+      database.ifPresent(it -> new BenchSchema(it, schema).create());
       ChildProcesses children = new ChildProcesses(directory);
       Runnable cleanUp =
           () -> {
             children.close();
-            String drop = "DROP SCHEMA IF EXISTS " + schema + " CASCADE";
-            database.ifPresent(it -> DatabaseCrashBenchmark.execute(it, drop));
+            database.ifPresent(it -> new BenchSchema(it, schema).drop());
           };
       benchmarkRun.opened().accept(cleanUp);
       try {
@@ -144,6 +146,16 @@ record ShardsBenchmark(
 
   private Store open(ChildProcesses children, Path directory, String schema)
       throws InterruptedException {
+    if (isMysql()) {
+      String url = database.orElseThrow();
+      return new Store(
+          url,
+          () ->
+              new DatabaseLoad(
+                  (double) status(url, "Questions"),
+                  0,
+                  (double) status(url, "Innodb_os_log_written")));
+    }
     if (database.isPresent()) {
       String url = database.get();
       return new Store(
@@ -190,11 +202,13 @@ record ShardsBenchmark(
   }
 
   private void addLoad(Figure figure, String phase, String per, DatabaseLoad load) {
-    figure.beside(phase + (inDatabase() ? " commits" : " writes"), per).add(load.commits());
+    if (!isMysql()) {
+      figure.beside(phase + (inDatabase() ? " commits" : " writes"), per).add(load.commits());
+    }
     if (inDatabase()) {
       figure.beside(phase + " WAL", "KiB " + per).add(load.walBytes() / 1024);
     }
-    if (startsDatabase) {
+    if (startsDatabase || isMysql()) {
       figure.beside(phase + " statements", per).add(load.statements());
     }
   }
@@ -217,9 +231,11 @@ record ShardsBenchmark(
     }
     if (inDatabase()) {
       long others =
-          query(
-              store.uri(),
-              "SELECT count(*) - 1 FROM pg_stat_activity WHERE backend_type = 'client backend'");
+          isMysql()
+              ? status(store.uri(), "Threads_connected") - 1
+              : query(
+                  store.uri(),
+                  "SELECT count(*) - 1 FROM pg_stat_activity WHERE backend_type = 'client backend'");
       figure.beside("all members", "connections").add((double) others);
     }
   }
@@ -234,11 +250,16 @@ record ShardsBenchmark(
     }
   }
 
+  private static long status(String url, String variable) {
+    return query(url, "SHOW GLOBAL STATUS LIKE '" + variable + "'");
+  }
+
+  /** The last column of the first row. */
   private static long query(String url, String sql) {
-    try (Connection connection = DatabaseCandidate.database(url).getConnection();
+    try (Connection connection = BenchSchema.database(url).getConnection();
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(sql)) {
-      return rows.next() ? rows.getLong(1) : 0;
+      return rows.next() ? rows.getLong(rows.getMetaData().getColumnCount()) : 0;
     } catch (SQLException e) {
       throw new IllegalStateException("a query failed with SQL state " + e.getSQLState(), e);
     }

@@ -15,12 +15,16 @@ interface Workload extends BenchmarkProcedure {
    */
   void run(Deployment deployment, int times, Figure measured) throws InterruptedException;
 
+  default void warmUp(Deployment deployment, BenchmarkRun run) throws InterruptedException {
+    run(deployment, run.uncounted(), Figure.in("uncounted"));
+  }
+
   @Override
   default List<String> take(BenchmarkRun run) throws InterruptedException {
     try (Deployment deployment = run.side().open(run.folder())) {
       run.opened().accept(deployment::close);
       Thread.sleep(SETTLE_MILLIS);
-      run(deployment, run.uncounted(), Figure.in("uncounted"));
+      warmUp(deployment, run);
       run(deployment, run.runs(), run.figure());
       return deployment.endAndJudge();
     }

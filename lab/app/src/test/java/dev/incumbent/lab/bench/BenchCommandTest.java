@@ -80,7 +80,7 @@ class BenchCommandTest {
           """
           shards --count 0 | allowed 1 to 16384
           shards --ttl 2h | is out of range: allowed 1s to 1m
-          shards --fast-failover | requires PostgreSQL
+          shards --fast-failover | requires a database
           shards --postgresql --coordinator jdbc:postgresql:x | Leave out --coordinator
           shards --coordinator mem:bench | needs PostgreSQL
           shards --latency 30ms | only for 'bench jobs-burst'

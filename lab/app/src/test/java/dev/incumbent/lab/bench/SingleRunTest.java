@@ -6,6 +6,7 @@ import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.testing.MysqlServer;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -52,6 +53,21 @@ class SingleRunTest {
       assertThat(beside(object, name).get("median").getAsDouble()).as(name).isPositive();
     }
     assertThat(beside(object, "lost in all").get("n").getAsInt()).isEqualTo(1);
+  }
+
+  @Test
+  void measuresACrashAndShardsOnMariadb() throws Exception {
+    MysqlServer server = MysqlServer.mariadb();
+    try {
+      String coordinator = " --coordinator " + server.url();
+      assertThat(ours(bench("crash" + coordinator)).get("median").getAsDouble()).isPositive();
+      JsonObject object = bench("shards --count 10 --ttl 10s --fast-failover" + coordinator);
+      for (String name : List.of("idle statements", "idle WAL", "all members", "one is killed")) {
+        assertThat(beside(object, name).get("median").getAsDouble()).as(name).isPositive();
+      }
+    } finally {
+      server.stop();
+    }
   }
 
   @Test
