@@ -13,8 +13,10 @@ import java.util.stream.Stream;
 /**
  * Every decision about one job, as a function of its row and the database's time: what is due, what
  * is missed, and what follows a failure. It has no clock, thread or I/O.
+ *
+ * @param secondary present on a secondary replica
  */
-record JobPlan(JobDefinition job) {
+record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
   /** Bounds a run that kills its process. */
   static final int MAX_INTERRUPTIONS = 10;
 
@@ -35,6 +37,10 @@ record JobPlan(JobDefinition job) {
    * @param runs the new or changed runs, in order; the leader runs the last if that is running
    */
   record Step(JobRow row, List<RunRecord> runs) {}
+
+  JobPlan(JobDefinition job) {
+    this(job, Optional.empty());
+  }
 
   /** The row of a new job, which owes nothing from before now. */
   JobRow created(long lastRun, Instant now) {
@@ -98,8 +104,12 @@ record JobPlan(JobDefinition job) {
         : Optional.of(row.withRequest(Optional.of(new Request(now, instant))));
   }
 
-  /** From when on the job needs a leader, or a standby for its running attempt. */
+  /** From when on the job needs this replica as its leader, or as its attempt's standby. */
   Optional<Instant> dueAt(JobRow row, Instant now) {
+    return owedAt(row, now).map(due -> secondary.map(it -> it.apply(due, row, now)).orElse(due));
+  }
+
+  private Optional<Instant> owedAt(JobRow row, Instant now) {
     if (row.openRun().isEmpty()) {
       return row.request().map(it -> earlier(it.at(), now)).or(() -> nextInstant(row, now));
     }
@@ -200,7 +210,9 @@ record JobPlan(JobDefinition job) {
     JobCursor cursor = row.cursor();
     Instant position = row.positionAt(now).orElseThrow();
     Instant first = cursor.next(timeline, position).orElseThrow();
-    Optional<Instant> chosen = choose(timeline, cursor, position, now);
+    // A secondary's own delay must not make an instant missed (J-6).
+    Instant asOf = secondary.map(it -> later(first, now.minus(it.delay()))).orElse(now);
+    Optional<Instant> chosen = choose(timeline, cursor, position, asOf);
     List<RunRecord> runs = new ArrayList<>();
     if (chosen.equals(Optional.of(first))) {
       // The time before a change stays open: the clock may be ahead, and return there.
@@ -208,7 +220,7 @@ record JobPlan(JobDefinition job) {
     } else {
       Instant last =
           cursor
-              .latest(timeline, position, chosen.map(it -> it.minusSeconds(1)).orElse(now))
+              .latest(timeline, position, chosen.map(it -> it.minusSeconds(1)).orElse(asOf))
               .orElseThrow();
       String which =
           first.equals(last)
@@ -217,7 +229,7 @@ record JobPlan(JobDefinition job) {
       runs.add(
           unstarted(row.lastRun() + 1, first, Optional.empty(), now, leader)
               .ended(RunState.MISSED, 0, now, Optional.empty(), which + "."));
-      cursor = cursor.close(chosen.orElse(now), chosen.orElse(now));
+      cursor = cursor.close(chosen.orElse(asOf), chosen.orElse(asOf));
     }
     if (chosen.isPresent()) {
       runs.add(
@@ -354,5 +366,9 @@ record JobPlan(JobDefinition job) {
 
   private static Instant earlier(Instant one, Instant other) {
     return one.isBefore(other) ? one : other;
+  }
+
+  private static Instant later(Instant one, Instant other) {
+    return one.isAfter(other) ? one : other;
   }
 }

@@ -86,7 +86,10 @@ final class JobRunner {
     }
     this.classLoader = classLoader;
     this.hung = hung;
-    this.plan = new JobPlan(job);
+    this.plan =
+        settings.secondary()
+            ? new JobPlan(job, Optional.of(SecondaryDelay.of(job, settings.candidate().value())))
+            : new JobPlan(job);
     this.deployment = new JobDeployment(plan, settings);
     this.transactional = transactional;
     this.task = task;

@@ -360,6 +360,7 @@ final class JobScheduler {
         candidate.withdraw();
       }
     } else if (at.isBefore(now.plus(MAX_LEAD).plus(settings.pollInterval()))
+        && !settings.secondary()
         && row.openRun().isEmpty()
         && !at.equals(entry.campaignedAheadFor)
         && entry.runner.plan().toleratesDelay(at, CRASH_DELAY)) {

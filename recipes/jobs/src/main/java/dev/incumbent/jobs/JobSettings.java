@@ -22,7 +22,8 @@ record JobSettings(
     int historySize,
     Duration shutdownTimeout,
     boolean createTables,
-    boolean cronEnabled) {
+    boolean cronEnabled,
+    boolean secondary) {
   static final int MAX_HISTORY = 100_000;
 
   static <T extends Comparable<T>> void requireRange(String option, T value, T min, T max) {

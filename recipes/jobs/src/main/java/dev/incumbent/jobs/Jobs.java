@@ -348,6 +348,7 @@ public final class Jobs implements AutoCloseable {
     private Duration shutdownTimeout = Duration.ofSeconds(20);
     private boolean createTables = true;
     private boolean cronEnabled = true;
+    private boolean secondary;
     private List<Fence> otherFences = List.of();
     private Optional<String> clock = Optional.empty();
 
@@ -430,6 +431,16 @@ public final class Jobs implements AutoCloseable {
       return this;
     }
 
+    /**
+     * With true, this replica starts a run only if no other has within 2 s, or within half of the
+     * job's interval or {@code skipAfter} if that is less. No instant is missed because of that
+     * delay (J-6). Use it outside the region where jobs should run. Default: false.
+     */
+    public Builder secondary(boolean value) {
+      secondary = value;
+      return this;
+    }
+
     /** Names further fences through which jobs write. Each is claimed before every attempt. */
     public Builder alsoFencedBy(Fence... fences) {
       otherFences = List.of(fences);
@@ -458,7 +469,8 @@ public final class Jobs implements AutoCloseable {
               historySize,
               shutdownTimeout,
               createTables,
-              cronEnabled));
+              cronEnabled,
+              secondary));
     }
   }
 }

@@ -258,6 +258,26 @@ class JobCampaignsTest {
     assertThat(awaitRun(jobs, "urgent", day(1), RunState.SUCCEEDED).attempts()).isGreaterThan(1);
   }
 
+  @Test
+  void aSecondaryCampaignsOnlyForARunThatNoOtherReplicaHasStartedWithinItsDelay() throws Exception {
+    Jobs secondary = replica("b", it -> testClock(it).secondary(true));
+    secondary.schedule(DAILY, run -> {});
+    for (long millis : new long[] {-900, 1_900}) {
+      stopClockAt(day(1).plusMillis(millis));
+      // Several polls.
+      Thread.sleep(700);
+    }
+    assertThat(claims).isEmpty();
+
+    Jobs primary = replica("a", JobCampaignsTest::testClock);
+    primary.schedule(DAILY, run -> {});
+    assertThat(awaitRun(secondary, "daily", day(1), RunState.SUCCEEDED).runner()).isEqualTo("a");
+    primary.close();
+    stopClockAt(day(2).plusSeconds(3));
+
+    assertThat(awaitRun(secondary, "daily", day(2), RunState.SUCCEEDED).runner()).isEqualTo("b");
+  }
+
   private static JobDefinition daily(String name) {
     return JobDefinition.of(name, "@daily", ZoneOffset.UTC);
   }

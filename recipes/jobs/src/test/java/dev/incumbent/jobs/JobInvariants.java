@@ -16,7 +16,7 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 
 /**
- * Checks J-1 to J-5 in a {@link JobSimulation}. It knows the true time and what was deployed when,
+ * Checks J-1 to J-6 in a {@link JobSimulation}. It knows the true time and what was deployed when,
  * and works out from those which instants may run and which must.
  */
 final class JobInvariants {
@@ -226,6 +226,26 @@ final class JobInvariants {
     if (position.isBefore(schedules.settledAt()) && wasShownWhileBehind(position)) {
       // The job has run on a clock that is before the deployment, and takes that one for right.
       exempt.add(new Span(position, schedules.settledAt()));
+    }
+  }
+
+  /** Called before {@link #wrote}. */
+  void secondaryWrote(Duration delay, JobDefinition job, Step step) {
+    if (hasClockStepped) {
+      return;
+    }
+    for (RunRecord run : step.runs()) {
+      Instant asOf = run.startedAt().minus(delay);
+      if (run.state() == RunState.RUNNING && run.attempts() == 1) {
+        Instant due = run.requestedAt().orElse(run.scheduledFor());
+        check(!due.isAfter(asOf), "J-6: a secondary did not wait for " + describe(run));
+      } else if (run.state() == RunState.MISSED) {
+        // Either a later instant displaces it, and then runs, or it is too late.
+        check(
+            step.runs().size() > 1
+                || !run.scheduledFor().plus(job.skipAfter().orElseThrow()).isAfter(asOf),
+            "J-6: a secondary's delay made " + run.scheduledFor() + " missed");
+      }
     }
   }
 

@@ -68,6 +68,10 @@ final class JobSimulation {
   private final Replica[] replicas = new Replica[3];
   private final List<Replica> running = new ArrayList<>();
   private final boolean skips;
+
+  /** How many of the replicas, from the first slot on, are secondary. */
+  private final int secondaries;
+
   private final ClockFaults clockFaults;
   private final JobDefinition options;
   private final boolean transactional;
@@ -92,6 +96,7 @@ final class JobSimulation {
                 transactional ? UnknownOutcome.RUN_AGAIN : pick(List.of(UnknownOutcome.values())))
             .catchUp(pick(List.of(1, 3, 1_000)));
     newest = version(SCHEDULES.get(0));
+    secondaries = (int) Math.max(0, seed % 6 - 2);
   }
 
   /** Returns what the seed violates. */
@@ -308,7 +313,9 @@ final class JobSimulation {
 
     Replica(int slot, JobDefinition job) {
       this.slot = slot;
-      plan = new JobPlan(job);
+      // As long as the schedules allow, so that polls and faults fall into it.
+      SecondaryDelay delay = new SecondaryDelay("replica " + slot, Duration.ofSeconds(30));
+      plan = new JobPlan(job, Optional.of(delay).filter(it -> slot < secondaries));
       writeBack = new ScheduleWriteBack(job);
       running.add(this);
       reportReplicas();
@@ -454,6 +461,8 @@ final class JobSimulation {
             connection.setAutoCommit(true);
             if (written) {
               invariants.decided(readAt, time);
+              plan.secondary()
+                  .ifPresent(it -> invariants.secondaryWrote(it.delay(), plan.job(), step.get()));
               invariants.wrote(time, skewAtRead, row, step.get());
             }
             if (oneIn(30)) {

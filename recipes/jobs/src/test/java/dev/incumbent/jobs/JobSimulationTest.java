@@ -135,7 +135,19 @@ class JobSimulationTest {
             "JobPlan",
             "? run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)",
             "? runAgain(run, now, why)",
-            "J-3"));
+            "J-3"),
+        arguments(
+            "a secondary does not wait after its own run",
+            "SecondaryDelay",
+            "row.openRun().isPresent() ? due : due.plus(delay)",
+            "due",
+            "J-6"),
+        arguments(
+            "a secondary counts its own delay against an instant",
+            "JobPlan",
+            "later(first, now.minus(it.delay()))",
+            "now",
+            "J-6"));
   }
 
   static Stream<Arguments> controlDefects() {

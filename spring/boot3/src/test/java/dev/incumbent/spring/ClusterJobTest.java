@@ -321,6 +321,16 @@ class ClusterJobTest {
     }
   }
 
+  @Test
+  void aSecondaryReplicaLeavesARunToTheOthersAtFirst() throws Exception {
+    try (Replica replica =
+        start(List.of(EverySecond.class), "tick=0 0 0 29 2 *", "incumbent.jobs.secondary=true")) {
+      RunRecord run = JobTester.run(replica.bean(Jobs.class), "tick", INSTANT);
+
+      assertThat(run.startedAt()).isAfterOrEqualTo(run.requestedAt().orElseThrow().plusSeconds(2));
+    }
+  }
+
   @ParameterizedTest
   @ValueSource(booleans = {false, true})
   void theEndpointShowsJobsAndControlsThemOnlyIfAllowed(boolean allowed) throws Exception {

@@ -75,6 +75,7 @@ public class ClusterJobAutoConfiguration {
                   .orElseGet(() -> environment.resolvePlaceholders("${spring.application.name:}")))
           .createTables(isTest || database.properties().createTables())
           .cronEnabled(properties.cronEnabled())
+          .secondary(properties.secondary())
           .pollInterval(properties.pollInterval())
           .maxConcurrentRuns(Optional.ofNullable(properties.maxConcurrentRuns()).orElse(runs))
           .maxElectedAhead(properties.maxElectedAhead())

@@ -22,9 +22,30 @@ public record ClusterJobProperties(
     @DefaultValue("100") int historySize,
     @DefaultValue("20s") Duration shutdownTimeout,
     @DefaultValue("64") int maxElectedAhead,
-    @Nullable String application) {
+    @Nullable String application,
+    @DefaultValue("false") boolean secondary) {
   @ConstructorBinding
   public ClusterJobProperties {}
+
+  /** For a replica that is not secondary. */
+  public ClusterJobProperties(
+      boolean cronEnabled,
+      Duration pollInterval,
+      @Nullable Integer maxConcurrentRuns,
+      int historySize,
+      Duration shutdownTimeout,
+      int maxElectedAhead,
+      @Nullable String application) {
+    this(
+        cronEnabled,
+        pollInterval,
+        maxConcurrentRuns,
+        historySize,
+        shutdownTimeout,
+        maxElectedAhead,
+        application,
+        false);
+  }
 
   /** Uses the defaults for all other properties. */
   public ClusterJobProperties(

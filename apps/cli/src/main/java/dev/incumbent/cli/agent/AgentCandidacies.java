@@ -74,7 +74,11 @@ final class AgentCandidacies {
         it ->
             new AgentJobs(
                 agent,
-                FencedJobs.open(fences.location(it), agent.coordinator(), fences.options())));
+                FencedJobs.open(
+                    fences.location(it),
+                    agent.coordinator(),
+                    fences.options(),
+                    fences.secondary())));
   }
 
   AgentFences fences() {

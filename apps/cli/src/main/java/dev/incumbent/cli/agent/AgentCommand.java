@@ -69,6 +69,13 @@ public final class AgentCommand implements Callable<Integer> {
       description = "Reject campaigns beyond this number. Maximum: 10000. Default: 2000.")
   private int maxCandidacies = 2_000;
 
+  @Option(
+      names = "--secondary",
+      description =
+          "Start a job's run only if no other replica has after a delay of up to 2s. Elections "
+              + "are not affected.")
+  private boolean secondary;
+
   private final GlobalOptions options;
   private OptionalLong outageLoggedNanos = OptionalLong.empty();
 
@@ -82,7 +89,7 @@ public final class AgentCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--max-candidacies " + maxCandidacies + " is out of range: expected 1 to 10000");
     }
-    AgentFences named = AgentFences.parse(fences, options);
+    AgentFences named = AgentFences.parse(fences, options, secondary);
     LeaseTimings timings =
         LeaseTimings.ofTtl(
             Objects.requireNonNullElseGet(

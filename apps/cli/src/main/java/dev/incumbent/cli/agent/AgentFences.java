@@ -12,10 +12,14 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Supplier;
 
-/** The fences of {@code --fence}, by name. Immutable. */
-record AgentFences(Map<String, String> uris, GlobalOptions options) {
+/**
+ * The fences of {@code --fence}, by name. Immutable.
+ *
+ * @param secondary whether the agent is a secondary replica of the jobs in their databases
+ */
+record AgentFences(Map<String, String> uris, GlobalOptions options, boolean secondary) {
   /** Opens each fence once, which checks its URI without contacting its store. */
-  static AgentFences parse(List<String> fences, GlobalOptions options) {
+  static AgentFences parse(List<String> fences, GlobalOptions options, boolean secondary) {
     Map<String, String> uris = new TreeMap<>();
     for (String fence : fences) {
       String[] pair = fence.split("=", 2);
@@ -26,7 +30,7 @@ record AgentFences(Map<String, String> uris, GlobalOptions options) {
       }
       RunFences.open(List.of(pair[1]), new ElectionName("agent"), options).close();
     }
-    return new AgentFences(uris, options);
+    return new AgentFences(uris, options, secondary);
   }
 
   /** Checks the names of a campaign's fences now, and opens them later. */

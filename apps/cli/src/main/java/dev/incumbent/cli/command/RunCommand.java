@@ -198,7 +198,8 @@ public final class RunCommand implements Callable<Integer> {
               it -> config(Optional.of(it), config.fences()),
               coordinator,
               uri,
-              options.output());
+              options.output(),
+              schedule.isSecondary());
       return exit(runner.run(), runner.mustNotRelease(), coordinator);
     }
     LeaderCommandRunner runner =

@@ -81,6 +81,12 @@ public final class ScheduleOptions {
   private boolean adjustForDst;
 
   @Option(
+      names = "--secondary",
+      description =
+          "With --cron, start the command only if no other host has after a delay of up to 2s.")
+  private boolean secondary;
+
+  @Option(
       names = "--zone",
       paramLabel = "ZONE",
       description =
@@ -131,6 +137,10 @@ public final class ScheduleOptions {
       throw new IllegalArgumentException(
           "--adjust-for-dst requires --cron. Remove it: --at always adjusts for daylight saving time");
     }
+    if (secondary) {
+      throw new IllegalArgumentException(
+          "--secondary requires --cron. Remove it, and have the system's cron start this host later");
+    }
     if (zone != null && at == null) {
       throw new IllegalArgumentException(
           "--zone requires --at or --cron: expected a time of day, such as --at 02:30");
@@ -153,6 +163,10 @@ public final class ScheduleOptions {
             every == null ? DAY : every,
             Optional.ofNullable(at).map(it -> new JobSchedule.Anchor(time(it), zone())),
             Optional.ofNullable(overdueAfter)));
+  }
+
+  boolean isSecondary() {
+    return secondary;
   }
 
   /** Rejects an option that was given together with {@code --cron}. */

@@ -31,7 +31,7 @@ public record FencedJobs(Jobs jobs, Fence fence, FenceLocation location) {
 
   /** Does not connect. The connections end with the process. */
   public static FencedJobs open(
-      FenceLocation location, Coordinator coordinator, GlobalOptions options) {
+      FenceLocation location, Coordinator coordinator, GlobalOptions options, boolean secondary) {
     DataSource direct = location.database(options);
     HikariDataSource pool = new HikariDataSource();
     pool.setPoolName("incumbent-jobs");
@@ -47,6 +47,7 @@ public record FencedJobs(Jobs jobs, Fence fence, FenceLocation location) {
     Jobs jobs =
         Jobs.builder(Incumbent.with(coordinator), database)
             .maxConcurrentRuns(MAX_CONCURRENT_RUNS)
+            .secondary(secondary)
             .build();
     return new FencedJobs(jobs, database.fence(), location);
   }

@@ -11,6 +11,8 @@ import dev.incumbent.periodic.OverdueWatch;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
@@ -30,12 +32,16 @@ public final class CronRunner {
   /** How often a wait reads the wall clock, which can be set. */
   private static final long CLOCK_CHECK_MILLIS = 1_000;
 
+  /** The longest delay of a secondary host, as for jobs in Java (J-6). */
+  private static final Duration MAX_DELAY = Duration.ofSeconds(2);
+
   private final Function<JobSchedule, RunConfig> configs;
   private final RunConfig config;
   private final Coordinator coordinator;
   private final String coordinatorUri;
   private final Output output;
   private final CronTimes times;
+  private final InstantSource clock;
   private final CronCursor cursor;
   private final CountDownLatch stopping = new CountDownLatch(1);
   private volatile Optional<ForwardedSignal> signal = Optional.empty();
@@ -46,13 +52,15 @@ public final class CronRunner {
   /**
    * @param config has a cron schedule that starts when this process started
    * @param configs returns the same settings with the schedule that the hosts share
+   * @param secondary whether this host leaves each instant to the others for a moment
    */
   public CronRunner(
       RunConfig config,
       Function<JobSchedule, RunConfig> configs,
       Coordinator coordinator,
       String coordinatorUri,
-      Output output) {
+      Output output,
+      boolean secondary) {
     this.config = config;
     this.configs = configs;
     this.coordinator = coordinator;
@@ -60,13 +68,18 @@ public final class CronRunner {
     this.output = output;
     JobSchedule schedule = config.repetition().schedule().orElseThrow();
     this.times = (CronTimes) schedule.cron().orElseThrow();
+    // With a clock that is behind, a secondary takes the same turns as any other host, only later.
+    Duration delay = secondary ? secondaryDelay(schedule) : Duration.ZERO;
+    this.clock = InstantSource.offset(InstantSource.system(), delay.negated());
     this.cursor =
-        new CronCursor(
-            config.election(),
-            times,
-            schedule.overdueAfter(),
-            InstantSource.system(),
-            System::nanoTime);
+        new CronCursor(config.election(), times, schedule.overdueAfter(), clock, System::nanoTime);
+  }
+
+  /** At most half of the time until the next instant, or until the job is overdue. */
+  private static Duration secondaryDelay(JobSchedule schedule) {
+    Duration overdue = schedule.overdueAfter().orElse(schedule.period());
+    return Collections.min(
+        List.of(MAX_DELAY, schedule.period().dividedBy(2), overdue.dividedBy(2)));
   }
 
   /** Runs until a signal arrives, and returns the exit code. See {@link #mustNotRelease}. */
@@ -162,7 +175,7 @@ public final class CronRunner {
   private boolean awaitTurn(Optional<Duration> retry) throws InterruptedException {
     long startNanos = System.nanoTime();
     while (signal.isEmpty()) {
-      Instant now = Instant.now();
+      Instant now = clock.instant();
       if (cursor.needsTurn()
           || retry.filter(it -> System.nanoTime() - startNanos >= it.toNanos()).isPresent()) {
         return true;

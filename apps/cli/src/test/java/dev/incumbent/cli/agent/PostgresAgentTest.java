@@ -59,6 +59,21 @@ final class PostgresAgentTest extends AgentDatabaseContract {
   }
 
   @Test
+  void aSecondaryAgentLeavesARunToOtherReplicasAtFirst() throws Exception {
+    AgentProcess own =
+        AgentProcess.start(
+            children, Ports.free(), "--coordinator=" + url, "--fence=db=" + url, "--secondary");
+
+    run(own, "second", worker(own, "second", TRANSACTIONAL));
+
+    assertThat(
+            query(
+                "SELECT started_at - requested_at FROM incumbent_job WHERE job = 'second' AND run = 1"))
+        .satisfies(it -> assertThat(Long.parseLong(it)).isGreaterThanOrEqualTo(2_000));
+    own.child().signal("KILL");
+  }
+
+  @Test
   void completionRequiresTheFenceAndTheRun() throws Exception {
     JsonObject run = run(agent, "unfenced", worker(agent, "unfenced", TRANSACTIONAL));
     try (Connection connection = transaction()) {

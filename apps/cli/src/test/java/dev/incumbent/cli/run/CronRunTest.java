@@ -85,6 +85,32 @@ class CronRunTest {
   }
 
   @Test
+  void aSecondaryHostRunsEachInstantLateAndOnlyIfNoOtherHostDoes() throws Exception {
+    Path hosts = Files.createFile(directory.resolve("hosts"));
+    String cron = "*/4 * * * * *";
+    start(cron, "--secondary", "echo b $(date +%s) >> " + hosts);
+    Await.until(() -> Files.readAllLines(hosts).size() >= 2);
+    long startedAt = Long.parseLong(Files.readAllLines(hosts).get(1).substring(2));
+    assertThat(startedAt).isGreaterThanOrEqualTo(runs().get(1).getEpochSecond() + 2);
+
+    RunProcess primary = start(cron, "-q", "echo a >> " + hosts);
+    Await.until(() -> Files.readString(hosts).endsWith("a\na\na\n"));
+    stop(primary);
+
+    Await.until(() -> !Files.readString(hosts).endsWith("a\n"));
+    assertThat(runs()).doesNotHaveDuplicates().isSorted();
+  }
+
+  @Test
+  void rejectsSecondaryWithoutCron() {
+    CommandLineRun run =
+        CommandLineRun.of("run", "job", "--coordinator", uri, "--secondary", "--", "true");
+
+    assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
+    assertThat(run.err()).contains("--secondary requires --cron");
+  }
+
+  @Test
   void aNewJobOwesNothingAndIsListedBeforeItsFirstRun() throws Exception {
     ZonedDateTime earlier =
         ZonedDateTime.now(ZoneOffset.UTC).minusHours(1).truncatedTo(ChronoUnit.MINUTES);
