@@ -62,7 +62,8 @@ public final class BenchCommand implements Callable<Integer> {
           "Also measure these systems for comparison: etcd, zookeeper, or etcd-best, "
               + "zookeeper-best for only their tuned settings. Requires a source "
               + "checkout. For jobs: shedlock, db-scheduler, db-scheduler-tuned or none; "
-              + "default: all. For jobs-burst: db-scheduler (the default) or none.")
+              + "default: all. For jobs-burst: db-scheduler (the default), none, or the jar of "
+              + "another version of Incumbent.")
   private List<String> against = List.of();
 
   @Option(names = "--tls", description = "Also measure the built-in cluster with mutual TLS.")
@@ -172,7 +173,8 @@ public final class BenchCommand implements Callable<Integer> {
         scale.bursts().stream().flatMap(it -> Collections.nCopies(times, it).stream()).toList();
     Output output = options.output();
     try (BurstBenchmark benchmark =
-        new BurstBenchmark(scale.limit(), against, PeerSystems.jar(), output::note)) {
+        new BurstBenchmark(
+            scale.limit(), scale.mariadb, against, PeerSystems.jar(), output::note)) {
       Thread closer = new Thread(benchmark::close, "bench-stop");
       Runtime.getRuntime().addShutdownHook(closer);
       MachineDescription machine = MachineDescription.now(benchmark.directory());

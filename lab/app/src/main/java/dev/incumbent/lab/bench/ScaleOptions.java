@@ -49,6 +49,9 @@ final class ScaleOptions {
           "For jobs-burst: one job per second, 21 by default, to measure a single job's lateness.")
   private boolean spread;
 
+  @Option(names = "--mariadb", description = "For jobs-burst: start MariaDB instead of PostgreSQL.")
+  boolean mariadb;
+
   @Option(
       names = "--ttl",
       paramLabel = "D",
@@ -75,8 +78,8 @@ final class ScaleOptions {
         !isBurst && !isShards && (count != null || limit != null),
         "--count and --limit are only for 'bench jobs-burst' and 'bench shards'");
     reject(
-        !isBurst && (latency != null || spread),
-        "--latency and --spread are only for 'bench jobs-burst'");
+        !isBurst && (latency != null || spread || mariadb),
+        "--latency, --spread and --mariadb are only for 'bench jobs-burst'");
     reject(
         !isShards && (ttl != null || postgresql || fastFailover || settleOnly),
         "--ttl, --postgresql, --fast-failover and --settle-only are only for 'bench shards'");

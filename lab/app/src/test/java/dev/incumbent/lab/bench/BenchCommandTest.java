@@ -89,6 +89,9 @@ class BenchCommandTest {
           jobs-burst --ttl 5s | only for 'bench shards'
           jobs-burst --runs 0 | allowed 1 to 50
           jobs-burst --against shedlock | allowed db-scheduler, none
+          jobs-burst --against missing.jar | or the jar of another version
+          jobs-burst --mariadb --against db-scheduler | allowed none
+          shards --mariadb | only for 'bench jobs-burst'
           jobs-burst | db-scheduler is not built
           regions --duration 30s | expected 1m to 1h
           regions --runs 21 | allowed 1 to 20

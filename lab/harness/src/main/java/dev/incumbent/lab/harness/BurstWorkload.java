@@ -10,14 +10,15 @@ import java.sql.SQLException;
 import java.time.Instant;
 import java.time.ZoneOffset;
 import java.time.format.DateTimeFormatter;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
-import java.util.Objects;
+import java.util.function.Function;
 import java.util.stream.IntStream;
 
 /**
  * The jobs of {@code bench jobs-burst}, which are the same for every scheduler. A replica prints
- * {@code started}, reads its workload, prints {@code ready} when it has scheduled the jobs, and
+ * {@code started}, reads each workload, prints {@code ready} when it has scheduled the jobs, and
  * then {@code end JOB} for each run.
  *
  * @param firstSecond when the first job is due, since the epoch
@@ -47,14 +48,24 @@ public record BurstWorkload(int count, long firstSecond, int stepSeconds) {
     }
   }
 
-  /** Reports that the replica has started, and waits for the driver's {@link #line}. */
-  public static BurstWorkload receive() throws IOException {
+  /**
+   * Reports that the replica has started, and schedules each {@link #line} of the driver in place
+   * of the one before. Halts with the driver.
+   *
+   * @param schedule returns what removes the jobs again
+   */
+  public static void serve(Function<BurstWorkload, Runnable> schedule) throws IOException {
     System.out.println("started");
     BufferedReader input =
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
-    String[] words = Objects.requireNonNull(input.readLine(), "workload").split(" ", -1);
-    return new BurstWorkload(
-        Integer.parseInt(words[0]), Long.parseLong(words[1]), Integer.parseInt(words[2]));
+    Runnable stop = () -> {};
+    for (String line = input.readLine(); line != null; line = input.readLine()) {
+      long[] words = Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+      stop.run();
+      stop = schedule.apply(new BurstWorkload((int) words[0], words[1], (int) words[2]));
+      System.out.println("ready");
+    }
+    Runtime.getRuntime().halt(0);
   }
 
   public String line() {

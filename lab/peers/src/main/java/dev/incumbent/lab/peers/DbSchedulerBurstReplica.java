@@ -7,7 +7,6 @@ import com.github.kagkarlsson.scheduler.task.helper.RecurringTask;
 import com.github.kagkarlsson.scheduler.task.helper.Tasks;
 import com.github.kagkarlsson.scheduler.task.schedule.Schedules;
 import dev.incumbent.lab.harness.BurstWorkload;
-import dev.incumbent.lab.harness.JobWorkload;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
@@ -25,16 +24,19 @@ public final class DbSchedulerBurstReplica {
   public static void main(String[] arguments) throws Exception {
     DataSource pool = PeerPool.of(arguments[0]);
     pool.getConnection().close();
-    List<RecurringTask<Void>> tasks =
-        BurstWorkload.receive().jobs().stream().map(job -> task(pool, job)).toList();
+    BurstWorkload.serve(workload -> start(pool, workload, arguments[1].equals("0"))::stop);
+  }
+
+  private static Scheduler start(DataSource pool, BurstWorkload workload, boolean createsRows) {
+    List<RecurringTask<Void>> tasks = workload.jobs().stream().map(job -> task(pool, job)).toList();
     SchedulerBuilder builder =
-        arguments[1].equals("0")
+        createsRows
             ? Scheduler.create(pool).startTasks(tasks)
             : Scheduler.create(pool, List.<Task<?>>copyOf(tasks));
     Scheduler scheduler =
         builder.pollUsingLockAndFetch(1.0, 3.0).pollingInterval(Duration.ofSeconds(1)).build();
     scheduler.start();
-    JobWorkload.serve(scheduler::stop);
+    return scheduler;
   }
 
   private static RecurringTask<Void> task(DataSource pool, BurstWorkload.BurstJob job) {

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.jobs;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.lab.faults.machine.Postgres;
@@ -15,18 +16,43 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A PostgreSQL server on the loopback address that counts its statements. */
+/** A PostgreSQL or MariaDB server on the loopback address that counts its statements. */
 public final class BenchDatabase {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String NAME = "postgres";
 
+  private static final String MARIADB =
+      """
+      PATH=$PATH:/usr/sbin; set -- --no-defaults --user="$(id -un)" --datadir="$0" "$@"
+      mariadb-install-db "$@" >&2 && exec mariadbd "$@" --bind-address=127.0.0.1 --socket=socket \\
+        --skip-grant-tables --innodb-monitor-enable=trx_rw_commits,log_lsn_current""";
+
+  private static final String MARIADB_LOAD =
+      """
+      SELECT variable_value FROM information_schema.global_status WHERE variable_name = 'Questions'
+      UNION ALL SELECT count FROM information_schema.innodb_metrics WHERE name = 'trx_rw_commits'
+      UNION ALL SELECT count FROM information_schema.innodb_metrics WHERE name = 'log_lsn_current'""";
+
   private final ChildProcesses children;
+  private final boolean isMariadb;
   private final int port = Ports.free();
   private final List<String> command;
   private ChildProcess server;
 
   public BenchDatabase(ChildProcesses children, Path directory) throws InterruptedException {
+    this(children, directory, false);
+  }
+
+  /** MariaDB supports neither {@link #restart} nor {@link #count}. */
+  BenchDatabase(ChildProcesses children, Path directory, boolean isMariadb)
+      throws InterruptedException {
     this.children = children;
+    this.isMariadb = isMariadb;
+    if (isMariadb) {
+      command = List.of("sh", "-c", MARIADB, directory.toString(), "--port=" + port);
+      server = start();
+      return;
+    }
     command = new ArrayList<>(Postgres.make(directory));
     command.addAll(Postgres.listeningOn("127.0.0.1", port));
     command.addAll(List.of("-c", "max_connections=400"));
@@ -34,6 +60,10 @@ public final class BenchDatabase {
     command.addAll(List.of("-c", "pg_stat_statements.track=all"));
     server = start();
     execute(NAME, "CREATE EXTENSION pg_stat_statements");
+  }
+
+  SqlDialect dialect() {
+    return isMariadb ? SqlDialect.MARIADB : SqlDialect.POSTGRESQL;
   }
 
   private ChildProcess start() throws InterruptedException {
@@ -47,7 +77,7 @@ public final class BenchDatabase {
         Thread.sleep(50);
       }
     }
-    throw new IllegalStateException("PostgreSQL did not start: " + children.lastWords(NAME));
+    throw new IllegalStateException("the database did not start: " + children.lastWords(NAME));
   }
 
   /** As {@code pg_ctl restart} does by default: open transactions are rolled back. */
@@ -76,12 +106,19 @@ public final class BenchDatabase {
     return url(database, port);
   }
 
-  static String url(String database, int port) {
-    return "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=" + Postgres.USER;
+  String url(String database, int port) {
+    String name = database.equals(NAME) ? "" : database;
+    return isMariadb
+        ? "jdbc:mariadb://127.0.0.1:" + port + "/" + name + "?user=root&allowMultiQueries=true"
+        : "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=" + Postgres.USER;
   }
 
   /** The statements of this database so far, and the commits and WAL of the whole server. */
   public DatabaseLoad load(String database) {
+    if (isMariadb) {
+      List<Double> counters = numbers(NAME, MARIADB_LOAD);
+      return new DatabaseLoad(counters.get(0), counters.get(1), counters.get(2));
+    }
     return new DatabaseLoad(
         count(database).statements(),
         number(NAME, DatabaseLoad.COMMITS),

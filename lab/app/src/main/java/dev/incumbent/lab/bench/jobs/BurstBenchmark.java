@@ -8,13 +8,14 @@ import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.jobs.BurstReport.BurstResult;
 import dev.incumbent.lab.harness.BurstWorkload;
 import dev.incumbent.lab.harness.JobWorkload;
+import java.io.File;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BooleanSupplier;
@@ -22,7 +23,7 @@ import java.util.function.Consumer;
 
 /**
  * {@code bench jobs-burst}: one-row jobs that are due together, on three replicas. The schedulers
- * take turns on one PostgreSQL, each with new processes and a new database.
+ * take turns on one server, each with new processes and a new database, for several rounds.
  */
 public final class BurstBenchmark implements AutoCloseable {
   public static final String NAME = "jobs-burst";
@@ -42,6 +43,21 @@ public final class BurstBenchmark implements AutoCloseable {
   private static final Duration SETUP_PER_JOB = Duration.ofMillis(5);
   private static final int SETUP_FACTOR = 3;
 
+  /** The first round finds the JVMs cold, and the last one warm. */
+  private static final int ROUNDS = 5;
+
+  /** {@link JobWorkload#TABLE}, and the function that the jobs call, in seconds. */
+  private static final String MARIADB_TABLES =
+      "CREATE TABLE effect (id serial, job text, instant bigint, started double); CREATE FUNCTION"
+          + " clock_timestamp() RETURNS double NO SQL RETURN unix_timestamp(sysdate(6))";
+
+  /**
+   * A scheduler.
+   *
+   * @param classes come first on its replicas' class path
+   */
+  private record BurstSide(String label, ComparedScheduler scheduler, Path classes) {}
+
   /**
    * One case.
    *
@@ -56,9 +72,9 @@ public final class BurstBenchmark implements AutoCloseable {
     }
   }
 
-  private final List<ComparedScheduler> schedulers = new ArrayList<>();
+  private final List<BurstSide> sides = new ArrayList<>();
   private final Duration limit;
-  private final Path peers;
+  private final boolean mariadb;
   private final Consumer<String> progress;
   private final TemporaryDirectory directory;
   private final ChildProcesses replicaProcesses;
@@ -67,34 +83,44 @@ public final class BurstBenchmark implements AutoCloseable {
 
   /**
    * @param limit how long after the last instant a job that has not run counts as missed
-   * @param against {@code db-scheduler} or {@code none}; empty for the former
+   * @param against {@code db-scheduler}, {@code none}, or the jars of other versions of Incumbent;
+   *     empty for db-scheduler, except on MariaDB
    * @param peers the jar with db-scheduler's replica
    * @throws CommandFailedException as bad input, if something is unknown or missing
    */
   public BurstBenchmark(
-      Duration limit, List<String> against, Path peers, Consumer<String> progress) {
-    String peer = ComparedScheduler.DB_SCHEDULER.label;
-    for (String name : against) {
-      if (!name.equals(peer) && !name.equals("none")) {
+      Duration limit,
+      boolean mariadb,
+      List<String> against,
+      Path peers,
+      Consumer<String> progress) {
+    ComparedScheduler peer = ComparedScheduler.DB_SCHEDULER;
+    for (String name : against.isEmpty() && !mariadb ? List.of(peer.label) : against) {
+      if (name.endsWith(".jar") && Files.isRegularFile(Path.of(name))) {
+        sides.add(new BurstSide(name, ComparedScheduler.INCUMBENT, Path.of(name).toAbsolutePath()));
+      } else if (name.equals(peer.label) && !mariadb) {
+        if (!Files.isRegularFile(peers)) {
+          throw CommandFailedException.badInput(
+              "db-scheduler is not built. Run ./incumbent bench jobs-burst in a checkout, or add --against none");
+        }
+        sides.add(new BurstSide(name, peer, peers));
+      } else if (!name.equals("none")) {
         throw CommandFailedException.badInput(
-            "--against '" + name + "' is unknown: allowed " + peer + ", none");
+            "--against '%s' is unknown: allowed %snone, or the jar of another version"
+                .formatted(name, mariadb ? "" : peer.label + ", "));
       }
     }
-    schedulers.add(ComparedScheduler.INCUMBENT);
-    if (against.isEmpty() || against.contains(peer)) {
-      if (!Files.isRegularFile(peers)) {
-        throw CommandFailedException.badInput(
-            "db-scheduler is not built. Run ./incumbent bench jobs-burst in a checkout, or add --against none");
-      }
-      schedulers.add(ComparedScheduler.DB_SCHEDULER);
+    if (!mariadb) {
+      BenchDatabase.requireInstalled();
     }
-    BenchDatabase.requireInstalled();
     this.limit = limit;
-    this.peers = peers;
+    this.mariadb = mariadb;
     this.progress = progress;
     this.directory = new TemporaryDirectory("incumbent-bench-burst");
     this.replicaProcesses = new ChildProcesses(directory.path());
     this.serverProcesses = new ChildProcesses(directory.path());
+    // With an entry first, this version cannot use the launcher's class archive either.
+    sides.add(0, new BurstSide("incumbent", ComparedScheduler.INCUMBENT, directory.path()));
   }
 
   /** The directory with the database and the logs, until this is closed. */
@@ -103,35 +129,36 @@ public final class BurstBenchmark implements AutoCloseable {
   }
 
   public BurstReport run(List<Burst> bursts) throws InterruptedException {
-    BenchDatabase server = new BenchDatabase(serverProcesses, directory.path().resolve("postgres"));
+    BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"), mariadb);
     List<BurstResult> results = new ArrayList<>();
     for (Burst burst : bursts) {
-      for (ComparedScheduler scheduler : schedulers) {
-        progress.accept("measuring " + scheduler.label + " with " + burst);
-        results.add(measure(server, scheduler, burst));
+      for (BurstSide side : sides) {
+        progress.accept("measuring " + side.label() + " with " + burst);
+        results.addAll(measure(server, side, burst));
       }
     }
-    return new BurstReport(results);
+    return new BurstReport(server.dialect(), results);
   }
 
   /**
    * The instant is part of each job's definition, so a slow setup starts again with a later one.
    */
-  private BurstResult measure(BenchDatabase server, ComparedScheduler scheduler, Burst burst)
+  private List<BurstResult> measure(BenchDatabase server, BurstSide side, Burst burst)
       throws InterruptedException {
     Duration setup = SETUP.plus(SETUP_PER_JOB.multipliedBy(burst.count()));
     while (true) {
-      Trial trial = new Trial(server, scheduler, burst);
+      Trial trial = new Trial(server, side, burst);
       try (LatencyProxy proxy = new LatencyProxy(server.port())) {
-        Optional<BurstResult> result = trial.run(proxy, setup);
-        if (result.isPresent()) {
-          return result.get();
+        List<BurstResult> rounds = trial.run(proxy, setup);
+        if (rounds.size() == ROUNDS) {
+          return rounds;
         }
+      } catch (SQLException e) {
+        throw new IllegalStateException("the history could not be written: " + e.getMessage(), e);
       } finally {
         trial.kill();
       }
-      String late =
-          scheduler.label + " did not schedule its jobs within " + setup.toSeconds() + " s";
+      String late = side.label() + " did not schedule its jobs within " + setup.toSeconds() + " s";
       if (setup.compareTo(PATIENCE) > 0) {
         throw new IllegalStateException(late);
       }
@@ -143,7 +170,7 @@ public final class BurstBenchmark implements AutoCloseable {
   /** One scheduler's replicas in one database. */
   private final class Trial {
     private final BenchDatabase server;
-    private final ComparedScheduler scheduler;
+    private final BurstSide side;
     private final Burst burst;
     private final String database = "burst_" + databases++;
     private final List<ChildProcess> replicas = new ArrayList<>();
@@ -151,48 +178,66 @@ public final class BurstBenchmark implements AutoCloseable {
     private final Set<String> ready = ConcurrentHashMap.newKeySet();
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
-    Trial(BenchDatabase server, ComparedScheduler scheduler, Burst burst) {
+    Trial(BenchDatabase server, BurstSide side, Burst burst) {
       this.server = server;
-      this.scheduler = scheduler;
+      this.side = side;
       this.burst = burst;
     }
 
-    /** Empty if the replicas took longer than {@code setup} to schedule the jobs. */
-    Optional<BurstResult> run(LatencyProxy proxy, Duration setup) throws InterruptedException {
-      server.create(database, JobWorkload.TABLE + "; " + scheduler.tables);
-      start(BenchDatabase.url(database, burst.latency().isZero() ? server.port() : proxy.port()));
-      long first = Instant.now().plus(setup).plus(BEFORE).getEpochSecond() + 1;
-      BurstWorkload workload = new BurstWorkload(burst.count(), first, burst.spread() ? 1 : 0);
-      replicas.forEach(it -> it.say(workload.line()));
-      Instant counting = Instant.ofEpochSecond(first).minus(BEFORE);
-      if (!await(counting, () -> ready.size() == replicas.size())) {
-        return Optional.empty();
+    /** Ends early if the replicas took longer than {@code setup} to schedule the jobs. */
+    List<BurstResult> run(LatencyProxy proxy, Duration setup)
+        throws InterruptedException, SQLException {
+      String tables = JobWorkload.TABLE + "; " + side.scheduler().tables;
+      server.create(database, mariadb ? MARIADB_TABLES : tables);
+      if (side.scheduler() == ComparedScheduler.INCUMBENT) {
+        BurstHistory.fill(server, database, burst.count());
       }
-      proxy.delay(burst.latency());
-      boolean unused = await(counting, () -> false);
+      start(server.url(database, burst.latency().isZero() ? server.port() : proxy.port()));
+      List<BurstResult> rounds = new ArrayList<>();
+      while (rounds.size() < ROUNDS) {
+        long first = Instant.now().plus(setup).plus(BEFORE).getEpochSecond() + 1;
+        BurstWorkload workload = new BurstWorkload(burst.count(), first, burst.spread() ? 1 : 0);
+        ready.clear();
+        ended.clear();
+        server.execute(database, "DELETE FROM effect");
+        proxy.delay(Duration.ZERO);
+        replicas.forEach(it -> it.say(workload.line()));
+        Instant counting = Instant.ofEpochSecond(first).minus(BEFORE);
+        if (!await(counting, () -> ready.size() == replicas.size())) {
+          break;
+        }
+        proxy.delay(burst.latency());
+        boolean unused = await(counting, () -> false);
+        rounds.add(measure(rounds.size() + 1, workload, proxy));
+      }
+      return rounds;
+    }
+
+    private BurstResult measure(int round, BurstWorkload workload, LatencyProxy proxy)
+        throws InterruptedException {
       DatabaseLoad before = server.load(database);
+      long roundTrips = proxy.roundTrips();
       Instant deadline = workload.jobs().get(burst.count() - 1).due().plus(limit);
-      unused = await(deadline, () -> ended.size() == burst.count());
+      boolean unused = await(deadline, () -> ended.size() == burst.count());
       DatabaseLoad after;
       do {
         Thread.sleep(AFTER.toMillis());
         after = server.load(database);
       } while (count("count(DISTINCT job)") < burst.count() && Instant.now().isBefore(deadline));
-      kill();
-      return Optional.of(result(before, after));
-    }
-
-    private BurstResult result(DatabaseLoad before, DatabaseLoad after) {
       Figure lateness = Figure.millis();
       String query =
-          "SELECT (extract(epoch FROM min(started)) - instant) * 1000 FROM effect GROUP BY job, instant";
+          "SELECT (%s - instant) * 1000 FROM effect GROUP BY job, instant"
+              .formatted(mariadb ? "min(started)" : "extract(epoch FROM min(started))");
       server.numbers(database, query).forEach(lateness::add);
+      double runs = Math.max(1, lateness.count());
       return new BurstResult(
-          scheduler,
+          side.label(),
           burst,
+          round,
           lateness,
           count("count(*) - count(DISTINCT job)"),
-          after.since(before, Math.max(1, lateness.count())));
+          (proxy.roundTrips() - roundTrips) / runs,
+          after.since(before, runs));
     }
 
     private long count(String expression) {
@@ -201,16 +246,20 @@ public final class BurstBenchmark implements AutoCloseable {
 
     private void start(String url) throws InterruptedException {
       for (int i = 0; i < SchedulerReplicas.COUNT; i++) {
-        String name = scheduler.label + "-" + i;
-        Consumer<String> lines = line -> printed(name, line);
-        List<String> vm = SchedulerReplicas.VM;
+        String name = side.scheduler().label + "-" + i;
+        boolean isOurs = side.scheduler() == ComparedScheduler.INCUMBENT;
+        String rest = isOurs ? File.pathSeparator + System.getProperty("java.class.path") : "";
+        List<String> call = List.of(isOurs ? BurstReplica.class.getName() : PEER_MAIN, url, "" + i);
         replicas.add(
-            scheduler == ComparedScheduler.INCUMBENT
-                ? replicaProcesses.java(name, vm, List.of(BurstReplica.class.getName(), url), lines)
-                : replicaProcesses.javaOn(peers, name, vm, List.of(PEER_MAIN, url, "" + i), lines));
+            replicaProcesses.javaOn(
+                Path.of(side.classes() + rest),
+                name,
+                SchedulerReplicas.VM,
+                call,
+                line -> printed(name, line)));
       }
       if (!await(Instant.now().plus(PATIENCE), () -> started.size() == replicas.size())) {
-        throw new IllegalStateException("the replicas of " + scheduler.label + " did not start");
+        throw new IllegalStateException("the replicas of " + side.label() + " did not start");
       }
     }
 

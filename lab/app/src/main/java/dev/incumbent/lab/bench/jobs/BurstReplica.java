@@ -18,11 +18,15 @@ public final class BurstReplica {
     pool.setJdbcUrl(arguments[0]);
     pool.setMaximumPoolSize(JobWorkload.POOL_SIZE);
     Jobs jobs = Jobs.builder(Incumbent.connect(pool), FencedDataSource.of(pool)).build();
-    for (BurstWorkload.BurstJob job : BurstWorkload.receive().jobs()) {
+    BurstWorkload.serve(workload -> schedule(jobs, workload)::close);
+  }
+
+  private static Jobs schedule(Jobs jobs, BurstWorkload workload) {
+    for (BurstWorkload.BurstJob job : workload.jobs()) {
       jobs.scheduleTransactional(
           JobDefinition.of(job.name(), job.cron(), ZoneOffset.UTC),
           (run, connection) -> job.run(connection));
     }
-    JobWorkload.serve(jobs::close);
+    return jobs;
   }
 }

@@ -2,6 +2,7 @@ package dev.incumbent.lab.bench.jobs;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import java.util.ArrayList;
@@ -11,35 +12,40 @@ import java.util.function.ToDoubleFunction;
 
 /** The result of {@code bench jobs-burst}, as a table or as JSON. */
 public final class BurstReport {
-  private static final String ROW = "%-14s %9s %9s %9s %7s %8s %11s %8s %8s";
+  private static final String ROW = "%-14s %5s %8s %8s %8s %7s %8s %12s %11s %8s %8s";
 
   /**
-   * One scheduler's result in one case.
+   * One scheduler's result in one round of one case.
    *
    * @param lateness from each job's instant to its row, if it has one
+   * @param roundTrips per run; 0 without added latency, because only the proxy counts them
    */
   record BurstResult(
-      ComparedScheduler scheduler,
+      String scheduler,
       Burst burst,
+      int round,
       Figure lateness,
       long doubled,
+      double roundTrips,
       DatabaseLoad perRun) {
     long missed() {
       return (long) burst.count() - lateness.count();
     }
 
     boolean isOurs() {
-      return scheduler == ComparedScheduler.INCUMBENT;
+      return scheduler.equals(ComparedScheduler.INCUMBENT.label);
     }
   }
 
+  private final SqlDialect database;
   private final List<BurstResult> results;
 
-  BurstReport(List<BurstResult> results) {
+  BurstReport(SqlDialect database, List<BurstResult> results) {
+    this.database = database;
     this.results = List.copyOf(results);
   }
 
-  /** What Incumbent did wrong. db-scheduler is only reported. */
+  /** What Incumbent did wrong. Other schedulers and versions are only reported. */
   public List<String> violations() {
     return results.stream()
         .filter(it -> it.isOurs() && it.missed() + it.doubled() > 0)
@@ -51,30 +57,36 @@ public final class BurstReport {
     List<String> lines = new ArrayList<>();
     lines.add(
         "jobs-burst: one-row jobs on three replicas. Times are in ms after the instant, costs per run.");
+    lines.add(
+        "Round 1 is cold and the last is warm. Database: " + database + ", with a full history.");
     lines.add(machine);
     for (BurstResult result : results) {
-      if (result.isOurs()) {
+      if (result.isOurs() && result.round() == 1) {
         lines.add("\n" + result.burst());
         lines.add(
             ROW.formatted(
                 "",
+                "round",
                 "first",
                 "median",
                 "last",
                 "missed",
                 "doubled",
+                "round trips",
                 "statements",
                 "commits",
                 "WAL KiB"));
       }
       lines.add(
           ROW.formatted(
-              result.scheduler().label,
+              result.scheduler(),
+              result.round(),
               millis(result.lateness(), Figure::min),
               millis(result.lateness(), Figure::median),
               millis(result.lateness(), Figure::max),
               result.missed(),
               result.doubled(),
+              result.roundTrips() == 0 ? "-" : cost(result.roundTrips()),
               cost(result.perRun().statements()),
               cost(result.perRun().commits()),
               cost(result.perRun().walBytes() / 1024)));
@@ -99,6 +111,7 @@ public final class BurstReport {
   public JsonObject json() {
     JsonObject object = new JsonObject();
     object.addProperty("benchmark", BurstBenchmark.NAME);
+    object.addProperty("database", database.name().toLowerCase(Locale.ROOT));
     JsonArray all = new JsonArray();
     results.forEach(it -> all.add(json(it)));
     object.add("results", all);
@@ -110,13 +123,15 @@ public final class BurstReport {
 
   private static JsonObject json(BurstResult result) {
     JsonObject object = new JsonObject();
-    object.addProperty("scheduler", result.scheduler().label);
+    object.addProperty("scheduler", result.scheduler());
+    object.addProperty("round", result.round());
     object.addProperty("jobs", result.burst().count());
     object.addProperty("latencyMillis", result.burst().latency().toMillis());
     object.addProperty("spread", result.burst().spread());
     object.add("lateness", result.lateness().toJson());
     object.addProperty("missed", result.missed());
     object.addProperty("doubled", result.doubled());
+    object.addProperty("roundTripsPerRun", result.roundTrips() == 0 ? null : result.roundTrips());
     object.addProperty("statementsPerRun", result.perRun().statements());
     object.addProperty("commitsPerRun", result.perRun().commits());
     object.addProperty("walBytesPerRun", result.perRun().walBytes());

@@ -1,6 +1,7 @@
 package dev.incumbent.lab.bench.jobs;
 
 import dev.incumbent.client.Daemon;
+import java.io.Closeable;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.net.InetAddress;
@@ -8,8 +9,11 @@ import java.net.ServerSocket;
 import java.net.Socket;
 import java.time.Duration;
 import java.util.Arrays;
-import java.util.concurrent.ScheduledExecutorService;
-import java.util.concurrent.TimeUnit;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.LongAdder;
+import java.util.concurrent.locks.LockSupport;
 
 /**
  * Forwards loopback connections, and adds latency as a distant network does: pipelined data is
@@ -19,6 +23,7 @@ final class LatencyProxy implements AutoCloseable {
   private static final int BACKLOG = 256;
 
   private final ServerSocket listener;
+  private final LongAdder roundTrips = new LongAdder();
   private volatile long oneWayNanos;
 
   LatencyProxy(int serverPort) {
@@ -34,9 +39,14 @@ final class LatencyProxy implements AutoCloseable {
     return listener.getLocalPort();
   }
 
-  /** Adds this much to each round trip from now on. Call it once: less could reorder data. */
+  /** Adds this much to each round trip from now on. */
   void delay(Duration roundTrip) {
     oneWayNanos = roundTrip.toNanos() / 2;
+  }
+
+  /** How often a client has sent something after an answer of the server. */
+  long roundTrips() {
+    return roundTrips.sum();
   }
 
   private void accept(int serverPort) {
@@ -44,44 +54,48 @@ final class LatencyProxy implements AutoCloseable {
       while (true) {
         Socket client = listener.accept();
         Socket server = new Socket(InetAddress.getLoopbackAddress(), serverPort);
-        Daemon.thread("latency-read", () -> forward(client, server)).start();
-        Daemon.thread("latency-read", () -> forward(server, client)).start();
+        AtomicInteger answered = new AtomicInteger(1);
+        Runnable sent = () -> roundTrips.add(answered.getAndSet(0));
+        Daemon.thread("latency-read", () -> forward(client, server, sent)).start();
+        Daemon.thread("latency-read", () -> forward(server, client, () -> answered.set(1))).start();
       }
     } catch (IOException e) {
       close();
     }
   }
 
-  private void forward(Socket from, Socket to) {
-    ScheduledExecutorService writer = Daemon.timer(task -> Daemon.thread("latency-write", task));
+  private void forward(Socket from, Socket to, Runnable onData) {
+    ExecutorService writer =
+        Executors.newSingleThreadExecutor(task -> Daemon.thread("latency-write", task));
     byte[] buffer = new byte[1 << 16];
     try {
       to.setTcpNoDelay(true);
       for (int n = from.getInputStream().read(buffer);
           n >= 0;
           n = from.getInputStream().read(buffer)) {
+        onData.run();
         byte[] data = Arrays.copyOf(buffer, n);
-        var unused =
-            writer.schedule(
-                () -> {
-                  to.getOutputStream().write(data);
-                  return data;
-                },
-                oneWayNanos,
-                TimeUnit.NANOSECONDS);
+        later(writer, () -> to.getOutputStream().write(data));
       }
     } catch (IOException e) {
       // A reset ends the connection as a close does.
     }
+    later(writer, to);
+    writer.shutdown();
+  }
+
+  /** Keeps the order, also if the delay has just been lowered. */
+  private void later(ExecutorService writer, Closeable action) {
+    long dueNanos = System.nanoTime() + oneWayNanos;
     var unused =
-        writer.schedule(
+        writer.submit(
             () -> {
-              writer.shutdown();
-              to.close();
-              return to;
-            },
-            oneWayNanos,
-            TimeUnit.NANOSECONDS);
+              while (dueNanos - System.nanoTime() > 0) {
+                LockSupport.parkNanos(dueNanos - System.nanoTime());
+              }
+              action.close();
+              return action;
+            });
   }
 
   /** Accepts no more connections. */

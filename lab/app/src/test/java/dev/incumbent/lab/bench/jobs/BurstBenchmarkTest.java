@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import dev.incumbent.cli.CommandLineRun;
+import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport.BurstResult;
@@ -13,13 +14,16 @@ import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class BurstBenchmarkTest {
-  @Test
+  @ParameterizedTest
+  @ValueSource(strings = {"--against=none", "--mariadb"})
   @Tag("bench")
   @Timeout(600)
-  void measuresABurstBehindAddedLatency() {
-    String words = "bench jobs-burst --count 5 --latency 100ms --against none --json";
+  void measuresABurstBehindAddedLatency(String option) {
+    String words = "bench jobs-burst --count 5 --latency 100ms --json " + option;
     CommandLineRun run = CommandLineRun.of(words.split(" ", -1));
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
@@ -27,12 +31,13 @@ class BurstBenchmarkTest {
         JsonParser.parseString(run.out())
             .getAsJsonObject()
             .getAsJsonArray("results")
-            .get(0)
+            .get(4)
             .getAsJsonObject();
     JsonObject lateness = ours.getAsJsonObject("lateness");
     assertThat(lateness.get("n").getAsInt()).isEqualTo(5);
     assertThat(lateness.get("min").getAsDouble()).as("after a round trip").isGreaterThan(100);
-    for (String cost : List.of("statementsPerRun", "commitsPerRun", "walBytesPerRun")) {
+    for (String cost :
+        List.of("roundTripsPerRun", "statementsPerRun", "commitsPerRun", "walBytesPerRun")) {
       assertThat(ours.get(cost).getAsDouble()).as(cost).isGreaterThan(1);
     }
   }
@@ -43,9 +48,10 @@ class BurstBenchmarkTest {
     DatabaseLoad load = new DatabaseLoad(1, 1, 1);
     BurstReport report =
         new BurstReport(
+            SqlDialect.POSTGRESQL,
             List.of(
-                new BurstResult(ComparedScheduler.INCUMBENT, burst, Figure.millis(1), 1, load),
-                new BurstResult(ComparedScheduler.DB_SCHEDULER, burst, Figure.millis(), 0, load)));
+                new BurstResult("incumbent", burst, 1, Figure.millis(1), 1, 0, load),
+                new BurstResult("db-scheduler", burst, 1, Figure.millis(), 0, 0, load)));
 
     assertThat(report.violations()).containsExactly(burst + ": 2 missed, 1 doubled");
     assertThat(report.text("a machine")).contains("FAILED", "db-scheduler");
