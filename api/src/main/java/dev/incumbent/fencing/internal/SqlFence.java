@@ -27,4 +27,14 @@ public interface SqlFence {
    * @param idleLimit ends an idle transaction whose session a claim could not terminate
    */
   Optional<Check> findCheck(Leadership leadership, Duration idleLimit);
+
+  /**
+   * On PostgreSQL, returns the check as a query for a {@code MATERIALIZED} common table expression.
+   * Its parameters are the election, the token and the grant id. It returns a row, which it has
+   * locked, only if the fence has that grant. Send it together with its commit. A warning means
+   * that a synchronous standby may not have that commit. Does not block.
+   */
+  default Optional<String> findLockQuery() {
+    return Optional.empty();
+  }
 }

@@ -56,6 +56,9 @@ final class ChangeAttempt implements Callable<RowDecision> {
         inUse = borrowed.connection();
         FenceDialect dialect = database.dialects().of(borrowed.connection());
         database.survey().runOnce(borrowed.connection());
+        if (raiseIfFree(borrowed.connection(), dialect)) {
+          return RowDecision.CHANGE;
+        }
         ClaimStart start = dialect.startClaim(borrowed.connection(), config.scope());
         borrowed.undoWith(start.undo());
         if (start.row().isEmpty() && makeRow(borrowed.connection(), dialect.table())) {
@@ -135,8 +138,8 @@ final class ChangeAttempt implements Callable<RowDecision> {
         makeDurable(connection, dialect);
         return rule;
       }
-      if (raise(connection, dialect, start.session())) {
-        mayHaveRaised = true;
+      String update = dialect.committing(change.statement());
+      if (raise(connection, dialect, update, OptionalInt.of(start.session()))) {
         return rule;
       }
       row = dialect.table().read(connection, config.scope());
@@ -154,21 +157,31 @@ final class ChangeAttempt implements Callable<RowDecision> {
     }
   }
 
+  /** Not after a lost reply: only a read can tell what became of that statement. */
+  private boolean raiseIfFree(Connection connection, FenceDialect dialect) throws SQLException {
+    Optional<String> update = dialect.raiseIfFree().filter(it -> change instanceof ClaimChange);
+    return update.isPresent()
+        && !mayHaveRaised
+        && cancelled.getCount() > 0
+        && raise(connection, dialect, update.get(), OptionalInt.empty());
+  }
+
   /** Returns false if no row was raised, and it is worth reading the row again to learn why. */
-  private boolean raise(Connection connection, FenceDialect dialect, int session)
+  private boolean raise(
+      Connection connection, FenceDialect dialect, String template, OptionalInt session)
       throws SQLException {
     change.requireTime(change.remaining());
-    String update = dialect.table().sql(dialect.committing(change.statement()));
+    String update = dialect.table().sql(template);
     try (PreparedStatement statement = UnnamedStatements.prepare(connection, update)) {
       change.bind(statement, config.scope());
       underWay = statement;
-      raisingSession = OptionalInt.of(session);
+      raisingSession = session;
       mayHaveRaised = true;
       boolean raised = statement.execute() ? hasRow(statement) : statement.getUpdateCount() == 1;
       if (raised) {
         dialect.requireDurable(statement);
       }
-      mayHaveRaised = false;
+      mayHaveRaised = raised;
       return raised;
     } catch (SQLException e) {
       return hasRaised(dialect.afterFailure(e), e);
@@ -185,7 +198,7 @@ final class ChangeAttempt implements Callable<RowDecision> {
   }
 
   private boolean hasRaised(RaiseOutcome raised, SQLException failure) throws SQLException {
-    mayHaveRaised = raised == RaiseOutcome.UNKNOWN;
+    mayHaveRaised = raised != RaiseOutcome.NO;
     if (raised == RaiseOutcome.YES) {
       return true;
     }

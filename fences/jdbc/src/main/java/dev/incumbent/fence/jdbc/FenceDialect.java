@@ -172,6 +172,14 @@ sealed interface FenceDialect
    */
   String committing(String update);
 
+  /**
+   * A durable {@link FenceTable#RAISE} that changes nothing instead of waiting for a lock, and so
+   * needs no earlier read and no eviction. Empty if the database has none.
+   */
+  default Optional<String> raiseIfFree() {
+    return Optional.empty();
+  }
+
   /** Fails if the database answered {@link #committing} without having made it durable. */
   void requireDurable(Statement committed) throws SQLException;
 

@@ -235,6 +235,14 @@ public final class FencedDataSource implements DataSource {
     }
 
     @Override
+    public Optional<String> findLockQuery() {
+      return table
+          .knownDialect()
+          .filter(PostgresFenceDialect.class::isInstance)
+          .map(it -> it.table().sql(PostgresFenceDialect.LOCK_IF_GRANTED));
+    }
+
+    @Override
     public void claim(Claim claim) throws InterruptedException {
       rows.claim(claim);
     }

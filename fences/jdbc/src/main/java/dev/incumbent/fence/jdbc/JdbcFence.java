@@ -228,10 +228,11 @@ public final class JdbcFence implements Fence {
   /**
    * {@inheritDoc}
    *
-   * <p>Reads the committed row without a lock, and raises it only if its token is smaller. If a
-   * predecessor's open transaction blocks the update for more than 20 ms, the database session that
-   * holds the row is terminated. Before each termination, the claim checks again that the token is
-   * smaller and that the leadership is valid.
+   * <p>Raises the row only if its token is smaller: on PostgreSQL with one statement if the row is
+   * not locked, and otherwise after reading it without a lock. If a predecessor's open transaction
+   * blocks the update for more than 20 ms, the database session that holds the row is terminated.
+   * Before each termination, the claim checks again that the token is smaller and that the
+   * leadership is valid.
    *
    * @throws dev.incumbent.error.LeadershipLostException if the lease expired; nothing was claimed
    * @throws dev.incumbent.error.UnavailableException if the database was unreachable, or the row

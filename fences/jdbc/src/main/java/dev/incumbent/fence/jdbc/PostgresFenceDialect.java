@@ -94,6 +94,11 @@ final class PostgresFenceDialect implements FenceDialect {
   /** A warning that is not sent cannot be heeded: the role may have silenced them. */
   private static final String HEAR_WARNINGS = "set_config('client_min_messages', 'warning', true)";
 
+  /** The locks of {@link #HOLD}, inside another statement that is sent with its commit. */
+  static final String LOCK_IF_GRANTED =
+      "SELECT %s, %s FROM {table} WHERE scope = ? AND token = ? AND grant_id = ? FOR SHARE"
+          .formatted(FenceQueue.SHARED, HEAR_WARNINGS);
+
   /**
    * Checks and commits in one round trip. No two transactions of a server have the same number. In
    * another transaction the query fails, and then the server does not commit. Plain SQL cannot
@@ -126,6 +131,15 @@ final class PostgresFenceDialect implements FenceDialect {
    */
   private static final String COMMIT_ANEW =
       "SELECT pg_logical_emit_message(true, 'incumbent', ''), " + SYNCHRONOUS;
+
+  /** Tries the {@link FenceQueue} before the row, like every other statement. Waits for neither. */
+  private static final String RAISE_IF_FREE =
+      """
+      UPDATE {table} SET token = ?, grant_id = ?, claimed_at = CURRENT_TIMESTAMP WHERE scope = (
+        SELECT CASE WHEN pg_try_advisory_xact_lock(%s) THEN scope END FROM {table}
+         WHERE scope = ? AND cluster_id = ? AND election = ? AND token < ?
+           FOR NO KEY UPDATE SKIP LOCKED) RETURNING %s"""
+          .formatted(FenceQueue.KEY, SYNCHRONOUS);
 
   private static final int CONFIRM_SECONDS = 1;
 
@@ -416,6 +430,11 @@ final class PostgresFenceDialect implements FenceDialect {
   public String committing(String update) {
     String queued = "(SELECT CURRENT_TIMESTAMP FROM " + FenceQueue.EXCLUSIVE + ")";
     return update.replace("CURRENT_TIMESTAMP", queued) + " RETURNING " + SYNCHRONOUS;
+  }
+
+  @Override
+  public Optional<String> raiseIfFree() {
+    return Optional.of(RAISE_IF_FREE);
   }
 
   @Override

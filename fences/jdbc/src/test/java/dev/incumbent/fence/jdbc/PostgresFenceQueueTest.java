@@ -96,6 +96,24 @@ final class PostgresFenceQueueTest {
     }
   }
 
+  @ParameterizedTest
+  @ValueSource(
+      strings = {FenceQueue.SHARED + " FROM incumbent_fence", "FROM incumbent_fence FOR SHARE"})
+  void theFirstStatementOfAClaimNeitherWaitsNorOvertakesEitherLock(String lock) throws Exception {
+    FenceDialect dialect = SqlDialect.POSTGRESQL.dialect();
+    try (Connection holder = open(1, "SELECT " + lock);
+        Connection claim = open(1, "SET lock_timeout = '5s'");
+        PreparedStatement raise =
+            claim.prepareStatement(dialect.table().sql(dialect.raiseIfFree().orElseThrow()))) {
+      FenceTable.bindRaise(raise, "ship", SHIP, 2, "another");
+      assertThat(raise.executeQuery().next()).isFalse();
+      holder.commit();
+
+      assertThat(raise.executeQuery().next()).isTrue();
+      assertThat(raise.executeQuery().next()).as("the token is not larger").isFalse();
+    }
+  }
+
   @Test
   void anUpdateThatChangesNothingDoesNotQueue() throws Exception {
     FenceDialect dialect = SqlDialect.POSTGRESQL.dialect();
