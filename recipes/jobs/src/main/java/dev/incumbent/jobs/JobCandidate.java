@@ -4,7 +4,6 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
 import java.sql.SQLException;
-import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -21,12 +20,6 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: safe for use by any thread.
  */
 final class JobCandidate {
-  /**
-   * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
-   * unless the application chose a TTL, or the job cannot wait that long after a crash.
-   */
-  private static final Duration TTL = Duration.ofSeconds(20);
-
   enum Kind {
     /** For an instant that is seconds away, if the election is vacant. */
     AHEAD,
@@ -70,9 +63,9 @@ final class JobCandidate {
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
     candidacy =
-        runner.plan().needsShorterLease(Instant.now(), TTL)
+        runner.plan().needsShorterLease(Instant.now(), JobPlan.LEASE)
             ? settings.coordinator().campaign(config, this::lead)
-            : settings.coordinator().campaign(config, this::lead, TTL);
+            : settings.coordinator().campaign(config, this::lead, JobPlan.LEASE);
     finished =
         candidacy
             .finished()
@@ -105,6 +98,9 @@ final class JobCandidate {
       hasSlot = kind == Kind.STANDBY ? load.tryAcquire() : awaitInstantAndSlot(leadership);
       if (hasSlot && phase.compareAndSet(Phase.ELECTED, Phase.RUNNING)) {
         runner.lead(leadership);
+        hasSlot = false;
+        load.release();
+        runner.outlastStandbys(leadership, load.shortRun());
       }
     } catch (SQLException | RuntimeException e) {
       error = e;

@@ -9,6 +9,7 @@ import dev.incumbent.fence.jdbc.FencedDataSource;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Instant;
+import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
@@ -23,6 +24,8 @@ public final class JobRun {
   private final BooleanSupplier shuttingDown;
   private final long startNanos = System.nanoTime();
   private volatile boolean cancelled;
+  private volatile Optional<RunRecord> completion = Optional.empty();
+  private volatile Optional<RunRecord> committed = Optional.empty();
 
   JobRun(RunRecord record, Leadership leadership, JobStore store, BooleanSupplier shuttingDown) {
     this.record = record;
@@ -98,20 +101,29 @@ public final class JobRun {
 
   /** The fence checks this write on any thread, even if the job has opted out. */
   private boolean writeCompletion(Connection connection) throws SQLException {
+    RunRecord succeeded = record.succeeded(now());
+    completion = Optional.of(succeeded);
     try {
       return CurrentLeadership.call(
           leadership,
           () ->
               FencedDataSource.withFence(
-                  () ->
-                      store
-                          .table(connection)
-                          .complete(connection, record, record.succeeded(now()))));
+                  () -> store.table(connection).complete(connection, record, succeeded)));
     } catch (SQLException | RuntimeException e) {
       throw e;
     } catch (Exception e) {
       throw new IllegalStateException(e);
     }
+  }
+
+  /** Only after a commit that directly followed {@link #complete}, and that was confirmed. */
+  void noteCommitted() {
+    committed = completion;
+  }
+
+  /** The run's row, if it is known to be complete without reading it. */
+  Optional<RunRecord> findCommitted() {
+    return committed;
   }
 
   RunRecord record() {

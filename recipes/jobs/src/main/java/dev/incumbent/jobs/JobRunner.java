@@ -8,12 +8,10 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.JobAttempt.Ending;
-import dev.incumbent.jobs.JobPlan.Step;
 import dev.incumbent.jobs.JobTable.Reading;
 import dev.incumbent.jobs.internal.RemoteTask;
 import dev.incumbent.spi.Secrets;
 import java.lang.System.Logger.Level;
-import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
 import java.time.Instant;
@@ -39,6 +37,9 @@ final class JobRunner {
   /** How often the result of a job that is not transactional is written, a second apart. */
   private static final int RESULT_WRITES = 30;
 
+  /** A requested run, or a shutdown, can have to wait this long for {@link #outlastStandbys}. */
+  private static final Duration MAX_LINGER = Duration.ofSeconds(2);
+
   private final JobPlan plan;
   private final boolean transactional;
   private final JobTask task;
@@ -51,6 +52,7 @@ final class JobRunner {
   private final JobDeployment deployment;
   private final ShutdownSafeLog log = new ShutdownSafeLog();
   private volatile Optional<JobAttempt> current = Optional.empty();
+  private volatile Optional<RunRecord> reported = Optional.empty();
   private volatile boolean retired;
   private volatile boolean shuttingDown;
   private volatile boolean cancelled;
@@ -194,13 +196,25 @@ final class JobRunner {
     }
   }
 
+  /**
+   * After a run that was long enough to get standbys, keeps the election until their next polls
+   * have shown them the result. Otherwise each would be elected in turn, and claim the fence.
+   */
+  void outlastStandbys(Leadership leadership, Duration shortRun) throws InterruptedException {
+    Duration time = settings.pollInterval().plus(shortRun);
+    Optional<RunRecord> run =
+        reported
+            .filter(it -> it.token() == leadership.token().value())
+            .filter(it -> it.startedAt().plus(shortRun).isBefore(it.finishedAt().orElseThrow()))
+            .filter(it -> plan.mayLinger(it, time, settings.ttl()));
+    if (run.isPresent() && time.compareTo(MAX_LINGER) <= 0 && !shuttingDown && !retired) {
+      boolean unused = leadership.stopSignal().await(time);
+    }
+  }
+
   private void runIfDue(Leadership leadership) throws SQLException, InterruptedException {
     for (int i = 0; i < MAX_STEPS && !shuttingDown && !retired; i++) {
-      Optional<List<RunRecord>> written =
-          settings
-              .store()
-              .transaction(
-                  settings.database(), (table, connection) -> step(table, connection, leadership));
+      Optional<List<RunRecord>> written = new JobStepWriter(plan, settings, leadership).write();
       if (written.isEmpty()) {
         return;
       }
@@ -212,23 +226,6 @@ final class JobRunner {
         report(run, null);
       }
     }
-  }
-
-  /** Returns the runs that it wrote: none after a conflict, and empty if nothing is due. */
-  private Optional<List<RunRecord>> step(JobTable table, Connection connection, Leadership leader)
-      throws SQLException {
-    Reading reading = table.read(connection, name());
-    JobRow row = reading.rows().get(name());
-    if (row == null) {
-      return Optional.empty();
-    }
-    JobPlan.Leader self = new JobPlan.Leader(leader.candidate().value(), leader.token().value());
-    Optional<Step> step = plan.step(row, reading.now(), self);
-    if (step.isEmpty()) {
-      return Optional.empty();
-    }
-    boolean written = table.write(connection, row, step.get(), settings.historySize());
-    return Optional.of(written ? step.get().runs() : List.of());
   }
 
   private void attempt(JobRun run) throws SQLException, InterruptedException {
@@ -260,7 +257,8 @@ final class JobRunner {
     }
     RunRecord result = result(run, ending, attempt.error());
     try {
-      report(record(run, result), attempt.error());
+      Optional<RunRecord> committed = run.findCommitted();
+      report(committed.isPresent() ? committed.get() : record(run, result), attempt.error());
     } catch (SQLException | IncumbentException e) {
       log.log(
           Level.WARNING,
@@ -378,6 +376,7 @@ final class JobRunner {
       case MISSED -> log.log(Level.WARNING, "Job '" + name() + "': " + run.detail(), null);
       case RUNNING -> throw new IllegalArgumentException("The run has not ended.");
     }
+    reported = Optional.of(run);
     listener.recorded(run, error);
   }
 

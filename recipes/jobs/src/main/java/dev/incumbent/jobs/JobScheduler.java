@@ -34,24 +34,22 @@ final class JobScheduler {
   private static final Logger LOG = System.getLogger(Jobs.class.getName());
 
   /** Replicas campaign at slightly different times, so most never contend for a short run. */
-  private static final int JITTER_MILLIS = 50;
+  private static final int JITTER_MILLIS = 30;
 
   /** A busy replica campaigns later by this much per running job, so that work spreads. */
-  private static final int BUSY_MILLIS = 50;
+  private static final int BUSY_MILLIS = 10;
 
-  private static final int MAX_BUSY_MILLIS = 500;
+  private static final int MAX_BUSY_MILLIS = 100;
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
-  /** A replica campaigns this long before an instant, at a random point so that work spreads. */
-  private static final Duration MIN_LEAD = Duration.ofSeconds(1);
+  /** A campaign ahead starts at a random point, so that work spreads, but not after this share. */
+  private static final double MIN_LEAD_SHARE = 0.25;
 
-  private static final Duration MAX_LEAD = Duration.ofSeconds(4);
+  /** Allows for the error of a poll's estimate of the database's clock. */
+  private static final Duration MAX_AHEAD = JobPlan.MAX_LEAD.plusSeconds(1);
 
   /** More campaigns at a time would only queue for the connections of the claims. */
   private static final int MAX_CAMPAIGNS_AHEAD = 8;
-
-  /** How late a run can be if its replica crashes while it waits for the instant. */
-  private static final Duration CRASH_DELAY = Duration.ofMinutes(1);
 
   /** After so many tries the leader is probably dead, and only a standby is sure to replace it. */
   private static final int MAX_OCCUPIED = 3;
@@ -105,7 +103,11 @@ final class JobScheduler {
     }
   }
 
-  private record DueJob(Entry entry, Instant at, JobRow row) {}
+  private record DueJob(Entry entry, Instant at, JobRow row) {
+    boolean isUrgent() {
+      return entry.runner.plan().isUrgent(at);
+    }
+  }
 
   private record UpcomingJob(Entry entry, Instant at, long dueNanos, long campaignNanos) {}
 
@@ -354,21 +356,22 @@ final class JobScheduler {
     Instant now = poll.reading().now();
     JobCandidate candidate = entry.candidate;
     if (candidate != null) {
-      if (candidate.isAhead() && at.isBefore(now.plus(MAX_LEAD).plus(MIN_LEAD))) {
+      if (candidate.isAhead() && at.isBefore(now.plus(MAX_AHEAD))) {
         candidate.dueBy(poll.nanosAt(at));
       } else {
         candidate.withdraw();
       }
-    } else if (at.isBefore(now.plus(MAX_LEAD).plus(settings.pollInterval()))
-        && !settings.secondary()
-        && row.openRun().isEmpty()
-        && !at.equals(entry.campaignedAheadFor)
-        && entry.runner.plan().toleratesDelay(at, CRASH_DELAY)) {
+    } else if (at.isBefore(now.plus(JobPlan.MAX_LEAD).plus(settings.pollInterval()))
+        && !at.equals(entry.campaignedAheadFor)) {
       double idleShare = (double) load.freeSlots() / settings.maxConcurrentRuns();
-      long spreadNanos = (long) (MAX_LEAD.minus(MIN_LEAD).toNanos() * entry.leadShare * idleShare);
+      double share = MIN_LEAD_SHARE + (1 - MIN_LEAD_SHARE) * entry.leadShare * idleShare;
       long dueNanos = poll.nanosAt(at);
-      upcoming.add(
-          new UpcomingJob(entry, at, dueNanos, dueNanos - MIN_LEAD.toNanos() - spreadNanos));
+      entry
+          .runner
+          .plan()
+          .maxLead(row, at, now, settings.ttl())
+          .map(lead -> dueNanos - (long) (lead.toNanos() * share))
+          .ifPresent(it -> upcoming.add(new UpcomingJob(entry, at, dueNanos, it)));
     }
     boolean hasRunner = entry.occupied > 0 || (candidate != null && candidate.isElected());
     return hasRunner ? at.plus(load.shortRun()) : at.plusMillis(jitterMillis);
@@ -433,7 +436,10 @@ final class JobScheduler {
       } else if (reserved >= free) {
         wakeAt = earlier(wakeAt, now.plus(load.shortRun()));
       } else {
-        Kind kind = job.entry().occupied < MAX_OCCUPIED ? Kind.IF_VACANT : Kind.STANDBY;
+        Kind kind =
+            job.entry().occupied < (job.isUrgent() ? 1 : MAX_OCCUPIED)
+                ? Kind.IF_VACANT
+                : Kind.STANDBY;
         campaign(job.entry(), kind, System.nanoTime());
         reserved++;
       }
@@ -458,6 +464,10 @@ final class JobScheduler {
     if (entry.occupied > 0) {
       // Long enough for a leader that finds no slot to resign.
       long waitNanos = load.patience().toNanos() * 3 / 2 * Math.min(entry.occupied, MAX_OCCUPIED);
+      if (job.isUrgent()) {
+        // However slow the database is, a standby is there in time to replace a dead leader.
+        waitNanos = Math.min(waitNanos, JobPlan.TAKEOVER.toNanos() / 2);
+      }
       return now.plusNanos(entry.occupiedNanos + waitNanos - System.nanoTime());
     }
     return job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));

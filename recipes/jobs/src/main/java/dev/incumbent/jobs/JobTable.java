@@ -1,5 +1,6 @@
 package dev.incumbent.jobs;
 
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.internal.SqlFence;
@@ -88,6 +89,40 @@ final class JobTable {
           + " runner = ?, token = ?, detail = ?"
           + " WHERE %1$srun = ? AND %1$sjob = ? AND %1$sstate = ? AND %1$stoken = ?"
           + " AND %1$sattempts = ?";
+
+  private static final String UPDATE_JOB =
+      "UPDATE {table} SET revision = revision + 1, schedule = ?, attempts = ?, closed = ?,"
+          + " detail = ?, last_run = ?, succeeded_at = ?, failures = ?, requested_at = ?,"
+          + " scheduled_for = ?, paused = ? WHERE run = 0 AND job = ? AND revision = ?";
+
+  private static final String INSERT_RUN =
+      "INSERT INTO {table} (run, job, scheduled_for, cron_instant, requested_at, state, attempts,"
+          + " failures, started_at, finished_at, runner, token, detail)";
+
+  private static final String RUN_VALUES = "?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?";
+
+  private static final String OLD_RUNS =
+      "SELECT run FROM {table} WHERE job = ? AND run > 0 AND run <= ? LIMIT " + PRUNED_PER_RUN;
+
+  /**
+   * {@link #write} for a new run. Each part depends on the one before, so the fence is locked first
+   * (S-3), and nothing is written unless it has the grant and the job's row is unchanged.
+   */
+  private static final String START =
+      """
+      WITH fence AS MATERIALIZED ({lock}),
+        updated AS (%s AND EXISTS (TABLE fence) RETURNING job),
+        pruned AS (DELETE FROM {table} WHERE job = (TABLE updated) AND run = ANY (ARRAY(%s)))
+      %s SELECT %s FROM updated"""
+          .formatted(UPDATE_JOB, OLD_RUNS, INSERT_RUN, RUN_VALUES);
+
+  /** The result of {@link #start}. */
+  enum StartOutcome {
+    NOT_WRITTEN,
+    COMMITTED,
+    /** With a warning, so a synchronous standby may not have it. */
+    UNCONFIRMED
+  }
 
   private static final String READ_ALL = READ.formatted("");
   private static final String READ_ONE = READ.formatted("AND j.job = ?");
@@ -296,11 +331,11 @@ final class JobTable {
 
   /** Returns false, and changes nothing, if the row was written since it was read. */
   boolean updateJob(Connection connection, JobRow row) throws SQLException {
-    return update(
-        connection,
-        "UPDATE {table} SET revision = revision + 1, schedule = ?, attempts = ?, closed = ?,"
-            + " detail = ?, last_run = ?, succeeded_at = ?, failures = ?, requested_at = ?,"
-            + " scheduled_for = ?, paused = ? WHERE run = 0 AND job = ? AND revision = ?",
+    return update(connection, UPDATE_JOB, jobValues(row).toArray());
+  }
+
+  private static List<@Nullable Object> jobValues(JobRow row) {
+    return Arrays.asList(
         JobRow.withoutAdjustment(row.schedule()),
         row.schedule().endsWith(JobRow.ADJUSTED) ? 1 : 0,
         row.cursor().format(),
@@ -339,7 +374,8 @@ final class JobTable {
     }
     for (RunRecord run : step.runs()) {
       if (run.number() > row.lastRun()) {
-        insertRun(connection, run);
+        update(
+            connection, INSERT_RUN + " VALUES (" + RUN_VALUES + ")", newRunValues(run).toArray());
       } else if (!updateRun(connection, row.latest().orElseThrow(), run)) {
         connection.rollback();
         return false;
@@ -352,17 +388,40 @@ final class JobTable {
     return true;
   }
 
+  /**
+   * {@link #write} in one round trip on PostgreSQL, in autocommit mode, for a step that only adds a
+   * run. Also writes nothing if the fence has another grant.
+   *
+   * @param lock from {@link SqlFence#findLockQuery}
+   */
+  StartOutcome start(
+      Connection connection, String lock, Leadership leader, Step step, int historySize)
+      throws SQLException {
+    List<@Nullable Object> values = new ArrayList<>();
+    values.add(leader.space().election().value());
+    values.addAll(List.of(leader.token().value(), leader.grant().toString()));
+    values.addAll(jobValues(step.row()));
+    values.addAll(List.of(step.row().job(), step.row().lastRun() - historySize));
+    values.addAll(newRunValues(step.runs().get(0)));
+    return execute(
+        connection,
+        START.replace("{lock}", lock),
+        values.toArray(),
+        statement ->
+            statement.getUpdateCount() == 0
+                ? StartOutcome.NOT_WRITTEN
+                : statement.getWarnings() == null
+                    ? StartOutcome.COMMITTED
+                    : StartOutcome.UNCONFIRMED);
+  }
+
   boolean remove(Connection connection, String job) throws SQLException {
     return update(connection, "DELETE FROM {table} WHERE job = ?" + anyLimit(), job);
   }
 
-  private void insertRun(Connection connection, RunRecord run) throws SQLException {
+  private static List<@Nullable Object> newRunValues(RunRecord run) {
     boolean isCronRun = !run.isManual() && run.state() != RunState.MISSED;
-    update(
-        connection,
-        "INSERT INTO {table} (run, job, scheduled_for, cron_instant, requested_at, state, attempts,"
-            + " failures, started_at, finished_at, runner, token, detail)"
-            + " VALUES (?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?, ?)",
+    return Arrays.asList(
         run.number(),
         run.job(),
         run.scheduledFor().toEpochMilli(),
@@ -461,8 +520,7 @@ final class JobTable {
 
   /** Deletes by key: on MySQL a range would lock the rows of other jobs. */
   private void prune(Connection connection, String job, long upToRun) throws SQLException {
-    String query = "SELECT run FROM {table} WHERE job = ? AND run > 0 AND run <= ? LIMIT ?";
-    for (long run : query(connection, query, row -> row.getLong(1), job, upToRun, PRUNED_PER_RUN)) {
+    for (long run : query(connection, OLD_RUNS, row -> row.getLong(1), job, upToRun)) {
       deleteRun(connection, job, run);
     }
   }

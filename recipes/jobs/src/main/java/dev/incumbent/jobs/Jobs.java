@@ -83,6 +83,7 @@ public final class Jobs implements AutoCloseable {
             task.run(run, transaction.get());
             run.complete(transaction.get());
             transaction.commit();
+            run.noteCommitted();
           }
         });
   }

@@ -30,10 +30,14 @@ final class JobInvariants {
     }
   }
 
-  /** How many instants the operator's schedules had while faults lasted, and how many were owed. */
-  record Coverage(long instants, long checked) {
+  /**
+   * How many instants the operator's schedules had while faults lasted, and how many were owed.
+   *
+   * @param ahead how many leaders waited for an instant
+   */
+  record Coverage(long instants, long checked, long ahead) {
     Coverage plus(Coverage other) {
-      return new Coverage(instants + other.instants, checked + other.checked);
+      return new Coverage(instants + other.instants, checked + other.checked, ahead + other.ahead);
     }
 
     double percent() {
@@ -71,6 +75,7 @@ final class JobInvariants {
   private boolean wasDeployedOnWrongClock;
   private boolean isRetryRequested;
   private int openRequests;
+  private long electionsAhead;
 
   void note(Instant time, String event) {
     trace.add(time + " " + event);
@@ -229,6 +234,22 @@ final class JobInvariants {
     }
   }
 
+  /** If the replica crashed while it waits, its successor would still have to run the instant. */
+  void campaignsAhead(Instant time, JobPlan plan, JobRow row, Instant instant, Duration ttl) {
+    note(time, "campaigning ahead for " + instant);
+    Instant takeover = instant.plus(ttl).plusMillis(9_999);
+    check(
+        hasClockStepped
+            || plan.step(row, takeover, new JobPlan.Leader("successor", 0)).stream()
+                .allMatch(it -> it.runs().get(0).state() == RunState.RUNNING),
+        "Ahead: a crash would make " + instant + " missed");
+  }
+
+  void electedAhead(Instant time, Instant due) {
+    note(time, "elected ahead until " + due);
+    electionsAhead++;
+  }
+
   /** Called before {@link #wrote}. */
   void secondaryWrote(Duration delay, JobDefinition job, Step step) {
     if (hasClockStepped) {
@@ -346,7 +367,9 @@ final class JobInvariants {
     owed.forEach(it -> checkAccountedFor(it, calm));
     List<Instant> all = ReplicaSchedules.instants(intended, healed).toList();
     return new Coverage(
-        all.size(), all.stream().filter(it -> owed.contains(it) && !isExempt(it)).count());
+        all.size(),
+        all.stream().filter(it -> owed.contains(it) && !isExempt(it)).count(),
+        electionsAhead);
   }
 
   private boolean isExempt(Instant instant) {

@@ -40,7 +40,6 @@ final class JobSimulation {
   private static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
   private static final Instant HEALED = START.plus(Duration.ofHours(3));
   private static final Instant END = HEALED.plus(Duration.ofMinutes(90));
-  private static final Duration TTL = Duration.ofSeconds(15);
   private static final List<String> SCHEDULES =
       List.of("0 */5 * * * *", "0 2/5 * * * *", "30 */3 * * * *", "0 */10 * * * *", "");
 
@@ -69,6 +68,9 @@ final class JobSimulation {
   private final List<Replica> running = new ArrayList<>();
   private final boolean skips;
 
+  /** Sometimes longer than an instant can wait. */
+  private final Duration ttl;
+
   /** How many of the replicas, from the first slot on, are secondary. */
   private final int secondaries;
 
@@ -96,6 +98,7 @@ final class JobSimulation {
                 transactional ? UnknownOutcome.RUN_AGAIN : pick(List.of(UnknownOutcome.values())))
             .catchUp(pick(List.of(1, 3, 1_000)));
     newest = version(SCHEDULES.get(0));
+    ttl = Duration.ofSeconds(seed % 7 == 0 ? 200 : 15);
     secondaries = (int) Math.max(0, seed % 6 - 2);
   }
 
@@ -156,6 +159,13 @@ final class JobSimulation {
       return;
     }
     after(seconds(300), this::fault);
+    injectFault();
+  }
+
+  private void injectFault() throws SQLException {
+    if (!isFaulty()) {
+      return;
+    }
     Replica replica = holder.orElseGet(() -> pick(List.of(replicas)));
     switch (random.nextInt(13)) {
       case 0 -> replica.restart(seconds(60));
@@ -333,7 +343,7 @@ final class JobSimulation {
       if (running.remove(this)) {
         invariants.note(time, "replica " + slot + " crashes");
         alive = false;
-        leaseEnds = time.plus(TTL);
+        leaseEnds = time.plus(ttl);
         reportReplicas();
       }
     }
@@ -341,7 +351,7 @@ final class JobSimulation {
     void stall(Duration duration) {
       invariants.note(time, "replica " + slot + " stalls for " + duration);
       stalledUntil = time.plus(duration);
-      leaseEnds = time.plus(TTL);
+      leaseEnds = time.plus(ttl);
     }
 
     /** Continues after a round trip, which can be slow, or in which the process can fail. */
@@ -406,15 +416,42 @@ final class JobSimulation {
             if (rewound.isEmpty()) {
               restoreSchedule(row, reading.now(), readAt);
             }
-            if (isDue && holder.filter(it -> time.isBefore(it.leaseEnds)).isEmpty()) {
-              holder = Optional.of(this);
-              leaseEnds = Instant.MAX;
-              Leader leader = new Leader("replica " + slot, ++granted);
-              next(() -> claim(leader));
+            if (isDue) {
+              campaign(readAt);
             } else {
-              later(seconds(90), this::poll);
+              awaitInstant(row, reading.now(), readAt);
             }
           });
+    }
+
+    /** Campaigns ahead if the instant comes before the next poll, without reading again. */
+    private void awaitInstant(JobRow row, Instant now, Instant readAt) {
+      Duration gap = seconds(90);
+      Optional<Instant> at = plan.dueAt(row, now).filter(now.plus(gap)::isAfter);
+      Optional<Duration> lead = at.flatMap(it -> plan.maxLead(row, it, now, ttl));
+      if (lead.isEmpty() || random.nextInt(4) == 0) {
+        later(gap, this::poll);
+        return;
+      }
+      invariants.campaignsAhead(time, plan, row, at.get(), ttl);
+      Instant due = readAt.plus(Duration.between(now, at.get()));
+      later(until(due.minus(lead.get())), () -> campaign(due));
+    }
+
+    /** A leader waits until {@code due} by its own clock, whatever the database's does. */
+    private void campaign(Instant due) {
+      if (holder.filter(it -> time.isBefore(it.leaseEnds)).isPresent()) {
+        later(seconds(90), this::poll);
+        return;
+      }
+      holder = Optional.of(this);
+      leaseEnds = Instant.MAX;
+      Leader leader = new Leader("replica " + slot, ++granted);
+      next(() -> claim(leader, due));
+    }
+
+    private Duration until(Instant instant) {
+      return instant.isAfter(time) ? Duration.between(time, instant) : Duration.ZERO;
     }
 
     private void restoreSchedule(JobRow row, Instant now, Instant readAt) throws SQLException {
@@ -436,9 +473,16 @@ final class JobSimulation {
       }
     }
 
-    private void claim(Leader leader) {
+    private void claim(Leader leader, Instant due) {
       claimed = Math.max(claimed, leader.token());
-      next(() -> step(leader));
+      if (due.isAfter(time)) {
+        invariants.electedAhead(time, due);
+        if (oneIn(10)) {
+          // Few of the regular faults would fall into these seconds.
+          after(until(due).dividedBy(2), JobSimulation.this::injectFault);
+        }
+      }
+      later(until(due), () -> next(() -> step(leader)));
     }
 
     private void step(Leader leader) throws SQLException {

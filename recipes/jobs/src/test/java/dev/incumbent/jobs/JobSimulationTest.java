@@ -28,7 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs {@link JobSimulation}, on the real code and on code with one defect. */
 class JobSimulationTest {
   private static final Path SOURCES = Path.of("src/main/java/dev/incumbent/jobs");
-  private static final int SEEDS_PER_DEFECT = 100;
+  private static final int SEEDS_PER_DEFECT = 200;
 
   @Test
   void aFewSeedsKeepTheRules() throws SQLException {
@@ -44,8 +44,9 @@ class JobSimulationTest {
     coverage.forEach(
         (seeds, it) ->
             System.out.printf(
-                "%s: %.1f %% of the %d instants during faults had to be run or recorded%n",
-                seeds, it.percent(), it.instants()));
+                "%s: %.1f %% of the %d instants during faults had to be run or recorded; %d leaders were elected ahead%n",
+                seeds, it.percent(), it.instants(), it.ahead()));
+    assertThat(coverage.values()).allMatch(it -> it.ahead() > it.instants() / 10);
     assertThat(coverage.get(JobSimulation.PLAIN_SEEDS).percent()).isGreaterThanOrEqualTo(90);
   }
 
@@ -135,7 +136,11 @@ class JobSimulationTest {
             "JobPlan",
             "? run.ended(RunState.UNKNOWN, run.failures(), now, Optional.empty(), why)",
             "? runAgain(run, now, why)",
-            "J-3"),
+            "J-3"));
+  }
+
+  static Stream<Arguments> timingDefects() {
+    return Stream.of(
         arguments(
             "a secondary does not wait after its own run",
             "SecondaryDelay",
@@ -147,7 +152,13 @@ class JobSimulationTest {
             "JobPlan",
             "later(first, now.minus(it.delay()))",
             "now",
-            "J-6"));
+            "J-6"),
+        arguments(
+            "a replica is elected ahead whatever its lease",
+            "JobPlan",
+            "toleratesDelay(instant, lease.plus(TAKEOVER))",
+            "toleratesDelay(instant, TAKEOVER)",
+            "Ahead"));
   }
 
   static Stream<Arguments> controlDefects() {
@@ -191,7 +202,7 @@ class JobSimulationTest {
   }
 
   @ParameterizedTest(name = "{0}")
-  @MethodSource({"scheduleDefects", "runDefects", "controlDefects"})
+  @MethodSource({"scheduleDefects", "runDefects", "timingDefects", "controlDefects"})
   @Tag("simulation")
   void detects(
       String defect, String type, String sound, String broken, String rule, @TempDir Path directory)
