@@ -109,7 +109,11 @@ public final class BenchDatabase {
   String url(String database, int port) {
     String name = database.equals(NAME) ? "" : database;
     return isMariadb
-        ? "jdbc:mariadb://127.0.0.1:" + port + "/" + name + "?user=root&allowMultiQueries=true"
+        ? "jdbc:mariadb://127.0.0.1:"
+            + port
+            + "/"
+            + name
+            + "?sslMode=disable&allowMultiQueries=true"
         : "jdbc:postgresql://127.0.0.1:" + port + "/" + database + "?user=" + Postgres.USER;
   }
 
