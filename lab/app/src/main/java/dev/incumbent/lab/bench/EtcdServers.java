@@ -8,6 +8,7 @@ import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Ports;
 import java.io.IOException;
 import java.io.InputStream;
+import java.net.Proxy;
 import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
@@ -170,7 +171,8 @@ final class EtcdServers implements PeerServers {
   /** What it answers, if it does; asked by POST if there is anything to post. */
   private Optional<String> ask(int server, String path, String posted) {
     try {
-      URLConnection asked = URI.create(clientUrl(server) + path).toURL().openConnection();
+      URLConnection asked =
+          URI.create(clientUrl(server) + path).toURL().openConnection(Proxy.NO_PROXY);
       asked.setConnectTimeout(TIMEOUT_MILLIS);
       asked.setReadTimeout(TIMEOUT_MILLIS);
       if (!posted.isEmpty()) {

@@ -74,9 +74,9 @@ final class RegionsBenchmark {
       MachineDescription machine = MachineDescription.now(directory);
       List<Host> hosts = Stream.of("primary", "secondary", "third").map(lab::host).toList();
       connect(hosts);
-      systems.add(new RegionalSystem.BuiltIn(children, hosts, directory));
-      systems.add(new RegionalSystem.Etcd(children, hosts, directory));
       try {
+        systems.add(new RegionalSystem.BuiltIn(children, hosts, directory));
+        systems.add(new RegionalSystem.Etcd(children, hosts, directory));
         measure(hosts);
       } finally {
         // Without the lab, the hosts' addresses would follow the machine's default route.
@@ -143,8 +143,23 @@ final class RegionsBenchmark {
         }
       }
     } finally {
+      stop(threads);
+    }
+  }
+
+  /** Waits without a limit, also if interrupted, because no request may outlive the lab. */
+  private static void stop(ExecutorService threads) {
+    boolean interrupted = false;
+    while (!threads.isTerminated()) {
       threads.shutdownNow();
-      var unused = threads.awaitTermination(1, TimeUnit.MINUTES);
+      try {
+        var unused = threads.awaitTermination(1, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
     }
   }
 }
