@@ -44,7 +44,8 @@ final class HostRoles {
     withdrawals = new WithdrawalTimers(hostState, proposals);
     delays = new DelayTimers(hostState, proposals);
     closings = new ClosedSessionDetector(hostState, ports, proposals, attachments, liveness);
-    silences = new SilentSessionDetector(hostState, ports, actions, proposals);
+    silences =
+        new SilentSessionDetector(hostState, ports, actions, proposals, attachments, liveness);
     sessions = new SessionLifecycle(hostState, actions, attachments, proposals, leases);
     requests = new RequestTable(hostState, actions, attachments, proposals);
     peers = new PeerReports(hostState, actions, attachments, liveness, stateAge);

@@ -26,6 +26,7 @@ final class HostState {
   private long knownTerm;
   private Optional<String> leader = Optional.empty();
   private Optional<String> otherLeader = Optional.empty();
+  private Optional<String> followed = Optional.empty();
   private ServerMessage.Leader leaderMessage = new ServerMessage.Leader(0, false, leader);
   private boolean quorum;
   private boolean stopping;
@@ -55,6 +56,7 @@ final class HostState {
   void deposed() {
     leads = NOT_LEADING;
     leader = Optional.empty();
+    followed = Optional.empty();
     leaderChanged();
   }
 
@@ -130,15 +132,21 @@ final class HostState {
     return otherLeader;
   }
 
+  /** The last other leader, unless this node has stopped leading since. */
+  Optional<String> followed() {
+    return followed;
+  }
+
   /** The {@code Leader} message for clients. It stays the same object until its content changes. */
   ServerMessage.Leader leaderMessage() {
     return leaderMessage;
   }
 
-  /** Recomputes the two cached values, which every event reads, when their inputs change. */
+  /** Recomputes the cached values, which every event reads, when their inputs change. */
   private void leaderChanged() {
     otherLeader =
         leader.flatMap(this::nodeAt).filter(node -> !leads() && !node.equals(config.node()));
+    followed = otherLeader.isPresent() ? otherLeader : followed;
     ServerMessage.Leader newest =
         new ServerMessage.Leader(leads() ? leads : knownTerm, leads(), leader);
     leaderMessage = newest.equals(leaderMessage) ? leaderMessage : newest;

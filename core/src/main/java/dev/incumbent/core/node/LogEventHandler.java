@@ -46,7 +46,7 @@ final class LogEventHandler {
     roles.silences.begin();
     for (StateView.SessionView one : roles.hostState.state().sessions()) {
       roles.leases.opened(one.session(), one.ttlMillis());
-      roles.silences.open(one, roles.attachments.stream(one.session()).isPresent());
+      roles.silences.open(one);
     }
     roles.withdrawals.begin();
     roles.delays.begin();

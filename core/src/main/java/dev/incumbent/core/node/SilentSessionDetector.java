@@ -26,7 +26,7 @@ import java.util.TreeSet;
  * session  event                                               next     action
  * -        ready, or the session opened                        tracked
  * tracked  a renewal arrives                                   tracked
- * tracked  connected at ready, and no renewal in 2 to 4 s      silent   EndLeadership for each
+ * tracked  lost with the previous leader, after 2 to 4 s       silent   EndLeadership for each
  * tracked  holds such a leadership, silent past the threshold  silent   EndLeadership for each
  * silent   a grant                                             silent   EndLeadership
  * silent   EndLeadership failed, same term                     silent   EndLeadership
@@ -53,6 +53,7 @@ final class SilentSessionDetector {
     private final RenewalArrivals arrivals;
     private final TreeSet<FencingToken> held = new TreeSet<>();
     private OptionalLong excusedUntilNanos = OptionalLong.empty();
+    private OptionalLong streamAtReady = OptionalLong.empty();
 
     private Counted(long minThresholdNanos) {
       arrivals = new RenewalArrivals(minThresholdNanos);
@@ -63,6 +64,8 @@ final class SilentSessionDetector {
   private final HostPorts ports;
   private final HostActionList actions;
   private final ProposalQueue proposals;
+  private final Attachments attachments;
+  private final PeerLiveness liveness;
   private final AwakeTime time = new AwakeTime();
   private final LinkedHashMap<SessionId, Counted> sessions = new LinkedHashMap<>();
   private final TreeSet<SessionId> silent = new TreeSet<>();
@@ -78,11 +81,18 @@ final class SilentSessionDetector {
   private long held;
 
   SilentSessionDetector(
-      HostState state, HostPorts ports, HostActionList actions, ProposalQueue proposals) {
+      HostState state,
+      HostPorts ports,
+      HostActionList actions,
+      ProposalQueue proposals,
+      Attachments attachments,
+      PeerLiveness liveness) {
     this.state = state;
     this.ports = ports;
     this.actions = actions;
     this.proposals = proposals;
+    this.attachments = attachments;
+    this.liveness = liveness;
   }
 
   /** Starts a term. The caller then passes each existing session to {@link #open}. */
@@ -113,14 +123,14 @@ final class SilentSessionDetector {
   /**
    * Tracks a session that is already open when the term starts.
    *
-   * <p>A client that is connected to this node hears of the term and renews immediately, or it was
-   * lost with the previous leader. It gets half of its TTL, which is twice the time that a live
-   * client takes to replace a stream that broke unnoticed (L-3).
+   * <p>A client that is connected to this node hears of the term and renews immediately. If it has
+   * not after half of its TTL, {@link #isLostWithLeader} decides.
    */
-  void open(SessionView view, boolean connected) {
+  void open(SessionView view) {
     Counted counted = track(view.session());
     view.suspectable().forEach(one -> hold(view.session(), one.token()));
-    if (connected && !counted.held.isEmpty()) {
+    counted.streamAtReady = attachments.stream(view.session());
+    if (counted.streamAtReady.isPresent() && !counted.held.isEmpty()) {
       long half = Math.min(view.ttlMillis() * 1_000_000 / 2, MAX_FIRST_RENEWAL_NANOS);
       long wait =
           Math.max(half, Math.max(MIN_FIRST_RENEWAL_NANOS, state.config().minSuspicionNanos()));
@@ -176,8 +186,6 @@ final class SilentSessionDetector {
     Counted counted = sessions.get(session);
     if (counted != null && counted.excusedUntilNanos.isEmpty()) {
       counted.excusedUntilNanos = OptionalLong.of(time.nanos() + RECONNECT_NANOS);
-    } else if (counted != null && !counted.arrivals.any) {
-      due.remove(session);
     }
   }
 
@@ -246,6 +254,9 @@ final class SilentSessionDetector {
       due.set(session, counted.excusedUntilNanos.getAsLong());
       return;
     }
+    if (!counted.arrivals.any && !isLostWithLeader(session, counted)) {
+      return;
+    }
     long silence = time.nanos() - counted.arrivals.lastNanos();
     if (silence < counted.arrivals.thresholdNanos()) {
       watch(session, counted);
@@ -254,6 +265,15 @@ final class SilentSessionDetector {
     silent.add(session);
     actions.warn(describe(session, counted, silence));
     suspect(session);
+  }
+
+  /**
+   * A previous leader that is heard has handed over, and a client whose stream has changed may be
+   * reconnecting. In both cases the client keeps its lease (L-3).
+   */
+  private boolean isLostWithLeader(SessionId session, Counted counted) {
+    return state.followed().filter(it -> !liveness.heard().contains(it)).isPresent()
+        && counted.streamAtReady.equals(attachments.stream(session));
   }
 
   private static String describe(SessionId session, Counted counted, long silenceNanos) {

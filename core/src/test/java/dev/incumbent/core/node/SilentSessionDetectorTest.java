@@ -3,11 +3,13 @@ package dev.incumbent.core.node;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.node.SilentSessionDetector.RenewalArrivals;
+import dev.incumbent.core.protocol.PeerMessage;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
+import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -192,16 +194,53 @@ class SilentSessionDetectorTest extends SilencesScene {
     assertStillLeading();
   }
 
-  /** Starts term 2, in which only the other client has attached so far. */
+  @Test
+  void l3_aMoveOfTheLeaderLeavesASilentClientToItsLease() {
+    failOver(TTL, () -> {});
+    node.on(new HostEvent.PeerConnected("b", true));
+    node.on(new HostEvent.PeerReceived("b", new PeerMessage.Probe(1)));
+
+    holderSilent(TTL - FAST);
+
+    assertStillLeading();
+  }
+
+  @Test
+  void l3_aNewLeaderWaitsForAClientWhoseStreamWasReset() {
+    failOver(TTL, () -> {});
+    node.on(new HostEvent.StreamClosed(1, false));
+
+    holderSilent(TTL - FAST);
+
+    assertStillLeading();
+  }
+
+  @Test
+  void l3_aNewLeaderWaitsForAClientThatHasAttachedAgain() {
+    failOver(TTL, () -> {});
+    holder.attach(node, 3);
+
+    holderSilent(TTL - FAST);
+
+    assertStillLeading();
+  }
+
+  /** Takes over from node b in term 3, in which only the other client has attached so far. */
   private void failOver(long ttl, Runnable meanwhile) {
+    node.on(
+        new HostEvent.Members(
+            Stream.of("a", "b", "c")
+                .map(it -> new HostEvent.Member(it, HostHarness.address(it)))
+                .toList()));
     node.lead(1);
     holder = TestClient.open(node, 1, 7, 1, ttl);
     holder.campaign(node, 1, 1, Revocation.ON_SUSPICION);
     other = TestClient.open(node, 1, 8, 2, TTL);
     node.on(new HostEvent.LostLeadership());
+    node.follow("b", 2);
     meanwhile.run();
-    term = 2;
-    node.lead(2);
+    term = 3;
+    node.lead(3);
     other.attach(node, 2);
   }
 

@@ -131,7 +131,10 @@ class SuspicionMutationsTest {
         arguments(
             "a new leader suspects a client that it could not notify",
             SeededMutation.of(
-                SilentSessionDetectorTest.class, "SilentSessionDetector", "connected && ", ""),
+                SilentSessionDetectorTest.class,
+                "SilentSessionDetector",
+                "counted.streamAtReady.isPresent() && ",
+                ""),
             "l3_aNewLeaderLeavesAClientThatItCouldNotNotifyToItsLease"),
         arguments(
             "a grant to a silent session stands",
