@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.election.WorkProblem;
+import dev.incumbent.jobs.JobDefinition;
 import dev.incumbent.jobs.JobRun;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.jobs.RunRecord;
@@ -211,6 +212,24 @@ class CampaignSwitchTest {
   }
 
   @Test
+  void aFailedSwitchLeavesTheApplicationsOwnJobsRunningAndStartsNothingElse() {
+    try (Replica only = start("a", OFF)) {
+      Jobs jobs = only.bean(Jobs.class);
+      CountDownLatch ran = new CountDownLatch(1);
+      jobs.schedule(JobDefinition.onRequest("own"), run -> ran.countDown());
+      CampaignSwitch campaign = only.bean(CampaignSwitch.class);
+      campaign.add(new Failing());
+
+      assertThatThrownBy(campaign::switchOn).hasMessageContaining("cannot start");
+
+      jobs.runNow("own");
+      Await.until(ran);
+      assertThat(jobs.unschedule("export")).isFalse();
+      assertThat(log.text()).doesNotContain("Started leading election 'job'");
+    }
+  }
+
+  @Test
   void theEndpointIsReadOnlyByDefault() {
     assertThat(operations("unused=")).containsExactly(OperationType.READ);
     assertThat(operations("management.endpoint.incumbent.access=unrestricted"))
@@ -247,6 +266,18 @@ class CampaignSwitchTest {
     @EventListener
     void on(CampaignSwitched event) {
       events.add(event.on());
+    }
+  }
+
+  static class Failing implements CampaignSwitch.Participant {
+    @Override
+    public void switchOn() {
+      throw new IllegalStateException("cannot start with password=not-to-be-shown");
+    }
+
+    @Override
+    public CompletableFuture<Void> switchOff() {
+      return CompletableFuture.completedFuture(null);
     }
   }
 

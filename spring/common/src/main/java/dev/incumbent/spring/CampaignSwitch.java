@@ -2,6 +2,7 @@ package dev.incumbent.spring;
 
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
+import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
@@ -71,6 +72,7 @@ public final class CampaignSwitch {
   public synchronized CompletionStage<Void> switchOff() {
     if (!switchedOff) {
       LOG.log(Level.INFO, "Taking this replica out of service: it stops campaigning.");
+      switchedOff = true;
       drain();
       var unused = drained.thenRun(this::logDrained);
       events.publishEvent(new CampaignSwitched(false));
@@ -82,7 +84,6 @@ public final class CampaignSwitch {
     // Replaced first, so that the state is never "off" too early.
     CompletableFuture<Void> done = new CompletableFuture<>();
     drained = done;
-    switchedOff = true;
     on = false;
     var unused =
         CompletableFuture.allOf(
@@ -103,17 +104,22 @@ public final class CampaignSwitch {
    * incumbent.campaign=false}. It can wait for the database and the coordinator. Idempotent.
    *
    * @throws RuntimeException whatever would have failed the start, such as an unreachable job
-   *     table. The replica is then switched off, and you can try again
+   *     table. The replica then stays as it was, and you can try again
    */
   public synchronized void switchOn() {
     if (on) {
       return;
     }
+    boolean before = switchedOff;
     on = true;
     switchedOff = false;
     try {
-      participants.forEach(Participant::switchOn);
+      // Elections come last, because a leadership that ends at once would use up the kept calls.
+      participants.stream()
+          .sorted(Comparator.comparing((Participant it) -> it instanceof LeaderElections))
+          .forEachOrdered(Participant::switchOn);
     } catch (RuntimeException e) {
+      switchedOff = before;
       drain();
       LOG.log(Level.WARNING, "This replica stays out of service: " + e.getMessage());
       throw e;

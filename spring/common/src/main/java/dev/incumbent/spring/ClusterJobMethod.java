@@ -163,6 +163,10 @@ final class ClusterJobMethod {
     }
   }
 
+  void unschedule(Jobs jobs) {
+    var unused = jobs.unschedule(definition.name());
+  }
+
   private void invoke(JobRun run) throws Exception {
     CURRENT_JOB.set(run.job());
     try {

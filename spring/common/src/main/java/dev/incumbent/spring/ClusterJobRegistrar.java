@@ -69,9 +69,19 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
   @Override
   public synchronized CompletableFuture<Void> switchOff() {
     Jobs target = jobs;
-    return target == null
-        ? CompletableFuture.completedFuture(null)
-        : target.drain().toCompletableFuture();
+    if (target != null && campaign.wasSwitchedOff()) {
+      return target.drain().toCompletableFuture();
+    }
+    // Switching on has failed. The jobs that the application scheduled itself keep running.
+    if (target != null && methods != null) {
+      for (ClusterJobMethod method : methods) {
+        if (!unscheduled.contains(method)) {
+          method.unschedule(target);
+          unscheduled.add(method);
+        }
+      }
+    }
+    return CompletableFuture.completedFuture(null);
   }
 
   /** After a failure, the next call continues with the method that failed. */

@@ -101,7 +101,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
 
   /** Whether it is a candidate, or may become one when the replica is switched on. */
   boolean keepsSkippedCalls() {
-    return campaign.isPresent() || !mayCampaign.getAsBoolean();
+    return campaign.isPresent() || stopped || !mayCampaign.getAsBoolean();
   }
 
   /** Reads the switch under the lock, so that a start cannot overtake the stop that follows it. */
@@ -198,6 +198,7 @@ final class ElectionCandidate implements WorkWatch.Duty {
    */
   synchronized CompletableFuture<Void> stop(String why) {
     suspended = Optional.empty();
+    stopped = true;
     leave(why);
     answer.answer();
     return left;
