@@ -225,7 +225,7 @@ class CampaignSwitchTest {
       jobs.runNow("own");
       Await.until(ran);
       assertThat(jobs.unschedule("export")).isFalse();
-      assertThat(log.text()).doesNotContain("Started leading election 'job'");
+      assertThat(log.text()).doesNotContain("Started leading election 'job'", "not-to-be-shown");
     }
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.spring;
 
+import dev.incumbent.spi.Secrets;
 import java.lang.System.Logger;
 import java.lang.System.Logger.Level;
 import java.util.Comparator;
@@ -121,7 +122,7 @@ public final class CampaignSwitch {
     } catch (RuntimeException e) {
       switchedOff = before;
       drain();
-      LOG.log(Level.WARNING, "This replica stays out of service: " + e.getMessage());
+      LOG.log(Level.WARNING, Secrets.mask("This replica stays out of service: " + e.getMessage()));
       throw e;
     }
     LOG.log(Level.INFO, "This replica is in service, and campaigns.");

@@ -11,6 +11,7 @@ import dev.incumbent.fencing.ManagedFence;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
+import dev.incumbent.spi.Secrets;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
@@ -114,7 +115,7 @@ public final class FenceLocation {
 
   /** Whether a URI has a login, or a setting whose name suggests a secret. */
   public static boolean mayHaveSecret(String uri) {
-    return uri.contains("@") || SECRET.matcher(uri).find();
+    return uri.contains("@") || SECRET.matcher(uri).find() || !Secrets.mask(uri).equals(uri);
   }
 
   /** Returns the shell command that creates this fence. */

@@ -39,4 +39,11 @@ class FenceLocationTest {
     assertThat(FenceLocation.of("jdbc:h2:/a#scope=s&name=a%26b").findName()).contains("a&b");
     assertThat(FenceLocation.of("jdbc:sqlite:/a#1.db")).hasToString("jdbc:sqlite:/a#1.db");
   }
+
+  @Test
+  void findsAPasswordAmongTheSettingsOfAHost() {
+    assertThat(FenceLocation.mayHaveSecret("jdbc:mysql://(host=h,password=p)/db")).isTrue();
+    assertThat(FenceLocation.mayHaveSecret("jdbc:mysql://address=(host=h)(password=p)")).isTrue();
+    assertThat(FenceLocation.mayHaveSecret("jdbc:mysql://h:3306/db?user=u")).isFalse();
+  }
 }
