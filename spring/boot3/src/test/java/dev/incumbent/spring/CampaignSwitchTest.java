@@ -230,6 +230,15 @@ class CampaignSwitchTest {
   }
 
   @Test
+  void aListenerThatThrowsDoesNotFailTheSwitch() {
+    try (Replica only = start(List.of(Throwing.class), "a", OFF)) {
+      assertThat(only.bean(IncumbentEndpoint.class).set(true).getStatus()).isEqualTo(200);
+      assertThat(only.bean(IncumbentEndpoint.class).set(false).getStatus()).isEqualTo(200);
+      assertThat(log.text()).contains("A listener of CampaignSwitched failed", "on=true");
+    }
+  }
+
+  @Test
   void theEndpointIsReadOnlyByDefault() {
     assertThat(operations("unused=")).containsExactly(OperationType.READ);
     assertThat(operations("management.endpoint.incumbent.access=unrestricted"))
@@ -278,6 +287,13 @@ class CampaignSwitchTest {
     @Override
     public CompletableFuture<Void> switchOff() {
       return CompletableFuture.completedFuture(null);
+    }
+  }
+
+  static class Throwing {
+    @EventListener
+    void on(CampaignSwitched event) {
+      throw new IllegalStateException(event.toString());
     }
   }
 

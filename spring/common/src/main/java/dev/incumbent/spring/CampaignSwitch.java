@@ -19,7 +19,7 @@ import org.springframework.context.ApplicationEventPublisher;
  * that was switched off reports work that no other takes over). Not affected: candidacies that the
  * application starts with {@code Incumbent.lead}; see {@link CampaignSwitched}.
  *
- * <p>Threads: thread-safe. No method waits for running work.
+ * <p>Threads: thread-safe. No method waits for running work, but a switch waits for its listeners.
  */
 public final class CampaignSwitch {
   private static final Logger LOG = System.getLogger(CampaignSwitch.class.getName());
@@ -76,7 +76,7 @@ public final class CampaignSwitch {
       switchedOff = true;
       drain();
       var unused = drained.thenRun(this::logDrained);
-      events.publishEvent(new CampaignSwitched(false));
+      publish(false);
     }
     return drained.minimalCompletionStage();
   }
@@ -126,6 +126,17 @@ public final class CampaignSwitch {
       throw e;
     }
     LOG.log(Level.INFO, "This replica is in service, and campaigns.");
-    events.publishEvent(new CampaignSwitched(true));
+    publish(true);
+  }
+
+  private void publish(boolean isOn) {
+    try {
+      events.publishEvent(new CampaignSwitched(isOn));
+    } catch (RuntimeException e) {
+      LOG.log(
+          Level.ERROR,
+          "A listener of CampaignSwitched failed, and later ones were not called: {0}",
+          Secrets.mask(e.toString()));
+    }
   }
 }
