@@ -115,8 +115,7 @@ final class LeaderPlacement {
     if (request.automatic() && System.nanoTime() - heldUntilNanos < 0) {
       return rejected("the leadership was moved less than 5 minutes ago");
     }
-    MemberList.Health health = survey.take(engine, group).health().get(target.get());
-    if (health != MemberList.Health.UP && health != MemberList.Health.OUTDATED) {
+    if (survey.take(engine, group).health().get(target.get()) != MemberList.Health.UP) {
       return rejected(
           request.target() + " is down or behind. Wait until 'member list' shows it as up");
     }
