@@ -351,7 +351,8 @@ public record NodeConfig(
     /**
      * Makes this node take the Raft leadership from a node that is not preferred, once it has been
      * caught up for 30 s. That happens at most once in five minutes, and never during a membership
-     * change. No application loses a leadership (L-3).
+     * change. An application that can reach this node and has a TTL of at least 3 s keeps its
+     * leaderships (L-3).
      */
     public Builder preferredLeader(boolean value) {
       preferredLeader = value;

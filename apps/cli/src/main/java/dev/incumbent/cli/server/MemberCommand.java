@@ -139,7 +139,7 @@ public final class MemberCommand {
   @Command(
       name = "move-leader",
       description = {
-        "Makes a member the Raft leader. Applications keep their leaderships.",
+        "Makes a member the Raft leader. Applications with a TTL of 3s or more keep leading.",
         "Waits up to 30s, or --timeout. A node with --preferred-leader takes it back within about 5m."
       })
   public static final class MoveLeader implements Callable<Integer> {
