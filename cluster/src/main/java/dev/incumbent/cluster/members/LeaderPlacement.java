@@ -30,6 +30,8 @@ final class LeaderPlacement {
   /** No lease is renewed during a transfer, so one that hangs must end well within a TTL. */
   private static final Duration TRANSFER_TIMEOUT = Duration.ofMillis(1_500);
 
+  private static final Duration ASK_TIMEOUT = Duration.ofSeconds(10);
+
   private final MemberHost host;
   private final KnownMembers known;
   private final MemberCalls calls;
@@ -78,7 +80,7 @@ final class LeaderPlacement {
   private void ask(Member leader) throws InterruptedException {
     MemberMessage request = new MemberMessage.MoveLeader(host.self().front(), true, "automatic");
     String problem =
-        calls.call(leader.front(), request, STABLE) instanceof MemberMessage.Failed failed
+        calls.call(leader.front(), request, ASK_TIMEOUT) instanceof MemberMessage.Failed failed
                 && failed.failure().code() != FailureCode.NOT_LEADER
             ? failed.failure().message()
             : "";

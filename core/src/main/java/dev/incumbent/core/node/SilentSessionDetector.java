@@ -345,7 +345,8 @@ final class SilentSessionDetector {
    * <p>A lost packet stalls the stream until TCP has repeated it, and is too rare to be learned
    * from the gaps. So the pause also includes {@value #ROUND_TRIPS} round trips.
    *
-   * <p>A gap of more than twice the threshold is a pause rather than jitter, and is not sampled.
+   * <p>A gap of more than twice the threshold, without the round trips and the minimum, is a pause
+   * rather than jitter, and is not sampled.
    *
    * <p>Not guaranteed: that a suspected session is dead. Memory: two sets of sums per session.
    * Times are in {@link AwakeTime}, not clock time.
@@ -421,7 +422,7 @@ final class SilentSessionDetector {
     }
 
     private void learn(long gapNanos) {
-      long atMost = isEnough() ? 2 * thresholdNanos() : MAX_FIRST_GAP_NANOS;
+      long atMost = isEnough() ? 2 * learnedNanos() : MAX_FIRST_GAP_NANOS;
       if (gapNanos > atMost) {
         return;
       }
@@ -444,13 +445,17 @@ final class SilentSessionDetector {
 
     /** The silence for which the session is suspected: until phi is 8, or the minimum. */
     long thresholdNanos() {
-      double nanos = meanNanos() + acceptableNanos() + DEVIATIONS * deviationNanos();
-      return Math.max((long) nanos, minThresholdNanos);
+      return Math.max(learnedNanos() + ROUND_TRIPS * roundTripNanos, minThresholdNanos);
+    }
+
+    private long learnedNanos() {
+      return (long) (meanNanos() + acceptableNanos() + DEVIATIONS * deviationNanos());
     }
 
     /** The suspicion level of a silence. */
     double phi(long silenceNanos) {
-      double y = (silenceNanos - meanNanos() - acceptableNanos()) / deviationNanos();
+      long unexplainedNanos = silenceNanos - ROUND_TRIPS * roundTripNanos;
+      double y = (unexplainedNanos - meanNanos() - acceptableNanos()) / deviationNanos();
       return y < 0 ? -StrictMath.log10(1 - tail(-y)) : -StrictMath.log10(tail(y));
     }
 
@@ -482,7 +487,7 @@ final class SilentSessionDetector {
 
     private double acceptableNanos() {
       double longest = (double) Math.max(older.longest, newer.longest) * Half.NANOS;
-      return Math.max(longest - meanNanos(), ACCEPTABLE_NANOS) + ROUND_TRIPS * roundTripNanos;
+      return Math.max(longest - meanNanos(), ACCEPTABLE_NANOS);
     }
   }
 }

@@ -96,6 +96,19 @@ class RenewalArrivalsTest {
   }
 
   @Test
+  void aMinimumDoesNotMakeAPauseCountAsJitter() {
+    RenewalArrivals patient = new RenewalArrivals(2_000 * MILLI);
+    for (int i = 0; i < 60; i++) {
+      now += 100 * MILLI;
+      patient.arrived(now);
+    }
+
+    patient.arrived(now + 3_000 * MILLI);
+
+    assertThat(patient.thresholdNanos()).isEqualTo(2_000 * MILLI);
+  }
+
+  @Test
   void followsAClientThatRenewsMoreOften() {
     gaps(100, 900);
     assertThat(fuseMillis()).isGreaterThan(1_000);

@@ -48,7 +48,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
     jobs = beans.getBeanProvider(Jobs.class).getIfUnique();
     if (campaign.isOn()) {
       try {
-        scheduleAndJoin();
+        schedule();
       } catch (RuntimeException e) {
         stop();
         throw e;
@@ -62,8 +62,9 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
   @Override
   public synchronized void switchOn() {
     if (running) {
-      scheduleAndJoin();
+      schedule();
     }
+    Optional.ofNullable(jobs).ifPresent(Jobs::join);
   }
 
   @Override
@@ -85,7 +86,7 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
   }
 
   /** After a failure, the next call continues with the method that failed. */
-  private void scheduleAndJoin() {
+  private void schedule() {
     Jobs target = jobs;
     if (!unscheduled.isEmpty()) {
       if (target == null) {
@@ -108,7 +109,6 @@ final class ClusterJobRegistrar implements SmartLifecycle, CampaignSwitch.Partic
       }
       beans.getBeanProvider(DatabaseSetup.class).ifAvailable(DatabaseSetup::prepareOnce);
     }
-    Optional.ofNullable(target).ifPresent(Jobs::join);
   }
 
   static boolean hasJobs(ConfigurableListableBeanFactory beans) {

@@ -246,7 +246,10 @@ final class ElectionCandidate implements WorkWatch.Duty {
             read ->
                 !isGuest()
                     && read.value().stream()
-                        .noneMatch(it -> it.view().holder().isPresent() && !it.isOverdue()));
+                        .noneMatch(
+                            it ->
+                                it.view().conditions().paused()
+                                    || (it.view().holder().isPresent() && !it.isOverdue())));
   }
 
   @Override
