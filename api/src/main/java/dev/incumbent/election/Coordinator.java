@@ -51,11 +51,6 @@ public interface Coordinator extends AutoCloseable {
     return Duration.ZERO;
   }
 
-  /** Returns the time to live of the ordinary session, if it is known. Never blocks. */
-  default Optional<Duration> findTtl() {
-    return Optional.empty();
-  }
-
   /** Returns the interface for reading, observing and administering elections. */
   Elections elections();
 

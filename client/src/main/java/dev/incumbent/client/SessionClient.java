@@ -70,7 +70,6 @@ public final class SessionClient implements AutoCloseable {
   private final ClientProtocol protocol;
   private final SerialLoop<ClientEvent> loop;
   private volatile boolean closing;
-  final Duration ttl;
 
   private SessionClient(
       ClientSettings settings,
@@ -79,7 +78,6 @@ public final class SessionClient implements AutoCloseable {
       Transport.Factory transports,
       Optional<ClientCandidacies.Common> inherited) {
     this.clocks = clocks;
-    ttl = settings.timings().ttl();
     loop = new SerialLoop<>(new ProtocolTurns(), clocks);
     calls = new PendingCalls(settings.label(), loop::tell);
     observers = new ClientObservers(loop::tell, slow);
@@ -94,7 +92,7 @@ public final class SessionClient implements AutoCloseable {
     candidacies = new ClientCandidacies(random.nextLong(), slow, calls, clocks, loop::tell, common);
     protocol = new ClientProtocol(settings, random, clocks.read());
     startLonger =
-        it -> start(settings.withLongerTtl(it), clocks, random, transports, Optional.of(common));
+        ttl -> start(settings.withLongerTtl(ttl), clocks, random, transports, Optional.of(common));
   }
 
   /** Starts connecting in the background. */

@@ -157,11 +157,6 @@ public final class SessionCoordinator implements Coordinator {
   }
 
   @Override
-  public Optional<Duration> findTtl() {
-    return Optional.of(client.ttl);
-  }
-
-  @Override
   public Elections elections() {
     return new SessionElections(client);
   }

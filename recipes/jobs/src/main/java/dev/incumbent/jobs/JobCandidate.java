@@ -4,6 +4,7 @@ import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.Leadership;
 import java.sql.SQLException;
+import java.time.Duration;
 import java.time.Instant;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Semaphore;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  * <p>Threads: safe for use by any thread.
  */
 final class JobCandidate {
+  /**
+   * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
+   * unless the application chose a TTL, or the job cannot wait that long after a crash.
+   */
+  private static final Duration TTL = Duration.ofSeconds(20);
+
   enum Kind {
     /** For an instant that is seconds away, if the election is vacant. */
     AHEAD,
@@ -63,9 +70,9 @@ final class JobCandidate {
     this.dueNanos = dueNanos;
     CampaignConfig config = kind == Kind.STANDBY ? runner.campaign() : runner.campaignIfVacant();
     candidacy =
-        runner.plan().needsShorterLease(Instant.now(), JobPlan.LEASE)
+        runner.plan().needsShorterLease(Instant.now(), TTL)
             ? settings.coordinator().campaign(config, this::lead)
-            : settings.coordinator().campaign(config, this::lead, JobPlan.LEASE);
+            : settings.coordinator().campaign(config, this::lead, TTL);
     finished =
         candidacy
             .finished()

@@ -25,22 +25,14 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
 
   private static final Duration MAX_BACKOFF = Duration.ofHours(1);
 
-  /**
-   * Rides out a 10 s stall of the coordinator, even if renewals were already late. It applies
-   * unless the application chose a TTL, or the job cannot wait that long after a crash.
-   */
-  static final Duration LEASE = Duration.ofSeconds(20);
-
   /** How long other replicas can take, beyond the lease, to replace a dead leader. */
-  static final Duration TAKEOVER = Duration.ofSeconds(10);
+  private static final Duration TAKEOVER = Duration.ofSeconds(10);
 
   /** The longest time by which a replica is elected before an instant. */
   static final Duration MAX_LEAD = Duration.ofSeconds(4);
 
-  /** An urgent run has little to spare after a crash, so a crash should rarely find it waiting. */
-  private static final Duration URGENT_LEAD = Duration.ofMillis(400);
-
-  private static final Duration URGENT = Duration.ofMinutes(1);
+  /** How late a run can be if a replica crashes while it holds the election without running. */
+  private static final Duration CRASH_DELAY = Duration.ofMinutes(1);
 
   /** Who writes a step. */
   record Leader(String name, long token) {}
@@ -151,40 +143,24 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
         : firstOpen(timeline(job.schedule(), row, now), row, now);
   }
 
-  /**
-   * How long before {@code at} this replica may be elected for it. Empty if a crash during that
-   * wait could make the instant missed.
-   *
-   * @param ttl of the coordinator's ordinary session
-   */
-  Optional<Duration> maxLead(JobRow row, Instant at, Instant now, Duration ttl) {
-    return secondary.isEmpty() && row.openRun().isEmpty() && outlastsCrash(at, now, ttl)
-        ? Optional.of(isUrgent(at) ? URGENT_LEAD : MAX_LEAD)
-        : Optional.empty();
+  /** Whether this replica may be elected before {@code at}: a crash could not make it missed. */
+  boolean mayLeadAhead(JobRow row, Instant at) {
+    return secondary.isEmpty() && row.openRun().isEmpty() && toleratesDelay(at, CRASH_DELAY);
   }
 
   /**
    * Whether the runner may keep the election for {@code time} after this result: no retry follows,
    * no campaign for the next instant starts meanwhile, and a crash could not make that one missed.
    */
-  boolean mayLinger(RunRecord run, Duration time, Duration ttl) {
+  boolean mayLinger(RunRecord run, Duration time) {
     Instant end = run.finishedAt().orElseThrow();
     return run.state() == RunState.SUCCEEDED
         && !run.isManual()
         && job.schedule()
             .flatMap(it -> it.next(run.scheduledFor()))
-            .filter(it -> it.isAfter(end.plus(time).plus(MAX_LEAD)) && outlastsCrash(it, end, ttl))
+            .filter(it -> it.isAfter(end.plus(time).plus(MAX_LEAD)))
+            .filter(it -> toleratesDelay(it, CRASH_DELAY))
             .isPresent();
-  }
-
-  private boolean outlastsCrash(Instant instant, Instant now, Duration ttl) {
-    Duration lease = ttl.compareTo(LEASE) > 0 || needsShorterLease(now, LEASE) ? ttl : LEASE;
-    return toleratesDelay(instant, lease.plus(TAKEOVER));
-  }
-
-  /** Whether the run for {@code instant} would be missed if it were a minute late. */
-  boolean isUrgent(Instant instant) {
-    return !toleratesDelay(instant, URGENT);
   }
 
   /** Whether the run for {@code instant} still starts if it is late by less than {@code delay}. */

@@ -206,7 +206,7 @@ final class JobRunner {
         reported
             .filter(it -> it.token() == leadership.token().value())
             .filter(it -> it.startedAt().plus(shortRun).isBefore(it.finishedAt().orElseThrow()))
-            .filter(it -> plan.mayLinger(it, time, settings.ttl()));
+            .filter(it -> plan.mayLinger(it, time));
     if (run.isPresent() && time.compareTo(MAX_LINGER) <= 0 && !shuttingDown && !retired) {
       boolean unused = leadership.stopSignal().await(time);
     }

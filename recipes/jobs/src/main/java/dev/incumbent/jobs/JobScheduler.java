@@ -42,11 +42,10 @@ final class JobScheduler {
   private static final int MAX_BUSY_MILLIS = 100;
   private static final Duration CHECK_INTERVAL = Duration.ofMillis(20);
 
-  /** A campaign ahead starts at a random point, so that work spreads, but not after this share. */
-  private static final double MIN_LEAD_SHARE = 0.25;
+  /** A replica campaigns this long before an instant, at a random point so that work spreads. */
+  private static final Duration MIN_LEAD = Duration.ofSeconds(1);
 
-  /** Allows for the error of a poll's estimate of the database's clock. */
-  private static final Duration MAX_AHEAD = JobPlan.MAX_LEAD.plusSeconds(1);
+  private static final Duration MAX_LEAD = JobPlan.MAX_LEAD;
 
   /** More campaigns at a time would only queue for the connections of the claims. */
   private static final int MAX_CAMPAIGNS_AHEAD = 8;
@@ -103,11 +102,7 @@ final class JobScheduler {
     }
   }
 
-  private record DueJob(Entry entry, Instant at, JobRow row) {
-    boolean isUrgent() {
-      return entry.runner.plan().isUrgent(at);
-    }
-  }
+  private record DueJob(Entry entry, Instant at, JobRow row) {}
 
   private record UpcomingJob(Entry entry, Instant at, long dueNanos, long campaignNanos) {}
 
@@ -356,22 +351,19 @@ final class JobScheduler {
     Instant now = poll.reading().now();
     JobCandidate candidate = entry.candidate;
     if (candidate != null) {
-      if (candidate.isAhead() && at.isBefore(now.plus(MAX_AHEAD))) {
+      if (candidate.isAhead() && at.isBefore(now.plus(MAX_LEAD).plus(MIN_LEAD))) {
         candidate.dueBy(poll.nanosAt(at));
       } else {
         candidate.withdraw();
       }
-    } else if (at.isBefore(now.plus(JobPlan.MAX_LEAD).plus(settings.pollInterval()))
-        && !at.equals(entry.campaignedAheadFor)) {
+    } else if (at.isBefore(now.plus(MAX_LEAD).plus(settings.pollInterval()))
+        && !at.equals(entry.campaignedAheadFor)
+        && entry.runner.plan().mayLeadAhead(row, at)) {
       double idleShare = (double) load.freeSlots() / settings.maxConcurrentRuns();
-      double share = MIN_LEAD_SHARE + (1 - MIN_LEAD_SHARE) * entry.leadShare * idleShare;
+      long spreadNanos = (long) (MAX_LEAD.minus(MIN_LEAD).toNanos() * entry.leadShare * idleShare);
       long dueNanos = poll.nanosAt(at);
-      entry
-          .runner
-          .plan()
-          .maxLead(row, at, now, settings.ttl())
-          .map(lead -> dueNanos - (long) (lead.toNanos() * share))
-          .ifPresent(it -> upcoming.add(new UpcomingJob(entry, at, dueNanos, it)));
+      upcoming.add(
+          new UpcomingJob(entry, at, dueNanos, dueNanos - MIN_LEAD.toNanos() - spreadNanos));
     }
     boolean hasRunner = entry.occupied > 0 || (candidate != null && candidate.isElected());
     return hasRunner ? at.plus(load.shortRun()) : at.plusMillis(jitterMillis);
@@ -436,10 +428,7 @@ final class JobScheduler {
       } else if (reserved >= free) {
         wakeAt = earlier(wakeAt, now.plus(load.shortRun()));
       } else {
-        Kind kind =
-            job.entry().occupied < (job.isUrgent() ? 1 : MAX_OCCUPIED)
-                ? Kind.IF_VACANT
-                : Kind.STANDBY;
+        Kind kind = job.entry().occupied < MAX_OCCUPIED ? Kind.IF_VACANT : Kind.STANDBY;
         campaign(job.entry(), kind, System.nanoTime());
         reserved++;
       }
@@ -464,10 +453,6 @@ final class JobScheduler {
     if (entry.occupied > 0) {
       // Long enough for a leader that finds no slot to resign.
       long waitNanos = load.patience().toNanos() * 3 / 2 * Math.min(entry.occupied, MAX_OCCUPIED);
-      if (job.isUrgent()) {
-        // However slow the database is, a standby is there in time to replace a dead leader.
-        waitNanos = Math.min(waitNanos, JobPlan.TAKEOVER.toNanos() / 2);
-      }
       return now.plusNanos(entry.occupiedNanos + waitNanos - System.nanoTime());
     }
     return job.at().plusMillis(jitterMillis + Math.min(busy * BUSY_MILLIS, MAX_BUSY_MILLIS));

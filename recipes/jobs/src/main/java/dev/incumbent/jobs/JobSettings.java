@@ -26,11 +26,6 @@ record JobSettings(
     boolean secondary) {
   static final int MAX_HISTORY = 100_000;
 
-  /** Assumes a long one if the coordinator does not report it. */
-  Duration ttl() {
-    return coordinator.findTtl().orElse(Duration.ofSeconds(50));
-  }
-
   static <T extends Comparable<T>> void requireRange(String option, T value, T min, T max) {
     Objects.requireNonNull(value, option);
     if (value.compareTo(min) < 0 || value.compareTo(max) > 0) {

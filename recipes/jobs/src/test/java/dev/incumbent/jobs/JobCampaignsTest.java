@@ -4,7 +4,6 @@ import static dev.incumbent.jobs.JobsContract.DAILY;
 import static dev.incumbent.jobs.JobsContract.awaitRun;
 import static dev.incumbent.jobs.JobsContract.day;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatCode;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
@@ -32,7 +31,6 @@ import java.util.Deque;
 import java.util.List;
 import java.util.Map;
 import java.util.UUID;
-import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -57,8 +55,6 @@ class JobCampaignsTest {
   /** When each leadership claimed its fences, by election and token. */
   private final Map<String, Instant> claims = new ConcurrentHashMap<>();
 
-  private final Map<String, HikariDataSource> pools = new ConcurrentHashMap<>();
-  private volatile Callable<?> onClaim = () -> true;
   private volatile int latencyMillis;
 
   @BeforeAll
@@ -162,27 +158,6 @@ class JobCampaignsTest {
     assertThat(claims.keySet()).singleElement().asString().startsWith("job/daily");
     stopClockAt(day(1).plusSeconds(1));
     awaitRun(jobs, "daily", day(1), RunState.SUCCEEDED);
-  }
-
-  @Test
-  void anUrgentRunWhoseLeaderDiesBeforeTheInstantIsNotMissed() throws Exception {
-    JobDefinition urgent = DAILY.skipAfter(Duration.ofSeconds(15));
-    Jobs first = replica(ClientConfig.of("a"), JobCampaignsTest::testClock);
-    first.schedule(urgent, run -> {});
-    Jobs second = replica(ClientConfig.of("b"), it -> testClock(it).maxElectedAhead(0));
-    second.schedule(urgent, run -> {});
-    // Its claim is the last thing that the database hears from it.
-    onClaim =
-        () -> {
-          onClaim = () -> true;
-          pools.get("a").close();
-          startClockAt(day(1));
-          return true;
-        };
-
-    stopClockAt(day(1).minusMillis(99));
-
-    assertThat(awaitRun(second, "daily", day(1), RunState.SUCCEEDED).runner()).isEqualTo("b");
   }
 
   @Test
@@ -330,7 +305,6 @@ class JobCampaignsTest {
   private Jobs replica(ClientConfig client, UnaryOperator<Jobs.Builder> options) {
     HikariDataSource pool = new HikariDataSource();
     opened.push(pool);
-    pools.put(client.label(), pool);
     pool.setJdbcUrl(url);
     pool.setMinimumIdle(0);
     DataSource slow = delayed(DataSource.class, pool);
@@ -396,7 +370,6 @@ class JobCampaignsTest {
     @Override
     public void claim(Claim claim) {
       claims.put(claim.space().election() + " " + claim.token(), Instant.now());
-      assertThatCode(onClaim::call).doesNotThrowAnyException();
     }
   }
 }

@@ -234,17 +234,6 @@ final class JobInvariants {
     }
   }
 
-  /** If the replica crashed while it waits, its successor would still have to run the instant. */
-  void campaignsAhead(Instant time, JobPlan plan, JobRow row, Instant instant, Duration ttl) {
-    note(time, "campaigning ahead for " + instant);
-    Instant takeover = instant.plus(ttl).plusMillis(9_999);
-    check(
-        hasClockStepped
-            || plan.step(row, takeover, new JobPlan.Leader("successor", 0)).stream()
-                .allMatch(it -> it.runs().get(0).state() == RunState.RUNNING),
-        "Ahead: a crash would make " + instant + " missed");
-  }
-
   void electedAhead(Instant time, Instant due) {
     note(time, "elected ahead until " + due);
     electionsAhead++;

@@ -33,16 +33,10 @@ class JobPlanTest extends JobPlanFixture {
   }
 
   @Test
-  void aReplicaIsElectedAheadOnlyIfTheInstantOutlastsTheLeaseAndATakeover() {
-    assertThat(leadMillis(HOURLY, 5)).isEqualTo(4_000);
-    assertThat(leadMillis(cron("0 * * * * *"), 50)).isEqualTo(4_000);
-    assertThat(leadMillis(cron("0 * * * * *"), 51)).isZero();
-    assertThat(leadMillis(cron("*/30 * * * * *"), 5)).isEqualTo(400);
-    assertThat(leadMillis(cron("*/15 * * * * *"), 5)).isEqualTo(400);
-    assertThat(leadMillis(cron("*/15 * * * * *"), 6)).isZero();
-    assertThat(leadMillis(cron("*/10 * * * * *"), 5)).isZero();
-    assertThat(leadMillis(HOURLY.skipAfter(Duration.ofSeconds(15)), 5)).isEqualTo(400);
-    assertThat(leadMillis(HOURLY.skipAfter(Duration.ofSeconds(29)), 5)).as("20 s lease").isZero();
+  void aReplicaIsElectedAheadOnlyIfTheInstantToleratesAMinute() {
+    assertThat(plan.mayLeadAhead(row, hour(1))).isTrue();
+    assertThat(new JobPlan(cron("0 * * * * *")).mayLeadAhead(row, hour(1))).isTrue();
+    assertThat(new JobPlan(cron("*/30 * * * * *")).mayLeadAhead(row, hour(1))).isFalse();
   }
 
   @Test
@@ -52,18 +46,14 @@ class JobPlanTest extends JobPlanFixture {
     assertThat(mayLinger(HOURLY, run.succeeded(now))).isTrue();
     assertThat(mayLinger(HOURLY, plan.failed(run, now, "boom"))).isFalse();
     assertThat(mayLinger(HOURLY, run.succeeded(hour(2).minusSeconds(5)))).isFalse();
-    assertThat(mayLinger(cron("*/10 * * * * *"), run.succeeded(now))).isFalse();
+    assertThat(mayLinger(cron("0 * * * * *"), run.succeeded(now))).isTrue();
+    assertThat(mayLinger(cron("0,15,45 * * * * *"), run.succeeded(now))).isFalse();
+    JobDefinition urgent = HOURLY.skipAfter(Duration.ofSeconds(59));
+    assertThat(mayLinger(urgent, run.succeeded(now))).isFalse();
   }
 
   private static boolean mayLinger(JobDefinition job, RunRecord run) {
-    return new JobPlan(job).mayLinger(run, Duration.ofSeconds(1), Duration.ofSeconds(5));
-  }
-
-  private long leadMillis(JobDefinition job, int ttlSeconds) {
-    return new JobPlan(job)
-        .maxLead(row, hour(1), hour(1).minusSeconds(3), Duration.ofSeconds(ttlSeconds))
-        .orElse(Duration.ZERO)
-        .toMillis();
+    return new JobPlan(job).mayLinger(run, Duration.ofSeconds(1));
   }
 
   private static boolean needsLessThanTwentySeconds(JobDefinition job) {

@@ -40,6 +40,7 @@ final class JobSimulation {
   private static final Instant START = Instant.parse("2027-01-01T00:00:30Z");
   private static final Instant HEALED = START.plus(Duration.ofHours(3));
   private static final Instant END = HEALED.plus(Duration.ofMinutes(90));
+  private static final Duration TTL = Duration.ofSeconds(15);
   private static final List<String> SCHEDULES =
       List.of("0 */5 * * * *", "0 2/5 * * * *", "30 */3 * * * *", "0 */10 * * * *", "");
 
@@ -68,9 +69,6 @@ final class JobSimulation {
   private final List<Replica> running = new ArrayList<>();
   private final boolean skips;
 
-  /** Sometimes longer than an instant can wait. */
-  private final Duration ttl;
-
   /** How many of the replicas, from the first slot on, are secondary. */
   private final int secondaries;
 
@@ -98,7 +96,6 @@ final class JobSimulation {
                 transactional ? UnknownOutcome.RUN_AGAIN : pick(List.of(UnknownOutcome.values())))
             .catchUp(pick(List.of(1, 3, 1_000)));
     newest = version(SCHEDULES.get(0));
-    ttl = Duration.ofSeconds(seed % 7 == 0 ? 200 : 15);
     secondaries = (int) Math.max(0, seed % 6 - 2);
   }
 
@@ -343,7 +340,7 @@ final class JobSimulation {
       if (running.remove(this)) {
         invariants.note(time, "replica " + slot + " crashes");
         alive = false;
-        leaseEnds = time.plus(ttl);
+        leaseEnds = time.plus(TTL);
         reportReplicas();
       }
     }
@@ -351,7 +348,7 @@ final class JobSimulation {
     void stall(Duration duration) {
       invariants.note(time, "replica " + slot + " stalls for " + duration);
       stalledUntil = time.plus(duration);
-      leaseEnds = time.plus(ttl);
+      leaseEnds = time.plus(TTL);
     }
 
     /** Continues after a round trip, which can be slow, or in which the process can fail. */
@@ -428,14 +425,13 @@ final class JobSimulation {
     private void awaitInstant(JobRow row, Instant now, Instant readAt) {
       Duration gap = seconds(90);
       Optional<Instant> at = plan.dueAt(row, now).filter(now.plus(gap)::isAfter);
-      Optional<Duration> lead = at.flatMap(it -> plan.maxLead(row, it, now, ttl));
-      if (lead.isEmpty() || random.nextInt(4) == 0) {
+      if (at.filter(it -> plan.mayLeadAhead(row, it)).isEmpty() || random.nextInt(4) == 0) {
         later(gap, this::poll);
         return;
       }
-      invariants.campaignsAhead(time, plan, row, at.get(), ttl);
+      invariants.note(time, "campaigning ahead for " + at.get());
       Instant due = readAt.plus(Duration.between(now, at.get()));
-      later(until(due.minus(lead.get())), () -> campaign(due));
+      later(until(due.minus(JobPlan.MAX_LEAD)), () -> campaign(due));
     }
 
     /** A leader waits until {@code due} by its own clock, whatever the database's does. */

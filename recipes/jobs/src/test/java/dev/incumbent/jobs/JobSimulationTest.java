@@ -152,13 +152,7 @@ class JobSimulationTest {
             "JobPlan",
             "later(first, now.minus(it.delay()))",
             "now",
-            "J-6"),
-        arguments(
-            "a replica is elected ahead whatever its lease",
-            "JobPlan",
-            "toleratesDelay(instant, lease.plus(TAKEOVER))",
-            "toleratesDelay(instant, TAKEOVER)",
-            "Ahead"));
+            "J-6"));
   }
 
   static Stream<Arguments> controlDefects() {
