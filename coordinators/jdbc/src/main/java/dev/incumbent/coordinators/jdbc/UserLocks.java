@@ -85,7 +85,8 @@ final class UserLocks extends SessionLocks {
         "SELECT IS_USED_LOCK(%s) = CONNECTION_ID() AND %s IS NOT NULL"
             .formatted(name(key), MysqlStoreDialect.SERVER);
     try (Statement statement = connection.createStatement()) {
-      if (!isDirect(connection, query(statement, "SELECT CONNECTION_ID()"))) {
+      // Without the addition, ProxySQL answers by itself, with the id of its greeting.
+      if (!isDirect(connection, query(statement, "SELECT CONNECTION_ID() + 0"))) {
         reportUnavailable("the connection goes through a proxy, or uses an unknown driver");
         dedicated.stop();
         return;

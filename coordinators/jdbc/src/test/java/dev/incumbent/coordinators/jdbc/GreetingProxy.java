@@ -3,15 +3,19 @@ package dev.incumbent.coordinators.jdbc;
 import dev.incumbent.client.Daemon;
 import java.io.IOException;
 import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /**
- * Does what matters of a pooling MySQL proxy: it greets with a connection id of its own, and keeps
- * the server's session when the client is gone.
+ * Does what matters of ProxySQL: it greets with a connection id of its own, gives that id for the
+ * plain query, and keeps the server's session when the client is gone.
  */
 final class GreetingProxy implements AutoCloseable {
   private static final int HEADER_BYTES = 4;
@@ -52,7 +56,20 @@ final class GreetingProxy implements AutoCloseable {
     client.getOutputStream().write(header);
     client.getOutputStream().write(greeting);
     start(() -> replies.transferTo(client.getOutputStream()));
-    start(() -> client.getInputStream().transferTo(server.getOutputStream()));
+    int id = ByteBuffer.wrap(greeting).order(ByteOrder.LITTLE_ENDIAN).getInt(versionEnd + 1);
+    start(() -> forward(client.getInputStream(), server.getOutputStream(), id));
+  }
+
+  /** Replaces the query for the id by a constant of the same length. */
+  private static void forward(InputStream from, OutputStream to, int id) throws IOException {
+    byte[] header = new byte[HEADER_BYTES];
+    while (from.readNBytes(header, 0, HEADER_BYTES) == HEADER_BYTES) {
+      int length = ByteBuffer.wrap(header).order(ByteOrder.LITTLE_ENDIAN).getInt() & 0xFFFFFF;
+      String body = new String(from.readNBytes(length), StandardCharsets.ISO_8859_1);
+      String sent = body.replaceFirst("SELECT CONNECTION_ID\\(\\)$", "SELECT %15d".formatted(id));
+      to.write(header);
+      to.write(sent.getBytes(StandardCharsets.ISO_8859_1));
+    }
   }
 
   private static void start(Transfer transfer) {
