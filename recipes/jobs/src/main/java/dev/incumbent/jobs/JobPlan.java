@@ -117,7 +117,9 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
 
   private Optional<Instant> owedAt(JobRow row, Instant now) {
     if (row.openRun().isEmpty()) {
-      return row.request().map(it -> earlier(it.at(), now)).or(() -> nextInstant(row, now));
+      return startsRequest(row, now)
+          ? row.request().map(it -> earlier(it.at(), now))
+          : nextInstant(row, now);
     }
     RunRecord run = row.openRun().get();
     if (row.isRunning()) {
@@ -134,6 +136,17 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
     return now.isBefore(run.startedAt()) || now.isBefore(planned)
         ? Optional.of(now)
         : run.retryAt();
+  }
+
+  /** A request goes first, unless only a secondary's delay has kept an instant waiting (J-6). */
+  private boolean startsRequest(JobRow row, Instant now) {
+    if (row.request().isEmpty() || secondary.isEmpty()) {
+      return row.request().isPresent();
+    }
+    Instant at = row.request().get().at();
+    return nextInstant(row, now)
+        .filter(it -> isDue(it, earlier(at, now)) && it.plus(secondary.get().delay()).isAfter(at))
+        .isEmpty();
   }
 
   /** The oldest scheduled instant that has not started; empty while the job is paused. */
@@ -219,8 +232,8 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
       return Optional.of(
           append(answered, List.of(run.restarted(now, leader.name(), leader.token()))));
     }
-    if (row.request().isPresent()) {
-      Request request = row.request().get();
+    if (startsRequest(row, now)) {
+      Request request = row.request().orElseThrow();
       Instant instant = request.scheduledFor().orElse(request.at());
       RunRecord run =
           unstarted(row.lastRun() + 1, instant, Optional.of(request.at()), now, leader)

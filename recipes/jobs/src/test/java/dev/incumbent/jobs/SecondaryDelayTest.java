@@ -43,6 +43,18 @@ class SecondaryDelayTest extends JobPlanFixture {
   }
 
   @Test
+  void aRequestDoesNotOvertakeAnInstantThatIsDelayed() {
+    plan = secondary(HOURLY.skipAfter(Duration.ofSeconds(10)), "a");
+    Instant requested = hour(1).plusSeconds(1);
+    now = requested;
+    request();
+
+    assertThat(runAt(hour(1).plusSeconds(2))).containsExactly(hour(1));
+    assertThat(runAt(hour(1).plusSeconds(17))).containsExactly(requested);
+    assertThat(missed).isEmpty();
+  }
+
+  @Test
   void delaysOnlyTheRetriesOfOtherReplicas() {
     Instant retry = failAt(hour(1)).retryAt().orElseThrow();
 
