@@ -29,6 +29,9 @@ final class UserLocks extends SessionLocks {
   /** Giving up releases the lock, so a stall that a lease survives must not time out. */
   private static final int NETWORK_MILLIS = 60_000;
 
+  /** After this time, the server ends a half-open session, which would keep the lock for hours. */
+  private static final int IDLE_SECONDS = 300;
+
   private final JdbcAddress address;
   private final DedicatedConnection dedicated;
   private final AtomicBoolean requested = new AtomicBoolean();
@@ -84,6 +87,8 @@ final class UserLocks extends SessionLocks {
     String check =
         "SELECT IS_USED_LOCK(%s) = CONNECTION_ID() AND %s IS NOT NULL"
             .formatted(name(key), MysqlStoreDialect.SERVER);
+    String take =
+        "SELECT GET_LOCK(%s, 1) OR %s IS NULL".formatted(name(key), MysqlStoreDialect.SERVER);
     try (Statement statement = connection.createStatement()) {
       // Without the addition, ProxySQL answers by itself, with the id of its greeting.
       if (!isDirect(connection, query(statement, "SELECT CONNECTION_ID() + 0"))) {
@@ -92,10 +97,16 @@ final class UserLocks extends SessionLocks {
         return;
       }
       connection.setNetworkTimeout(Runnable::run, NETWORK_MILLIS);
-      statement.execute("SELECT GET_LOCK(" + name(key) + ", 0)");
+      statement.execute("SET SESSION wait_timeout = " + IDLE_SECONDS);
+      // An earlier session of this client can still have the lock.
+      while (query(statement, take) != 1) {
+        if (!dedicated.staysOpenFor(CHECK_MILLIS)) {
+          return;
+        }
+      }
       do {
         if (query(statement, check) != 1) {
-          throw new SQLException("an earlier session has the lock, or the server is read-only");
+          throw new SQLException("the lock was lost, or the server is read-only");
         }
         dedicated.markEstablished();
         setHeld(true);

@@ -15,6 +15,8 @@ import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.MysqlServer;
 import java.sql.Connection;
+import java.sql.DriverManager;
+import java.sql.Statement;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -171,6 +173,29 @@ abstract class MysqlFastFailoverContract {
     setLeaderAccount("UNLOCK");
     assertThat(awaitAdvertisedLock()).isEqualTo(lock);
     assertThat(standby.led).isNotDone();
+  }
+
+  @Test
+  final void aLeaderWaitsOnOneConnectionWhileAnotherSessionHasItsLock() throws Exception {
+    Leadership leadership = leadHere();
+    String lock = awaitAdvertisedLock();
+    setLeaderAccount("LOCK");
+    Stores.execute(url(), "KILL " + holder(lock));
+    String waiters =
+        "SELECT id FROM information_schema.processlist WHERE state = 'User lock' AND user = '%s'"
+            .formatted(database);
+    List<String> waiting = new ArrayList<>();
+
+    try (Connection earlier = DriverManager.getConnection(url());
+        Statement statement = earlier.createStatement()) {
+      statement.execute("SELECT GET_LOCK(" + lock + ", 60)");
+      setLeaderAccount("UNLOCK");
+      Await.until("the leader waits", () -> waiting.addAll(Stores.query(url(), waiters)));
+      assertThat(leadership.stopSignal().await(WATCHED)).isFalse();
+    }
+
+    Await.until("that session gets the lock", () -> waiting.contains(holder(lock)));
+    assertThat(awaitAdvertisedLock()).isEqualTo(lock);
   }
 
   /** The leader stays away for longer than the standby, as when it reconnects more slowly. */
