@@ -1,5 +1,7 @@
 package dev.incumbent.coordinators.jdbc;
 
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
 import java.sql.Connection;
 import java.sql.ResultSet;
 import java.sql.SQLException;
@@ -22,6 +24,8 @@ import java.util.concurrent.atomic.AtomicBoolean;
 final class UserLocks extends SessionLocks {
   /** Leaves the application four, besides two for elections, two for claims and this one. */
   static final int MIN_POOL_SIZE = 9;
+
+  private static final Logger LOG = System.getLogger(UserLocks.class.getName());
 
   /** A third of the standbys' grace period, which leaves time to withdraw or regain the lock. */
   private static final int CHECK_MILLIS = 40;
@@ -53,6 +57,9 @@ final class UserLocks extends SessionLocks {
               + MIN_POOL_SIZE
               + " connections. Enlarge the pool, or connect to the elections with a URL");
     } else {
+      if (address.pool().isPresent()) {
+        LOG.log(Level.INFO, "Fast failover keeps one more connection of the application's pool.");
+      }
       dedicated.start(this::hold);
     }
   }

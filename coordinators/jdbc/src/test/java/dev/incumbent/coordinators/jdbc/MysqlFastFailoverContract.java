@@ -14,6 +14,8 @@ import dev.incumbent.store.LivenessLocks;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.Leading;
 import dev.incumbent.testing.MysqlServer;
+import java.io.ByteArrayOutputStream;
+import java.nio.charset.StandardCharsets;
 import java.sql.Connection;
 import java.sql.DriverManager;
 import java.sql.Statement;
@@ -25,6 +27,10 @@ import java.util.UUID;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
+import java.util.logging.Level;
+import java.util.logging.Logger;
+import java.util.logging.SimpleFormatter;
+import java.util.logging.StreamHandler;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -328,6 +334,21 @@ abstract class MysqlFastFailoverContract {
     open.remove(open.size() - 1).close();
 
     Await.until("the lock is released", () -> holder(lock).equals("null"));
+  }
+
+  @Test
+  final void aConnectionThatIsKeptFromThePoolIsLogged() throws Exception {
+    ByteArrayOutputStream log = new ByteArrayOutputStream();
+    StreamHandler handler = new StreamHandler(log, new SimpleFormatter());
+    Logger logger = Logger.getLogger(UserLocks.class.getName());
+    logger.setLevel(Level.INFO);
+    logger.addHandler(handler);
+    open.add(() -> logger.removeHandler(handler));
+
+    assertThat(request(store(pool(UserLocks.MIN_POOL_SIZE))).take()).isEqualTo("acquired");
+
+    handler.flush();
+    assertThat(log.toString(StandardCharsets.UTF_8)).contains("keeps one more connection");
   }
 
   private JdbcLeaseStore store(DataSource pool) {
