@@ -77,12 +77,14 @@ final class MysqlRowLock {
     requireNotRepeated(connection);
     // Druid's filters parse every statement, and reject or log one that they do not know.
     if (usesCompound && !connection.getClass().getName().startsWith("com.alibaba.druid.")) {
-      try {
-        return acquireInCompound(connection, scope);
+      boolean isPrepared = false;
+      try (PreparedStatement statement = connection.prepareStatement(table.sql(COMPOUND))) {
+        isPrepared = true;
+        return acquireInCompound(statement, scope);
       } catch (SQLException e) {
-        // An error without a state is a filter's. Others can have ended the transaction, which
-        // locking again would hide.
-        if (e.getSQLState() != null && !NOT_PARSED.contains(e.getErrorCode())) {
+        // A filter refuses to prepare, without a state. Other errors can have ended the
+        // transaction, which locking again would hide.
+        if ((isPrepared || e.getSQLState() != null) && !NOT_PARSED.contains(e.getErrorCode())) {
           throw READ_ONLY_SERVER.contains(e.getErrorCode()) ? readOnly() : e;
         }
         LOG.log(Level.DEBUG, "The fence's check continues with separate statements", e);
@@ -103,16 +105,14 @@ final class MysqlRowLock {
     return row;
   }
 
-  private Optional<FenceRecord> acquireInCompound(Connection connection, String scope)
+  private static Optional<FenceRecord> acquireInCompound(PreparedStatement statement, String scope)
       throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(table.sql(COMPOUND))) {
-      // A driver that streams would return the row before an error of the later statements.
-      statement.setFetchSize(0);
-      statement.setString(1, scope);
-      statement.setString(2, scope);
-      statement.execute();
-      return read(statement.getResultSet());
-    }
+    // A driver that streams would return the row before an error of the later statements.
+    statement.setFetchSize(0);
+    statement.setString(1, scope);
+    statement.setString(2, scope);
+    statement.execute();
+    return read(statement.getResultSet());
   }
 
   void getNumber(Connection connection, String scope) throws SQLException {

@@ -4,6 +4,7 @@ import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
 import java.lang.reflect.Proxy;
 import java.sql.Connection;
+import java.sql.PreparedStatement;
 import java.sql.ResultSet;
 import java.sql.SQLException;
 import java.sql.Statement;
@@ -62,6 +63,26 @@ final class ConnectionAround {
                   prelude.run(connection);
                 }
                 return invoke(statement, method, args);
+              });
+        });
+  }
+
+  /** Runs the prelude just before a prepared statement that starts with this text is executed. */
+  static Connection beforePrepared(Connection connection, String start, Prelude prelude) {
+    return proxy(
+        Connection.class,
+        (method, args) -> {
+          Object result = invoke(connection, method, args);
+          if (args == null || !(args[0] instanceof String sql) || !sql.startsWith(start)) {
+            return result;
+          }
+          return proxy(
+              PreparedStatement.class,
+              (call, values) -> {
+                if (call.getName().startsWith("execute")) {
+                  prelude.run(connection);
+                }
+                return invoke(result, call, values);
               });
         });
   }

@@ -1,5 +1,10 @@
 package dev.incumbent.fence.jdbc;
 
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import java.sql.Connection;
+import java.sql.SQLException;
+import javax.sql.DataSource;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -20,6 +25,28 @@ final class MariadbRowLockTest extends MysqlRowLockContract {
   @Test
   void s3_aClaimEndsAStaleTransactionInOracleMode() throws Exception {
     assertThatAClaimEndsAStaleTransaction(database().with("sessionVariables=sql_mode=ORACLE"));
+  }
+
+  @Test
+  void s3_anErrorWithoutAStateIsNotHiddenByLockingAgain() throws Exception {
+    ConnectionAround.Prelude fails =
+        it -> {
+          throw new SQLException("no state");
+        };
+    DataSource failing =
+        new DataSourceAround(database().dataSource()) {
+          @Override
+          Connection changed(Connection connection) {
+            return ConnectionAround.beforePrepared(connection, "BEGIN NOT ATOMIC", fails);
+          }
+        };
+    FencedScene scene = FencedScene.created(database(), failing);
+    scene.claim(5);
+    try (Connection connection = scene.lead(5, scene.dataSource()::getConnection)) {
+      connection.setAutoCommit(false);
+      assertThatThrownBy(() -> scene.ledger().write(connection, "entry", 5))
+          .hasStackTraceContaining("no state");
+    }
   }
 
   @ParameterizedTest
