@@ -212,7 +212,7 @@ class CampaignSwitchTest {
   }
 
   @Test
-  void aFailedSwitchLeavesTheApplicationsOwnJobsRunningAndStartsNothingElse() {
+  void aFailedSwitchLeavesTheApplicationsOwnJobsRunningAndStartsNothingElse() throws Exception {
     try (Replica only = start("a", OFF)) {
       Jobs jobs = only.bean(Jobs.class);
       CountDownLatch ran = new CountDownLatch(1);
