@@ -154,10 +154,10 @@ public final class ClusterMembers {
   }
 
   /**
-   * Makes a member the Raft leader, and returns when it is. An application that can reach it
-   * and has a TTL of at least 3 s keeps its leaderships (L-3). The member must be up, and the
-   * current leader must not run an earlier release. A preferred node takes the leadership back
-   * after five minutes.
+   * Makes a member the Raft leader, and returns when it is. An application that can reach it and
+   * has a TTL of at least 3 s keeps its leaderships (L-3). The member must be up, and the current
+   * leader must not run an earlier release. A preferred node takes the leadership back after five
+   * minutes.
    *
    * @throws IncumbentException with {@link FailureCode#NOT_FOUND} if no member has that address
    */
