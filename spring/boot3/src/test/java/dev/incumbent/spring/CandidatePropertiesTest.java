@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.Incumbent;
 import dev.incumbent.LeadOptions;
+import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Freshness;
@@ -21,6 +22,7 @@ import java.time.Duration;
 import java.time.Instant;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.stream.Stream;
 import javax.sql.DataSource;
 import org.junit.jupiter.api.AfterEach;
@@ -86,6 +88,18 @@ class CandidatePropertiesTest {
   }
 
   @Test
+  void shardsHaveTheSamePriorityOnEveryReplica() {
+    try (Replica only = start(List.of(Ready.class, Recording.class), "a", "incumbent.priority=9")) {
+      Await.until(() -> only.bean(Shards.class).owned().size() == 4);
+      assertThat(only.bean(Recording.class).campaigns)
+          .map(CampaignConfig.Builder::build)
+          .map(it -> it.election().value() + " " + it.priority())
+          .contains("job 9", "tenants/shard/0 0")
+          .noneMatch(it -> it.startsWith("tenants/") && it.endsWith(" 9"));
+    }
+  }
+
+  @Test
   void whatTheBeanSetsWins() {
     try (Replica only =
         start(
@@ -118,6 +132,20 @@ class CandidatePropertiesTest {
       return LeadOptions.defaults()
           .fencedBy(database.unwrap(FencedDataSource.class).fence())
           .campaign(it -> it.maxTenure(Duration.ofDays(1)));
+    }
+  }
+
+  static class Recording {
+    final List<CampaignConfig.Builder> campaigns = new CopyOnWriteArrayList<>();
+
+    @Bean
+    LeadOptions options() {
+      return LeadOptions.defaults()
+          .campaign(
+              it -> {
+                campaigns.add(it);
+                return it;
+              });
     }
   }
 

@@ -121,9 +121,11 @@ public class IncumbentShardsAutoConfiguration {
       // So that the shards are closed first.
       List.of(incumbents).forEach(it -> beans.registerDependentBean(it, beanName(name)));
       LeaderElections elections = beans.getBean(LeaderElections.class);
+      // With equal priorities, no replica is favoured, and a preference displaces none.
       LeadOptions options =
           beans
               .getBean(LeadOptions.class)
+              .priority(0)
               .campaign(it -> elections.hasUnfenced() ? it.revocation(Revocation.AFTER_LEASE) : it);
       try {
         Shards.Builder builder = Shards.of(beans.getBean(Incumbent.class), name).options(options);
