@@ -32,6 +32,7 @@ import org.springframework.boot.actuate.endpoint.OperationType;
 import org.springframework.boot.actuate.endpoint.jmx.JmxEndpointsSupplier;
 import org.springframework.context.SmartLifecycle;
 import org.springframework.context.event.EventListener;
+import org.springframework.core.annotation.Order;
 import org.springframework.jdbc.core.JdbcTemplate;
 
 /** Taking a replica out of service, and back. */
@@ -230,11 +231,32 @@ class CampaignSwitchTest {
   }
 
   @Test
-  void aListenerThatThrowsDoesNotFailTheSwitch() {
+  void aListenerThatThrowsStopsNeitherTheSwitchNorLaterListeners() {
     try (Replica only = start(List.of(Throwing.class), "a", OFF)) {
       assertThat(only.bean(IncumbentEndpoint.class).set(true).getStatus()).isEqualTo(200);
       assertThat(only.bean(IncumbentEndpoint.class).set(false).getStatus()).isEqualTo(200);
       assertThat(log.text()).contains("A listener of CampaignSwitched failed", "on=true");
+      assertThat(only.bean(Export.class).events).containsExactly(true, false);
+    }
+  }
+
+  @Test
+  void aCallWhileTheSwitchIsStillStartingOtherWorkIsCaughtUp() {
+    try (Replica only = start("a", OFF)) {
+      Daily daily = only.bean(Daily.class);
+      CampaignSwitch campaign = only.bean(CampaignSwitch.class);
+      campaign.add(
+          new Failing() {
+            @Override
+            public void switchOn() {
+              daily.run();
+            }
+          });
+
+      campaign.switchOn();
+
+      assertThat(log.text()).doesNotContain("before the application had started");
+      Await.until("the call is caught up", () -> daily.runs() == 1);
     }
   }
 
@@ -292,6 +314,7 @@ class CampaignSwitchTest {
 
   static class Throwing {
     @EventListener
+    @Order(0)
     void on(CampaignSwitched event) {
       throw new IllegalStateException(event.toString());
     }

@@ -8,7 +8,11 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 import java.util.concurrent.CopyOnWriteArrayList;
-import org.springframework.context.ApplicationEventPublisher;
+import org.springframework.context.ApplicationContext;
+import org.springframework.context.ApplicationListener;
+import org.springframework.context.PayloadApplicationEvent;
+import org.springframework.context.event.SimpleApplicationEventMulticaster;
+import org.springframework.context.support.AbstractApplicationContext;
 
 /**
  * Takes this replica out of service and back, by switching {@code incumbent.campaign} in a running
@@ -32,15 +36,15 @@ public final class CampaignSwitch {
     CompletableFuture<Void> switchOff();
   }
 
-  private final ApplicationEventPublisher events;
+  private final ApplicationContext context;
   private final List<Participant> participants = new CopyOnWriteArrayList<>();
   private volatile boolean on;
   private volatile boolean switchedOff;
   private volatile CompletableFuture<Void> drained = CompletableFuture.completedFuture(null);
 
-  CampaignSwitch(boolean on, ApplicationEventPublisher events) {
+  CampaignSwitch(boolean on, ApplicationContext context) {
     this.on = on;
-    this.events = events;
+    this.context = context;
   }
 
   <T extends Participant> T add(T participant) {
@@ -129,14 +133,24 @@ public final class CampaignSwitch {
     publish(true);
   }
 
+  /** The context's own multicaster would skip the listeners after one that throws. */
   private void publish(boolean isOn) {
-    try {
-      events.publishEvent(new CampaignSwitched(isOn));
-    } catch (RuntimeException e) {
-      LOG.log(
-          Level.ERROR,
-          "A listener of CampaignSwitched failed, and later ones were not called: {0}",
-          Secrets.mask(e.toString()));
+    var event = new PayloadApplicationEvent<>(context, new CampaignSwitched(isOn));
+    for (var it = context; it instanceof AbstractApplicationContext level; it = it.getParent()) {
+      try {
+        var multicaster = new SimpleApplicationEventMulticaster(level.getBeanFactory());
+        multicaster.setErrorHandler(CampaignSwitch::logListener);
+        List.copyOf(level.getApplicationListeners()).forEach(multicaster::addApplicationListener);
+        List.of(level.getBeanFactory().getBeanNamesForType(ApplicationListener.class, true, false))
+            .forEach(multicaster::addApplicationListenerBean);
+        multicaster.multicastEvent(event);
+      } catch (RuntimeException e) {
+        logListener(e);
+      }
     }
+  }
+
+  private static void logListener(Throwable error) {
+    LOG.log(Level.ERROR, Secrets.mask("A listener of CampaignSwitched failed: " + error));
   }
 }

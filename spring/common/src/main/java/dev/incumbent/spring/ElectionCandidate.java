@@ -67,6 +67,8 @@ final class ElectionCandidate implements WorkWatch.Duty {
       SkippedCalls skippedCalls,
       BooleanSupplier mayCampaign) {
     this.mayCampaign = mayCampaign;
+    // So that it keeps its calls while a switch is still starting jobs and shards.
+    stopped = !mayCampaign.getAsBoolean();
     this.skippedCalls = skippedCalls;
     this.election = election;
     this.properties = properties;

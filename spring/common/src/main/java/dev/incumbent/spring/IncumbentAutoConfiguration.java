@@ -25,6 +25,7 @@ import org.springframework.boot.autoconfigure.condition.ConditionalOnProperty;
 import org.springframework.boot.context.properties.EnableConfigurationProperties;
 import org.springframework.boot.jdbc.metadata.DataSourcePoolMetadataProvider;
 import org.springframework.boot.sql.init.dependency.DependsOnDatabaseInitialization;
+import org.springframework.context.ApplicationContext;
 import org.springframework.context.ApplicationEventPublisher;
 import org.springframework.context.annotation.Bean;
 import org.springframework.context.annotation.Configuration;
@@ -60,8 +61,8 @@ public class IncumbentAutoConfiguration {
 
   @Bean
   CampaignSwitch incumbentCampaignSwitch(
-      IncumbentProperties properties, ApplicationEventPublisher events) {
-    return new CampaignSwitch(properties.campaign(), events);
+      IncumbentProperties properties, ApplicationContext context) {
+    return new CampaignSwitch(properties.campaign(), context);
   }
 
   @Configuration(proxyBeanMethods = false)
