@@ -22,9 +22,10 @@ import java.util.logging.StreamHandler;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** The failure detector's threshold for a real client behind a delay. */
 @Tag("cluster")
@@ -47,8 +48,12 @@ class DistantClientTest {
         }
       };
 
-  @Test
-  void theNodeMeasuresItsRoundTripAndAppliesTheMinimum(@TempDir Path directory) throws Exception {
+  /** Without a minimum, only the round trips take the threshold beyond a retransmission. */
+  @ParameterizedTest
+  @CsvSource({"75, 0, 792", "30, 3000, 3000"})
+  void theThresholdAllowsForTheRoundTripAndTheMinimum(
+      long delayMillis, long minMillis, long thresholdMillis, @TempDir Path directory)
+      throws Exception {
     List<Integer> ports = Ports.free(2);
     log.addHandler(handler);
     try (TcpProxy proxy = new TcpProxy(ports.get(0));
@@ -58,18 +63,18 @@ class DistantClientTest {
                     .bind("127.0.0.1:" + ports.get(0))
                     .raftPort(proxy.port() + ports.get(1) - ports.get(0))
                     .bootstrap(true)
-                    .suspicionTimeoutMin(Duration.ofSeconds(3))
+                    .suspicionTimeoutMin(Duration.ofMillis(minMillis))
                     .build())) {
       assertThat(node.awaitReady(TTL)).isTrue();
-      proxy.delayBy(Duration.ofMillis(30));
+      proxy.delayBy(Duration.ofMillis(delayMillis));
       try (Coordinator far = campaign(node, "far")) {
         Await.until("it has renewed for long", () -> awaitedRenewals(node, far));
         proxy.strandConnections();
         try (Coordinator other = campaign(node, "other")) {
           Matcher found = Await.answer(suspicion);
 
-          assertThat(Long.parseLong(found.group(1))).isGreaterThanOrEqualTo(60);
-          assertThat(Long.parseLong(found.group(2))).isGreaterThanOrEqualTo(3_000);
+          assertThat(Long.parseLong(found.group(1))).isGreaterThanOrEqualTo(2 * delayMillis);
+          assertThat(Long.parseLong(found.group(2))).isGreaterThanOrEqualTo(thresholdMillis);
           assertThat(other.nodes()).hasSize(1);
         }
       }

@@ -2,6 +2,7 @@ package dev.incumbent.cluster.node;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.cluster.members.MemberList;
 import dev.incumbent.error.RejectedException;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
@@ -118,6 +119,15 @@ final class TestCluster implements AutoCloseable {
 
   Node node(int number) {
     return Objects.requireNonNull(running.get(number));
+  }
+
+  /** The number of the Raft leader. */
+  int leader() throws InterruptedException {
+    return node(0).members().list().members().stream()
+        .filter(MemberList.Member::leader)
+        .mapToInt(it -> addresses().indexOf(it.address()))
+        .findAny()
+        .orElseThrow();
   }
 
   void stop(int number) {

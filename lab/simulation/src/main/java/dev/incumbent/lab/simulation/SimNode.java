@@ -27,6 +27,7 @@ final class SimNode {
   private final TreeMap<Long, SimStream> streams = new TreeMap<>();
   private final SimPeerLinks peers;
   private final Actions actions = new Actions();
+  private final SilenceCheck silences = new SilenceCheck();
   private @Nullable SessionHost host;
   private long wakes;
 
@@ -97,6 +98,7 @@ final class SimNode {
     HostEvent event = world.tampering.nodeEvent(told);
     world.trace.line(machine, event.getClass().getName().hashCode(), () -> text(event));
     long now = world.tampering.nodeNanos(event, machine.clock().nanos());
+    silences.told(this, told, machine.clock().nanos());
     List<HostAction> decided = world.tampering.nodeActions(event, running.on(event, now));
     world.director.turned(this, event, decided);
     decided.forEach(action -> action.match(actions));
@@ -152,6 +154,7 @@ final class SimNode {
   private final class Actions implements HostAction.Cases {
     @Override
     public void submit(HostAction.Submit action) {
+      silences.submitted(action.entry(), group.log().state());
       group.submit(SimNode.this, action.entry());
     }
 
