@@ -65,7 +65,7 @@ final class PostgresDoctorTest {
     for (int i = 0; i < 2; i++) {
       CommandLineRun run = CommandLineRun.at(as("postgres"), "doctor");
       assertThat(run.exitCode()).as(run.out()).isZero();
-      assertThat(run.out()).containsPattern("WARN +durability +fsync = off.*\n +Remedy: ");
+      assertThat(run.out()).containsPattern("WARN +durability +fsync = off.*\n +Remedy: .*Neon");
     }
     assertThat(sql("SELECT count(*) FROM incumbent_election")).isEqualTo("1");
     assertThat(CommandLineRun.at(server.url(), "list").out()).doesNotContain("doctor");

@@ -102,6 +102,9 @@ final class PostgresStoreDialect implements StoreDialect {
 
   private static final AtomicBoolean WARNED_OF_FSYNC = new AtomicBoolean();
 
+  private static final String FSYNC_REMEDY =
+      "Set fsync = on. On Neon, this warning is expected: its storage makes commits durable.";
+
   private final PostgresSchema schema;
 
   PostgresStoreDialect(PostgresSchema schema) {
@@ -204,7 +207,8 @@ final class PostgresStoreDialect implements StoreDialect {
         LOG.log(
             Level.WARNING,
             "PostgreSQL runs with fsync = off, so a crash of its host can lose committed"
-                + " writes. Set fsync = on.");
+                + " writes. "
+                + FSYNC_REMEDY);
       }
     }
   }
@@ -227,7 +231,7 @@ final class PostgresStoreDialect implements StoreDialect {
   private static BackendReport durability(boolean fsync, boolean asynchronousReplicas) {
     if (!fsync) {
       return BackendReport.atRisk(
-          "fsync = off: a crash of the server's host can lose committed writes", "Set fsync = on.");
+          "fsync = off: a crash of the server's host can lose committed writes", FSYNC_REMEDY);
     }
     return asynchronousReplicas
         ? BackendReport.atRisk(
