@@ -170,6 +170,10 @@ save_environment() {
 # exec_java JAVA_ARGUMENT…: replaces this shell with the JVM that was found. The first three options keep Java 24
 # and later from warning about the bundled libraries.
 exec_java() {
+  # The JVM's own files would take the place of a closed standard stream, and the commands that it starts would get them.
+  true 9>&2 || exec 2>/dev/null
+  { true 9>&1; } 2>/dev/null || exec >/dev/null
+  { true 9<&0; } 2>/dev/null || exec </dev/null
   # To create its file for jps and jstat, the JVM leaves the working directory, and stays in /tmp/hsperfdata_USER if it
   # cannot read that directory. Relative paths, such as that of an SQLite file, would silently point there.
   [ -r . ] || vm="$vm -XX:+PerfDisableSharedMem"

@@ -144,6 +144,18 @@ final class TransparencyTest {
     assertThat(seen.err()).containsOnlyOnce("-Xms77m");
   }
 
+  /** The JVM's first files would take the free descriptors, and the command would inherit them. */
+  @ParameterizedTest
+  @EnumSource(names = {"CHECKOUT", "DISTRIBUTION"})
+  void aClosedStandardStreamBecomesTheNullDevice(Kind kind) throws Exception {
+    List<String> closing = List.of("sh", "-c", "exec \"$@\" <&- >&- 2>&-", "sh");
+    List<String> probe = List.of("sh", "-c", "readlink /proc/$$/fd/[012] | cat >streams");
+
+    assertThat(call(join(closing, run(kind, probe))).exitCode()).isZero();
+    assertThat(Files.readAllLines(directory.resolve("streams")))
+        .containsExactly("/dev/null", "/dev/null", "/dev/null");
+  }
+
   @Test
   void aHealthCommandGetsTheCallersEnvironment() throws Exception {
     environment.put("JAVA_TOOL_OPTIONS", "-Xmx200m");
