@@ -10,6 +10,7 @@ import dev.incumbent.error.FailureCode;
 import java.lang.System.Logger.Level;
 import java.time.Duration;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 
 /**
  * Moves the Raft leadership, for an operator or to a preferred node.
@@ -37,6 +38,7 @@ final class LeaderPlacement {
   private final MemberCalls calls;
   private final MemberSurvey survey;
   private volatile long heldUntilNanos = System.nanoTime();
+  private volatile long nextMoveNanos = System.nanoTime();
   private long stableSinceNanos;
   private long term = -1;
   private String lastProblem = "";
@@ -97,6 +99,8 @@ final class LeaderPlacement {
   /** Transfers the leadership from this node. Returns why it did not. */
   Optional<Failure> move(Engine engine, MemberMessage.MoveLeader request)
       throws InterruptedException {
+    // Ratis does not cancel a transfer's timer, which would then fail this node's next transfer.
+    TimeUnit.NANOSECONDS.sleep(nextMoveNanos - System.nanoTime());
     MemberChange change = new MemberChange(engine, host, known, calls);
     FormedCluster group = change.group();
     Optional<Member> target = group.memberAt(request.target());
@@ -125,6 +129,7 @@ final class LeaderPlacement {
       hold();
       var unused = calls.callAll(group.fronts(), new MemberMessage.HoldLeader());
     }
+    nextMoveNanos = System.nanoTime() + 2 * TRANSFER_TIMEOUT.toNanos();
     Optional<String> id = Optional.of(target.get().node().toString());
     return engine.transferLeadership(id, TRANSFER_TIMEOUT).toCompletableFuture().join()
         ? Optional.empty()

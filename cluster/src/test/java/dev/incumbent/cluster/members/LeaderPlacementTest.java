@@ -24,7 +24,7 @@ class LeaderPlacementTest {
   void l3_movesTheLeadershipToEachMemberUnderLoad() throws Exception {
     try (ChangingCluster cluster = new ChangingCluster(directory).form(3);
         WriteLoad load = new WriteLoad(cluster.address(0), 8)) {
-      for (int target : new int[] {0, 1, 1, 2, 0}) {
+      for (int target : new int[] {0, 1, 1, 2, 0, 1, 0, 1, 0, 2, 0}) {
         MemberList list = cluster.members().moveLeader(cluster.address(target));
 
         assertThat(list.members())
