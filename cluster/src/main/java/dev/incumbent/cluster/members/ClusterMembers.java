@@ -213,10 +213,17 @@ public final class ClusterMembers {
     try (TransportSecurity secured = security.get();
         MemberCalls calls = new MemberCalls(secured)) {
       LeaderSearch search = new LeaderSearch(calls, seeds);
-      while (true) {
+      for (boolean first = true; ; first = false) {
         MemberMessage change = request.apply(repeated);
         Optional<Address> leader =
             search.find(Math.min(deadline - System.nanoTime(), LEADER_TIMEOUT.toNanos()));
+        if (!first
+            && change instanceof MemberMessage.MoveLeader move
+            && search.found(move.target())) {
+          // The move is done. A target that runs an earlier release would reject its repetition.
+          change =
+              new MemberMessage.Change(Optional.empty(), Optional.empty(), false, false, label);
+        }
         MemberMessage reply =
             leader.isEmpty()
                 ? new MemberMessage.Failed(search.failure(), false)

@@ -27,6 +27,7 @@ final class LeaderSearch {
   private Optional<Failure> denial = Optional.empty();
   private Optional<String> majorityLost = Optional.empty();
   private Optional<FormedCluster> cluster = Optional.empty();
+  private Optional<Address> leadingMember = Optional.empty();
 
   LeaderSearch(MemberCalls calls, List<Address> seeds) {
     this.calls = calls;
@@ -43,7 +44,13 @@ final class LeaderSearch {
     return leader;
   }
 
+  /** Whether the last search found this member, which a seed may name by another address. */
+  boolean found(Address member) {
+    return leadingMember.equals(Optional.of(member));
+  }
+
   private Optional<Address> round() throws InterruptedException {
+    leadingMember = Optional.empty();
     Map<Address, MemberMessage> replies = calls.probe(List.copyOf(known), Optional.empty());
     for (Map.Entry<Address, MemberMessage> reply : replies.entrySet()) {
       Address address = reply.getKey();
@@ -64,6 +71,7 @@ final class LeaderSearch {
       } else {
         known.addAll(node.group().orElseThrow().fronts());
         if (node.leads()) {
+          leadingMember = Optional.of(node.self().front());
           return Optional.of(address);
         }
         problems.put(address, "it is not the leader");
