@@ -12,8 +12,7 @@ import javax.sql.DataSource;
 /** SQLite, in a file of its own for each JVM and journal mode. */
 final class SqliteDatabase implements Database {
   static final SqliteDatabase ROLLBACK_JOURNAL = new SqliteDatabase("journal_mode=DELETE");
-  static final SqliteDatabase WRITE_AHEAD_LOG =
-      new SqliteDatabase("journal_mode=WAL&synchronous=NORMAL");
+  static final SqliteDatabase WRITE_AHEAD_LOG = withWriteAheadLog();
 
   private final Path directory = Path.of("target", "sqlite-" + UUID.randomUUID()).toAbsolutePath();
   private final String pragmas;
@@ -25,6 +24,10 @@ final class SqliteDatabase implements Database {
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  static SqliteDatabase withWriteAheadLog() {
+    return new SqliteDatabase("journal_mode=WAL&synchronous=NORMAL");
   }
 
   @Override
