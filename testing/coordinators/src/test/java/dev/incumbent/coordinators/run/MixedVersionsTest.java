@@ -93,10 +93,11 @@ final class MixedVersionsTest {
         .contains("expired");
 
     // The old version rewrites the record, and with it the new holder's timestamp.
-    Replica third = standby(released, "old-2");
+    // No standby yet: it would take over if these commands outlasted the lease.
     second.signal("KILL");
     command(released, "pause", "nightly");
     assertThat(command(RunnableJar.JAR, "show", "nightly")).doesNotContain("last renewal unknown");
+    Replica third = standby(released, "old-2");
     command(released, "resume", "nightly");
     jobs.awaitTakeoverFrom(second);
 
