@@ -163,9 +163,9 @@ final class BenchCandidate implements LeaderTask {
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
     endTold.acquire();
-    say("elected", leadership, "");
     newest = Optional.of(FencedStore.Writer.of(leadership));
     leading = Optional.of(leadership);
+    say("elected", leadership, ""); // Last, because the next command can follow immediately.
     leadership.stopSignal().await();
     leading = Optional.empty();
     say("stop", leadership, "");

@@ -5,6 +5,7 @@ import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.Election;
 import io.etcd.jetcd.KV;
+import io.etcd.jetcd.election.CampaignResponse;
 import io.etcd.jetcd.election.LeaderKey;
 import io.etcd.jetcd.lease.LeaseKeepAliveResponse;
 import io.etcd.jetcd.support.CloseableClient;
@@ -94,7 +95,14 @@ final class EtcdCandidate {
       Alive alive)
       throws InterruptedException, ExecutionException {
     Election election = client.getElectionClient();
-    LeaderKey leader = election.campaign(named, lease, name).get().getLeader();
+    CompletableFuture<CampaignResponse> won = election.campaign(named, lease, name);
+    // etcd also reports a win to a candidate whose lease expired while it waited.
+    var unused = CompletableFuture.anyOf(won, alive.ended).get();
+    if (alive.lost) {
+      var unusedRevocation = client.getLeaseClient().revoke(lease);
+      return true;
+    }
+    LeaderKey leader = won.get().getLeader();
     long token = leader.getRevision();
     boolean goesOn = orders.lead(token, System.nanoTime(), works(client, lease, name));
     if (!alive.lost) {
@@ -132,6 +140,7 @@ final class EtcdCandidate {
   /** What the lease's stream says: when that ends, or the lease has, the leadership is lost. */
   private static final class Alive implements StreamObserver<LeaseKeepAliveResponse> {
     private final PeerOrders orders;
+    private final CompletableFuture<Void> ended = new CompletableFuture<>();
     private volatile boolean lost;
 
     private Alive(PeerOrders orders) {
@@ -159,6 +168,7 @@ final class EtcdCandidate {
       long now = System.nanoTime();
       lost = true;
       orders.lose(now);
+      ended.complete(null);
       System.err.println("the lease is kept alive no more: " + why);
     }
   }
