@@ -8,22 +8,18 @@ import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Set;
-import java.util.regex.Matcher;
-import java.util.regex.Pattern;
+import java.util.stream.Stream;
 import javax.tools.JavaCompiler;
 import javax.tools.StandardJavaFileManager;
 import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/internals/adapters.md shows compiles, and passes the checks that it tells of. */
+/** The template that docs/internals/adapters.md describes compiles, and passes the kits. */
 final class NewCoordinatorPageTest {
-  private static final Path PAGE = Path.of("../../docs/internals/adapters.md");
-  private static final Pattern SOURCE = Pattern.compile("(?s)```java\n(.*?)```");
-  private static final Pattern NAME = Pattern.compile("final class (\\w+)");
+  private static final Path TEMPLATE = Path.of("../../examples/adapter");
   private static final String SERVICE = "META-INF/services/dev.incumbent.spi.CoordinatorProvider";
 
   /** Enough to show that it is found by its URI, and elects. */
@@ -57,14 +53,9 @@ final class NewCoordinatorPageTest {
   }
 
   private List<Path> sources() throws IOException {
-    List<Path> sources = new ArrayList<>();
-    Matcher found = SOURCE.matcher(Files.readString(PAGE));
-    while (found.find()) {
-      Matcher name = NAME.matcher(found.group(1));
-      assertThat(name.find()).as("a class in " + found.group(1)).isTrue();
-      sources.add(Files.writeString(directory.resolve(name.group(1) + ".java"), found.group(1)));
+    try (Stream<Path> files = Files.list(TEMPLATE)) {
+      return files.toList();
     }
-    return sources;
   }
 
   /** Returns what the compiler says. */
