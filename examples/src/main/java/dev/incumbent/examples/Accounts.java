@@ -1,4 +1,3 @@
-// docs begin
 package dev.incumbent.examples;
 
 import dev.incumbent.Incumbent;
@@ -10,6 +9,7 @@ import java.sql.SQLException;
 import java.time.Duration;
 import javax.sql.DataSource;
 
+// docs begin
 /** Each account is written by one replica. */
 public final class Accounts implements AutoCloseable {
   private static final String BOOK = "INSERT INTO entry (account, settled) VALUES (?, FALSE)";
