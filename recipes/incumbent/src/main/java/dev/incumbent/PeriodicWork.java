@@ -101,7 +101,7 @@ final class PeriodicWork implements LeaderTask {
     if (view.isEmpty()) {
       return;
     }
-    inherited = JobStatus.of(view.get());
+    inherited = JobRecord.statusOf(view.get());
     status = inherited.scheduled(schedule, now());
     leadership.annotateEnd(JobRecord.detail(status, inherited));
     while (view.isPresent() && awaitDue(leadership, view.get())) {

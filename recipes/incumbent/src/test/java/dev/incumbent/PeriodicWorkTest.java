@@ -13,6 +13,7 @@ import dev.incumbent.election.Freshness;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
+import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.PeriodicRun;
 import dev.incumbent.testing.Await;
@@ -226,7 +227,7 @@ final class PeriodicWorkTest {
   }
 
   private JobStatus status() {
-    return view().map(JobStatus::of).orElse(JobStatus.NONE);
+    return view().map(JobRecord::statusOf).orElse(JobStatus.NONE);
   }
 
   /** A stop signal whose waits advance a virtual clock, and which is set at {@code end}. */

@@ -2,6 +2,7 @@ package dev.incumbent.cli;
 
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
 import java.time.Duration;
@@ -21,7 +22,7 @@ public record CronTimes(CronSchedule schedule, Instant start) implements JobSche
 
   /** The status of an election's job, whichever kind of schedule it has. */
   public static JobStatus statusOf(ElectionView view) {
-    return JobStatus.of(view, CronTimes::parse);
+    return JobRecord.statusOf(view, CronTimes::parse);
   }
 
   private static Optional<JobSchedule.Cron> parse(

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.time.LocalTime;
 import java.time.ZoneId;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalInt;
@@ -98,6 +99,64 @@ public final class JobRecord {
     return LOCK + record.substring("[job".length());
   }
 
+  /**
+   * Reads the status from an election. Each record repeats the status before it, so the history can
+   * forget old ends. Crashed hosts and earlier versions write no record; their runs are derived
+   * from the end reason and from the last completed run.
+   */
+  public static JobStatus statusOf(ElectionView view) {
+    return statusOf(view, CronParser.NONE);
+  }
+
+  /** Reads the status from an election, including a cron schedule. */
+  public static JobStatus statusOf(ElectionView view, CronParser parser) {
+    JobStatus status = fold(view, parser);
+    // A service never succeeds: its failure is over when it runs again.
+    return status.schedule().isEmpty() && view.holder().isPresent() ? status.notFailing() : status;
+  }
+
+  private static JobStatus fold(ElectionView view, CronParser parser) {
+    JobStatus status = JobStatus.NONE;
+    Optional<ElectionView.Holder> holder = view.holder();
+    Optional<JobStatus> published = holder.flatMap(it -> read(it, parser));
+    Optional<ElectionView.Run> completed = view.lastRun();
+    List<ElectionView.Past> history = view.history();
+    for (int i = history.size() - 1; i >= 0; i--) {
+      ElectionView.Past past = history.get(i);
+      if (completed.filter(run -> run.token().compareTo(past.token()) <= 0).isPresent()) {
+        boolean own = completed.get().token().equals(past.token());
+        status = status.afterCompleted(completed.get(), own ? past.candidate().value() : "");
+        completed = Optional.empty();
+      }
+      boolean isCutShort = JobStatus.isCutShort(past.reason());
+      if (completed.isEmpty() && status.schedule().isEmpty() && isCutShort) {
+        // The first run may have died before any schedule was recorded.
+        Instant granted = Instant.ofEpochMilli(past.grantedAtMillis());
+        JobStatus known = status;
+        status =
+            published
+                .flatMap(JobStatus::schedule)
+                .map(it -> known.scheduled(it, granted))
+                .orElse(known);
+      }
+      Optional<JobStatus> record = read(past, parser);
+      status = record.isPresent() ? status.updatedBy(record.get()) : status.afterUnrecorded(past);
+    }
+    Optional<PeriodicRun> publishedSuccess = published.flatMap(JobStatus::lastSuccess);
+    if (completed.isPresent()) {
+      ElectionView.Run run = completed.get();
+      Optional<ElectionView.Holder> own = holder.filter(it -> it.token().equals(run.token()));
+      status = status.afterCompleted(run, own.map(it -> it.candidate().value()).orElse(""));
+      if (publishedSuccess
+          .filter(it -> it.start().toEpochMilli() < run.beganAtMillis())
+          .isPresent()) {
+        // The holder has not published its latest run yet.
+        return status.updatedBy(published.get().scheduleOnly());
+      }
+    }
+    return published.map(status::updatedBy).orElse(status);
+  }
+
   /** Whether the election's latest candidate used it as an occasional lock. */
   public static boolean isLock(ElectionView view) {
     // A holder with metadata of its own could not add the mark.
@@ -149,12 +208,12 @@ public final class JobRecord {
     return read(past, CronParser.NONE);
   }
 
-  static Optional<JobStatus> read(ElectionView.Past past, CronParser parser) {
+  private static Optional<JobStatus> read(ElectionView.Past past, CronParser parser) {
     return parse(
         past.detail(), past.candidate().value(), past.grantedAtMillis(), Optional.empty(), parser);
   }
 
-  static Optional<JobStatus> read(ElectionView.Holder holder, CronParser parser) {
+  private static Optional<JobStatus> read(ElectionView.Holder holder, CronParser parser) {
     return parse(
         holder.metadata().toUtf8(),
         holder.candidate().value(),

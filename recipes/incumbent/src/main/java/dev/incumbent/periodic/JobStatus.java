@@ -2,12 +2,10 @@ package dev.incumbent.periodic;
 
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.EndReason;
-import dev.incumbent.periodic.JobRecord.CronParser;
 import dev.incumbent.periodic.PeriodicRun.Result;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.temporal.ChronoUnit;
-import java.util.List;
 import java.util.Optional;
 
 /**
@@ -31,75 +29,12 @@ public record JobStatus(
   /** How many runs failed in the period of the one that was requested at {@code first}. */
   public record FailedRuns(int count, Instant first) {}
 
-  /**
-   * Reads the status from an election. Each {@link JobRecord} repeats the status before it, so the
-   * history can forget old ends. Crashed hosts and earlier versions write no record; their runs are
-   * derived from the end reason and from the last completed run.
-   */
-  public static JobStatus of(ElectionView view) {
-    return of(view, CronParser.NONE);
-  }
-
-  /** Reads the status from an election, including a cron schedule. */
-  public static JobStatus of(ElectionView view, CronParser parser) {
-    JobStatus status = fold(view, parser);
-    // A service never succeeds: its failure is over when it runs again.
-    return status.schedule.isEmpty() && view.holder().isPresent()
-        ? new JobStatus(
-            status.schedule, status.since, status.lastSuccess, status.lastFailure, Optional.empty())
-        : status;
-  }
-
-  private static JobStatus fold(ElectionView view, CronParser parser) {
-    JobStatus status = NONE;
-    Optional<ElectionView.Holder> holder = view.holder();
-    Optional<JobStatus> published = holder.flatMap(it -> JobRecord.read(it, parser));
-    Optional<ElectionView.Run> completed = view.lastRun();
-    List<ElectionView.Past> history = view.history();
-    for (int i = history.size() - 1; i >= 0; i--) {
-      ElectionView.Past past = history.get(i);
-      if (completed.filter(run -> run.token().compareTo(past.token()) <= 0).isPresent()) {
-        boolean own = completed.get().token().equals(past.token());
-        status = status.afterCompleted(completed.get(), own ? past.candidate().value() : "");
-        completed = Optional.empty();
-      }
-      if (completed.isEmpty() && status.schedule.isEmpty() && isCutShort(past.reason())) {
-        // The first run may have died before any schedule was recorded.
-        Instant granted = Instant.ofEpochMilli(past.grantedAtMillis());
-        JobStatus known = status;
-        status =
-            published
-                .flatMap(JobStatus::schedule)
-                .map(it -> known.scheduled(it, granted))
-                .orElse(known);
-      }
-      status = status.afterEnd(past, parser);
-    }
-    Optional<PeriodicRun> publishedSuccess = published.flatMap(JobStatus::lastSuccess);
-    if (completed.isPresent()) {
-      ElectionView.Run run = completed.get();
-      Optional<ElectionView.Holder> own = holder.filter(it -> it.token().equals(run.token()));
-      status = status.afterCompleted(run, own.map(it -> it.candidate().value()).orElse(""));
-      if (publishedSuccess
-          .filter(it -> it.start().toEpochMilli() < run.beganAtMillis())
-          .isPresent()) {
-        // The holder has not published its latest run yet.
-        return status.updatedBy(published.get().scheduleOnly());
-      }
-    }
-    return published.map(status::updatedBy).orElse(status);
-  }
-
-  private JobStatus afterCompleted(ElectionView.Run run, String host) {
+  JobStatus afterCompleted(ElectionView.Run run, String host) {
     Instant began = Instant.ofEpochMilli(run.beganAtMillis());
     return after(PeriodicRun.unrecorded(host, began, Result.SUCCEEDED), began);
   }
 
-  private JobStatus afterEnd(ElectionView.Past past, CronParser parser) {
-    Optional<JobStatus> recorded = JobRecord.read(past, parser);
-    if (recorded.isPresent()) {
-      return updatedBy(recorded.get());
-    }
+  JobStatus afterUnrecorded(ElectionView.Past past) {
     Instant ended = Instant.ofEpochMilli(past.endedAtMillis());
     boolean wasDue =
         schedule
@@ -122,7 +57,7 @@ public record JobStatus(
     };
   }
 
-  private JobStatus updatedBy(JobStatus newer) {
+  JobStatus updatedBy(JobStatus newer) {
     boolean hasRuns = newer.lastSuccess.isPresent() || newer.lastFailure.isPresent();
     return new JobStatus(
         newer.schedule.or(() -> schedule),
@@ -140,6 +75,10 @@ public record JobStatus(
         .filter(it -> newer.filter(copy -> copy.start().equals(it.start())).isPresent())
         .or(() -> newer)
         .or(() -> known);
+  }
+
+  JobStatus notFailing() {
+    return new JobStatus(schedule, since, lastSuccess, lastFailure, Optional.empty());
   }
 
   JobStatus scheduleOnly() {

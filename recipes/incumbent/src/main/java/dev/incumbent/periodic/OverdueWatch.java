@@ -72,7 +72,7 @@ public final class OverdueWatch implements AutoCloseable {
 
   private JobStatus status(Optional<Elections.Listed> listed) {
     return listed
-        .map(it -> JobStatus.of(it.view()))
+        .map(it -> JobRecord.statusOf(it.view()))
         .orElse(JobStatus.NONE)
         .scheduled(schedule, created);
   }

@@ -177,7 +177,7 @@ class JobStatusTest {
   }
 
   private JobStatus status() {
-    return JobStatus.of(
+    return JobRecord.statusOf(
         new ElectionView(
             new ElectionName("backup"),
             Optional.empty(),

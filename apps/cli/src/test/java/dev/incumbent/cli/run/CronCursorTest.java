@@ -231,7 +231,9 @@ class CronCursorTest {
 
     assertThat(history.get(0).detail().length()).isLessThanOrEqualTo(220);
     assertThat(status().schedule()).contains(host.cursor.schedule());
-    assertThat(JobStatus.of(view().orElseThrow()).lastSuccess()).as("without a parser").isPresent();
+    assertThat(JobRecord.statusOf(view().orElseThrow()).lastSuccess())
+        .as("without a parser")
+        .isPresent();
   }
 
   private static Instant at(int day, int hour) {
