@@ -6,6 +6,7 @@ import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongPredicate;
 import java.util.stream.Collectors;
 
 /**
@@ -26,7 +27,7 @@ import java.util.stream.Collectors;
 record JobCursor(long position, List<ClosedRange> closed) {
   static final int MAX_RANGES = 8;
 
-  /** The longest result of {@link #formatSkips}. */
+  /** The room that {@link #skips} can need in their column. */
   static final int MAX_SKIPS_LENGTH = MAX_RANGES * 12;
 
   /** If the clock goes back by less, the job simply waits. */
@@ -167,21 +168,17 @@ record JobCursor(long position, List<ClosedRange> closed) {
         + closed.stream().map(it -> " " + it.from() + ":" + it.to()).collect(Collectors.joining());
   }
 
-  /** Which ranges are skips, as {@code SECOND;SECOND;…}. Earlier versions cannot read that. */
-  String formatSkips() {
-    return closed.stream()
-        .filter(ClosedRange::isSkip)
-        .map(it -> it.from() + ";")
-        .collect(Collectors.joining());
+  /** Which ranges are skips. They are stored apart, because earlier versions cannot read that. */
+  List<Long> skips() {
+    return closed.stream().filter(ClosedRange::isSkip).map(ClosedRange::from).toList();
   }
 
   /** Ignores a skip that an earlier version has since merged into a longer range. */
-  static JobCursor parse(String text, String skips) {
-    List<String> skipped = Arrays.asList(skips.split(";", -1));
+  static JobCursor parse(String text, LongPredicate skips) {
     long[] numbers = Arrays.stream(text.split("[ :]", -1)).mapToLong(Long::parseLong).toArray();
     List<ClosedRange> ranges = new ArrayList<>();
     for (int i = 1; i + 1 < numbers.length; i += 2) {
-      boolean isSkip = numbers[i] == numbers[i + 1] && skipped.contains(Long.toString(numbers[i]));
+      boolean isSkip = numbers[i] == numbers[i + 1] && skips.test(numbers[i]);
       ranges.add(new ClosedRange(numbers[i], numbers[i + 1], isSkip));
     }
     return new JobCursor(numbers[0], List.copyOf(ranges));

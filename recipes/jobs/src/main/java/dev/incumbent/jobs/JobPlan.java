@@ -53,7 +53,7 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
     return new JobRow(
         job.name(),
         0,
-        JobRow.text(job.schedule()),
+        JobCodec.text(job.schedule()),
         JobCursor.startingAt(now),
         ScheduleChanges.NONE,
         false,
@@ -69,7 +69,7 @@ record JobPlan(JobDefinition job, Optional<SecondaryDelay> secondary) {
    * owes nothing from before now, and the old one still owes what is due.
    */
   Optional<JobRow> deployed(JobRow stored, Instant now) {
-    String schedule = JobRow.text(job.schedule());
+    String schedule = JobCodec.text(job.schedule());
     if (schedule.equals(stored.schedule())) {
       return Optional.empty();
     }

@@ -1,15 +1,13 @@
 package dev.incumbent.jobs;
 
-import java.time.DateTimeException;
 import java.time.Instant;
-import java.time.ZoneId;
 import java.util.Optional;
 
 /**
  * A job's own row, together with its newest run.
  *
  * @param revision raised by every write, and compared by those that depend on an earlier read
- * @param schedule as {@link #text} gives it
+ * @param schedule as {@link JobCodec#text} gives it
  * @param lastRun the number of the newest run; 0 before the first
  * @param earlierSuccess when the last success before the newest run finished
  * @param earlierFailure {@link #isFailing} as of before the newest run
@@ -26,9 +24,6 @@ record JobRow(
     Optional<Instant> earlierSuccess,
     boolean earlierFailure,
     Optional<RunRecord> latest) {
-  /** Ends the text of a schedule that is adjusted for daylight saving time. */
-  static final String ADJUSTED = " adjusted for DST";
-
   /**
    * A request to run now.
    *
@@ -36,43 +31,9 @@ record JobRow(
    */
   record Request(Instant at, Optional<Instant> scheduledFor) {}
 
-  static String text(Optional<CronSchedule> schedule) {
-    return schedule
-        .map(
-            it ->
-                it.expression()
-                    + " "
-                    + it.zone().normalized()
-                    + (it.isAdjustedForDst() ? ADJUSTED : ""))
-        .orElse("");
-  }
-
-  /** The text that earlier versions can read. */
-  static String withoutAdjustment(String schedule) {
-    return schedule.replace(ADJUSTED, "");
-  }
-
   /** Empty also if this version or JDK cannot read it. */
   Optional<CronSchedule> parseSchedule() {
-    return parse(schedule);
-  }
-
-  static Optional<CronSchedule> parse(String schedule) {
-    if (schedule.endsWith(ADJUSTED)) {
-      return parse(withoutAdjustment(schedule)).map(CronSchedule::adjustForDst);
-    }
-    int space = schedule.lastIndexOf(' ');
-    if (space < 0) {
-      return Optional.empty();
-    }
-    try {
-      String zone = schedule.substring(space + 1);
-      return Optional.of(
-          CronSchedule.parseStored(
-              schedule.substring(0, space), ZoneId.of(zone.equals("Z") ? "UTC" : zone)));
-    } catch (IllegalArgumentException | DateTimeException e) {
-      return Optional.empty();
-    }
+    return JobCodec.parse(schedule);
   }
 
   /** {@link JobCursor#positionAt}, unless the cursor was left behind by a clock that went back. */

@@ -27,9 +27,8 @@ import org.jspecify.annotations.Nullable;
  * its runs. Times are epoch milliseconds.
  *
  * <p>A job's own transaction writes only its run's row. So it shares no row lock with an operator's
- * write to row 0. In that row, {@code detail} lists the cursor's skips and the {@link
- * ScheduleChanges}, {@code runner} the application's name, and {@code attempts} is 1 if the
- * schedule is adjusted for daylight saving time. Earlier versions neither read nor write them.
+ * write to row 0. That row reuses columns of a run: {@code runner} has the application's name, and
+ * {@link JobCodec} encodes the others.
  *
  * <p>No statement here makes a serializable transaction of one job conflict with another job's.
  */
@@ -224,18 +223,17 @@ final class JobTable {
 
   private static JobRow jobRow(ResultSet row) throws SQLException {
     Optional<Instant> requestedFor = instant(row, 21);
-    String schedule = text(row, 17);
     return new JobRow(
         row.getString(15),
         row.getLong(16),
-        schedule + (row.getInt(27) == 1 && !schedule.isEmpty() ? JobRow.ADJUSTED : ""),
-        JobCursor.parse(row.getString(18), text(row, 25)),
-        ScheduleChanges.parse(text(row, 25)),
+        JobCodec.schedule(text(row, 17), row.getInt(27)),
+        JobCursor.parse(row.getString(18), JobCodec.skips(text(row, 25))),
+        ScheduleChanges.parse(JobCodec.changes(text(row, 25))),
         row.getInt(19) != 0,
         instant(row, 20).map(at -> new Request(at, requestedFor)),
         row.getLong(22),
         instant(row, 23),
-        row.getInt(24) != 0,
+        JobCodec.wasFailing(row.getInt(24)),
         row.getString(1) == null ? Optional.empty() : Optional.of(run(row)));
   }
 
@@ -323,8 +321,8 @@ final class JobTable {
         "INSERT INTO {table} (run, job, revision, schedule, attempts, closed, paused, last_run)"
             + " VALUES (0, ?, 0, ?, ?, ?, 0, ?)",
         row.job(),
-        JobRow.withoutAdjustment(row.schedule()),
-        row.schedule().endsWith(JobRow.ADJUSTED) ? 1 : 0,
+        JobCodec.scheduleColumn(row.schedule()),
+        JobCodec.attemptsColumn(row.schedule()),
         row.cursor().format(),
         row.lastRun());
   }
@@ -336,13 +334,13 @@ final class JobTable {
 
   private static List<@Nullable Object> jobValues(JobRow row) {
     return Arrays.asList(
-        JobRow.withoutAdjustment(row.schedule()),
-        row.schedule().endsWith(JobRow.ADJUSTED) ? 1 : 0,
+        JobCodec.scheduleColumn(row.schedule()),
+        JobCodec.attemptsColumn(row.schedule()),
         row.cursor().format(),
-        row.cursor().formatSkips() + row.changes().format(),
+        JobCodec.detailColumn(row.cursor().skips(), row.changes().format()),
         row.lastRun(),
         millis(row.earlierSuccess()),
-        row.earlierFailure() ? 1 : 0,
+        JobCodec.failuresColumn(row.earlierFailure()),
         millis(row.request().map(Request::at)),
         millis(row.request().flatMap(Request::scheduledFor)),
         row.paused() ? 1 : 0,

@@ -33,12 +33,6 @@ public record RunRecord(
     String runner,
     long token,
     String detail) {
-  /** How the table marks a cancellation, because earlier versions reject an unknown state. */
-  private static final String CANCELLED = "Cancelled by an operator.";
-
-  /** Leaves room in a column whose length counts bytes. */
-  private static final int MAX_EARLIER_CODE_POINTS = 200;
-
   /** Whether the run was requested instead of scheduled. */
   public boolean isManual() {
     return requestedAt.isPresent();
@@ -46,7 +40,7 @@ public record RunRecord(
 
   /** Whether the run is {@link RunState#FAILED} because of {@link JobStore#cancel}. */
   public boolean isCancelled() {
-    return state == RunState.FAILED && detail.startsWith(CANCELLED);
+    return JobCodec.isCancellation(state, detail);
   }
 
   boolean isOpen() {
@@ -94,9 +88,7 @@ public record RunRecord(
   }
 
   RunRecord cancelled(Instant now) {
-    int[] error = detail.codePoints().limit(MAX_EARLIER_CODE_POINTS).toArray();
-    String earlier = error.length == 0 ? "" : " Before that: " + new String(error, 0, error.length);
-    return ended(RunState.FAILED, failures, now, Optional.empty(), CANCELLED + earlier);
+    return ended(RunState.FAILED, failures, now, Optional.empty(), JobCodec.cancellation(detail));
   }
 
   RunRecord succeeded(Instant now) {

@@ -2,7 +2,6 @@ package dev.incumbent.jobs;
 
 import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Collectors;
@@ -27,7 +26,7 @@ record ScheduleChanges(List<Change> changes) {
    * Times are epoch seconds.
    *
    * @param provisional stands for {@code at} while the clock is before that
-   * @param before as {@link JobRow#text} gives it; empty if nothing is owed up to this change
+   * @param before as {@link JobCodec#text} gives it; empty if nothing is owed up to this change
    */
   record Change(long at, long provisional, String before) {
     long effectiveAt(Instant now) {
@@ -115,7 +114,7 @@ record ScheduleChanges(List<Change> changes) {
     for (Change change : changes) {
       Instant end = Instant.ofEpochSecond(change.effectiveAt(now));
       if (end.isAfter(start)) {
-        periods.add(new JobTimeline.Period(start, end, JobRow.parse(change.before)));
+        periods.add(new JobTimeline.Period(start, end, JobCodec.parse(change.before)));
         start = end;
       }
     }
@@ -130,12 +129,10 @@ record ScheduleChanges(List<Change> changes) {
         .collect(Collectors.joining(";"));
   }
 
-  /** Ignores the cursor's skips, which share the column. */
-  static ScheduleChanges parse(String text) {
+  static ScheduleChanges parse(List<String> entries) {
     return new ScheduleChanges(
-        Arrays.stream(text.split(";", -1))
+        entries.stream()
             .map(it -> it.split(":", 3))
-            .filter(it -> it.length == 3)
             .map(it -> new Change(Long.parseLong(it[0]), Long.parseLong(it[1]), it[2]))
             .toList());
   }

@@ -25,7 +25,7 @@ record ScheduleConflict(Optional<CronSchedule> own, JobRow row, Instant now) {
 
   /** The row with the replica's schedule. It closes no instant, and keeps the skips. */
   JobRow resolved() {
-    String text = JobRow.text(own);
+    String text = JobCodec.text(own);
     if (text.equals(row.schedule())) {
       return row;
     }

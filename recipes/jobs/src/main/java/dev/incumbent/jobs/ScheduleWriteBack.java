@@ -25,7 +25,7 @@ final class ScheduleWriteBack {
 
   /** Notes a poll, and returns the row to write, if any. */
   Optional<JobRow> polled(JobRow row, Instant now, long nanos) {
-    if (JobRow.text(job.schedule()).equals(row.schedule())) {
+    if (JobCodec.text(job.schedule()).equals(row.schedule())) {
       reset();
       return Optional.empty();
     }

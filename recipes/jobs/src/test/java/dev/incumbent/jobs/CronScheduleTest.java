@@ -137,8 +137,8 @@ class CronScheduleTest {
 
   private static void assertSameAsList(String wrapping, String list) {
     CronExpression spring = CronExpression.parse(list);
-    String stored = JobRow.text(Optional.of(CronSchedule.parse(wrapping, ZoneOffset.UTC)));
-    CronSchedule schedule = JobRow.parse(stored).orElseThrow();
+    String stored = JobCodec.text(Optional.of(CronSchedule.parse(wrapping, ZoneOffset.UTC)));
+    CronSchedule schedule = JobCodec.parse(stored).orElseThrow();
     ZonedDateTime at = ZonedDateTime.parse("2027-01-20T00:00Z");
     for (int i = 0; i < list.length(); i++) {
       Optional<Instant> next = schedule.next(at.toInstant());
@@ -149,7 +149,7 @@ class CronScheduleTest {
 
   @Test
   void aStoredWrappingRangeKeepsItsOldMeaningAndDiffersFromTheNewText() {
-    CronSchedule old = JobRow.parse("0 0 12 1 NOV-FEB ? Z").orElseThrow();
+    CronSchedule old = JobCodec.parse("0 0 12 1 NOV-FEB ? Z").orElseThrow();
 
     assertThat(old.next(Instant.parse("2026-11-02T00:00:00Z")))
         .contains(Instant.parse("2027-11-01T12:00:00Z"));

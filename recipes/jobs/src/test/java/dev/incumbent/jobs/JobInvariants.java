@@ -93,7 +93,7 @@ final class JobInvariants {
 
   void deploying(JobDefinition job, Instant time) {
     note(time, "deploying " + job.schedule() + " with catchUp " + job.catchUp());
-    intended.put(time, Set.of(JobRow.text(job.schedule())));
+    intended.put(time, Set.of(JobCodec.text(job.schedule())));
   }
 
   void running(Instant time, Set<String> replicaSchedules) {

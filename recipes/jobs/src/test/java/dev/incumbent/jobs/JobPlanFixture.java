@@ -45,11 +45,12 @@ abstract class JobPlanFixture {
         step.isPresent();
         step = plan.step(row, now, leader)) {
       row = step.get().row();
+      String detail = JobCodec.detailColumn(row.cursor().skips(), row.changes().format());
       row =
           row.withSchedule(
               row.schedule(),
-              JobCursor.parse(row.cursor().format(), row.cursor().formatSkips()),
-              ScheduleChanges.parse(row.changes().format()));
+              JobCursor.parse(row.cursor().format(), JobCodec.skips(detail)),
+              ScheduleChanges.parse(JobCodec.changes(detail)));
       step.get().runs().stream().filter(it -> it.state() == RunState.MISSED).forEach(missed::add);
       if (row.isRunning()) {
         return row.latest();

@@ -265,7 +265,7 @@ final class JobSimulation {
     invariants.running(
         time,
         running.stream()
-            .map(it -> JobRow.text(it.plan.job().schedule()))
+            .map(it -> JobCodec.text(it.plan.job().schedule()))
             .collect(Collectors.toSet()));
   }
 
@@ -455,7 +455,7 @@ final class JobSimulation {
       Optional<JobRow> restored =
           writeBack.polled(row, now, Duration.between(START, readAt).toNanos());
       if (!hasConflict && now.equals(readAt)) {
-        invariants.sawDue(JobRow.text(plan.job().schedule()), readAt);
+        invariants.sawDue(JobCodec.text(plan.job().schedule()), readAt);
       }
       if (restored.isPresent() && table.updateJob(forWriting(), restored.get())) {
         invariants.note(time, "replica " + slot + " stores '" + restored.get().schedule() + "'");

@@ -64,7 +64,7 @@ class JobSimulationTest {
         arguments(
             "the table keeps a schedule that no replica has",
             "ScheduleWriteBack",
-            "JobRow.text(job.schedule()).equals(row.schedule())",
+            "JobCodec.text(job.schedule()).equals(row.schedule())",
             "true",
             "no replica has the table's schedule"),
         arguments(
@@ -184,8 +184,8 @@ class JobSimulationTest {
         arguments(
             "a job continues after a skip when the clock returns",
             "JobTable",
-            "row.cursor().formatSkips() + ",
-            "",
+            "row.cursor().skips()",
+            "List.of()",
             "neither run nor recorded"),
         arguments(
             "a resume always catches up",

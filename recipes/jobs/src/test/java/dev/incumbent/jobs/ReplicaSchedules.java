@@ -124,6 +124,6 @@ final class ReplicaSchedules {
   }
 
   private static Optional<CronSchedule> parse(String schedule) {
-    return PARSED.computeIfAbsent(schedule, JobRow::parse);
+    return PARSED.computeIfAbsent(schedule, JobCodec::parse);
   }
 }

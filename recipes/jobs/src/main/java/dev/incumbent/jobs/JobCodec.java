@@ -1,0 +1,94 @@
+package dev.incumbent.jobs;
+
+import java.time.DateTimeException;
+import java.time.ZoneId;
+import java.util.Arrays;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.LongPredicate;
+import java.util.stream.Collectors;
+
+/**
+ * The values that the job table stores in columns meant for something else, so that earlier
+ * versions can share it. These forms are released and fixed (docs/reference/jobs.md#stored-format).
+ */
+final class JobCodec {
+  private static final String ADJUSTED = " adjusted for DST";
+
+  /** Starts a cancelled run's {@code detail}, because earlier versions reject an unknown state. */
+  private static final String CANCELLED = "Cancelled by an operator.";
+
+  private JobCodec() {}
+
+  /** {@code EXPRESSION ZONE[ adjusted for DST]}, or empty for a job without a schedule. */
+  static String text(Optional<CronSchedule> schedule) {
+    String suffix = schedule.filter(CronSchedule::isAdjustedForDst).isPresent() ? ADJUSTED : "";
+    return schedule.map(it -> it.expression() + " " + it.zone().normalized() + suffix).orElse("");
+  }
+
+  static Optional<CronSchedule> parse(String schedule) {
+    if (schedule.endsWith(ADJUSTED)) {
+      return parse(scheduleColumn(schedule)).map(CronSchedule::adjustForDst);
+    }
+    int space = schedule.lastIndexOf(' ');
+    if (space < 0) {
+      return Optional.empty();
+    }
+    try {
+      String zone = schedule.substring(space + 1);
+      return Optional.of(
+          CronSchedule.parseStored(
+              schedule.substring(0, space), ZoneId.of(zone.equals("Z") ? "UTC" : zone)));
+    } catch (IllegalArgumentException | DateTimeException e) {
+      return Optional.empty();
+    }
+  }
+
+  /** Row 0's {@code schedule}: the part of the text that earlier versions can read. */
+  static String scheduleColumn(String schedule) {
+    return schedule.replace(ADJUSTED, "");
+  }
+
+  /** Row 0's {@code attempts}: 1 if the schedule is adjusted for daylight saving time. */
+  static int attemptsColumn(String schedule) {
+    return schedule.endsWith(ADJUSTED) ? 1 : 0;
+  }
+
+  static String schedule(String scheduleColumn, int attemptsColumn) {
+    return scheduleColumn + (attemptsColumn == 1 && !scheduleColumn.isEmpty() ? ADJUSTED : "");
+  }
+
+  /** Row 0's {@code failures}: 1 if the job was failing before its newest run. */
+  static int failuresColumn(boolean wasFailing) {
+    return wasFailing ? 1 : 0;
+  }
+
+  static boolean wasFailing(int failuresColumn) {
+    return failuresColumn != 0;
+  }
+
+  /** Row 0's {@code detail}: {@code SECOND;} for each skip, then the schedule changes. */
+  static String detailColumn(List<Long> skips, String changes) {
+    return skips.stream().map(it -> it + ";").collect(Collectors.joining("", "", changes));
+  }
+
+  static LongPredicate skips(String detail) {
+    List<String> entries = List.of(detail.split(";", -1));
+    return second -> entries.contains(Long.toString(second));
+  }
+
+  static List<String> changes(String detail) {
+    return Arrays.stream(detail.split(";")).filter(it -> it.split(":", 3).length == 3).toList();
+  }
+
+  /** Keeps the start of the run's last error, and leaves room in a column that counts bytes. */
+  static String cancellation(String earlierDetail) {
+    int[] error = earlierDetail.codePoints().limit(200).toArray();
+    String earlier = error.length == 0 ? "" : " Before that: " + new String(error, 0, error.length);
+    return CANCELLED + earlier;
+  }
+
+  static boolean isCancellation(RunState state, String detail) {
+    return state == RunState.FAILED && detail.startsWith(CANCELLED);
+  }
+}
