@@ -569,6 +569,11 @@
                     </java>
                     <gzip src="${maven.multiModuleProjectDirectory}/CHANGELOG.md"
                         destfile="${project.build.directory}/changelog.gz" />
+                    <delete dir="${project.build.directory}/manual" />
+                    <java sourcefile="${project.basedir}/src/dist/StageManual.java" fork="true" failonerror="true">
+                      <arg file="${maven.multiModuleProjectDirectory}" />
+                      <arg file="${project.build.directory}/manual" />
+                    </java>
                   </target>
                 </configuration>
               </execution>

@@ -88,9 +88,10 @@
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
+    <!-- README.md, CHANGELOG.md and docs/, from StageManual.java. -->
     <fileSet>
-      <directory>${project.basedir}/../../docs</directory>
-      <outputDirectory>incumbent-${project.version}/docs</outputDirectory>
+      <directory>${project.build.directory}/manual</directory>
+      <outputDirectory>incumbent-${project.version}</outputDirectory>
       <fileMode>0644</fileMode>
       <directoryMode>0755</directoryMode>
     </fileSet>
@@ -129,16 +130,6 @@
     </file>
     <file>
       <source>${project.basedir}/../../LICENSE</source>
-      <outputDirectory>incumbent-${project.version}</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../../README.md</source>
-      <outputDirectory>incumbent-${project.version}</outputDirectory>
-      <fileMode>0644</fileMode>
-    </file>
-    <file>
-      <source>${project.basedir}/../../CHANGELOG.md</source>
       <outputDirectory>incumbent-${project.version}</outputDirectory>
       <fileMode>0644</fileMode>
     </file>
