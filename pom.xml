@@ -63,6 +63,9 @@
     <module>lab/simulation</module>
     <module>apps/hosts</module>
     <module>apps/gameday</module>
+    <module>apps/output</module>
+    <module>apps/agent</module>
+    <module>apps/monitor</module>
     <module>lab/harness</module>
     <module>lab/faults</module>
     <module>apps/cli</module>
@@ -245,6 +248,21 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-gameday</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-output</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-agent</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-monitor</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

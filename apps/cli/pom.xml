@@ -91,6 +91,18 @@
       <artifactId>incumbent-gameday</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-output</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-agent</artifactId>
+    </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-monitor</artifactId>
+    </dependency>
+    <dependency>
       <groupId>info.picocli</groupId>
       <artifactId>picocli</artifactId>
     </dependency>

@@ -14,7 +14,7 @@ import org.junit.jupiter.api.Test;
 class AgentRoutesApiTest {
   private final JsonObject root =
       JsonParser.parseString(
-              ProjectFiles.read("apps/cli/src/main/resources/dev/incumbent/cli/agent/openapi.json"))
+              ProjectFiles.read("apps/agent/src/main/resources/dev/incumbent/agent/openapi.json"))
           .getAsJsonObject();
 
   @Test

@@ -68,6 +68,11 @@ final class ArrowRules {
     arrows.put(Module.HOSTS, EnumSet.noneOf(Module.class));
     arrows.put(Module.CERTS, EnumSet.noneOf(Module.class));
     arrows.put(Module.GAMEDAY, EnumSet.of(Module.API, Module.HOSTS));
+    arrows.put(Module.OUTPUT, EnumSet.of(Module.API, Module.PERIODIC));
+    for (Module tool : List.of(Module.AGENT, Module.MONITOR)) {
+      arrows.put(
+          tool, EnumSet.of(Module.API, Module.CLIENT, Module.PERIODIC, Module.JOBS, Module.OUTPUT));
+    }
     arrows.put(Module.HARNESS, EnumSet.of(Module.API, Module.FENCES));
     arrows.put(
         Module.FAULTS,
@@ -83,7 +88,10 @@ final class ArrowRules {
             Module.HOSTS,
             Module.RECIPES,
             Module.CERTS,
-            Module.GAMEDAY));
+            Module.GAMEDAY,
+            Module.OUTPUT,
+            Module.AGENT,
+            Module.MONITOR));
     allowUnshipped(arrows);
   }
 
@@ -151,6 +159,25 @@ final class ArrowRules {
 
   static ArchRule corePackagesRunInNoCircle(Layout layout) {
     return slices().matching(layout.base() + ".core.(*)..").should().beFreeOfCycles();
+  }
+
+  /** No cycle among a package below the base and all packages below it. */
+  static ArchRule packagesHaveNoCycle(Layout layout, String name) {
+    SliceAssignment byPackage =
+        new SliceAssignment() {
+          @Override
+          public SliceIdentifier getIdentifierOf(JavaClass type) {
+            return layout.isBelow(type, name)
+                ? SliceIdentifier.of(type.getPackageName())
+                : SliceIdentifier.ignore();
+          }
+
+          @Override
+          public String getDescription() {
+            return "the packages of " + name;
+          }
+        };
+    return slices().assignedFrom(byPackage).should().beFreeOfCycles();
   }
 
   /** No cycle among the source files of the given packages of {@code core}. */

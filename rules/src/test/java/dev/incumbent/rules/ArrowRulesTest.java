@@ -11,6 +11,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.EnumSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class ArrowRulesTest {
   private static final Layout SEEDED = new Layout("seeded.arrows");
@@ -48,6 +49,22 @@ class ArrowRulesTest {
   @Test
   void corePackagesRunInNoCircle() {
     ArrowRules.corePackagesRunInNoCircle(Layout.PROJECT).check(Classes.PROJECT);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"agent", "monitor"})
+  void thePackagesOfTheAgentAndOfMonitoringHaveNoCycle(String name) {
+    ArrowRules.packagesHaveNoCycle(Layout.PROJECT, name).check(Classes.PROJECT);
+  }
+
+  @Test
+  void detectsACycleBetweenAPackageAndOneBelowIt() {
+    assertThat(
+            ArrowRules.packagesHaveNoCycle(SEEDED, "agent")
+                .evaluate(SEEDS)
+                .getFailureReport()
+                .getDetails())
+        .anySatisfy(line -> assertThat(line).contains("ServerUsesAgent"));
   }
 
   @Test
@@ -107,6 +124,9 @@ class ArrowRulesTest {
     "BREAKS, BreaksUsesExamples",
     "HOSTS, HostsUseApi",
     "GAMEDAY, GameDayUsesCli",
+    "OUTPUT, OutputUsesCli",
+    "AGENT, AgentUsesMonitor",
+    "MONITOR, MonitorUsesCli",
     "LAB, LabUsesExamples",
     "PEERS, PeersUseApi",
     "EXAMPLES, ExampleUsesCli",

@@ -1,8 +1,8 @@
 package dev.incumbent.rules;
 
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.output.Output;
 import java.lang.reflect.Field;
 import java.util.ArrayList;
 import java.util.Collection;

@@ -2,11 +2,11 @@ package dev.incumbent.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.cli.http.HttpPage;
 import dev.incumbent.cli.http.HttpPages;
-import dev.incumbent.cli.http.PrometheusText;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.output.HttpPage;
+import dev.incumbent.output.PrometheusText;
 import java.util.List;
 import java.util.Map;
 import java.util.TreeMap;

@@ -40,6 +40,10 @@ record Layout(String base) {
     HOSTS("hosts"),
     CERTS("certs"),
     GAMEDAY("gameday"),
+    /** What the command line, the agent and monitoring all write. */
+    OUTPUT("output"),
+    AGENT("agent"),
+    MONITOR("monitor"),
     CLI("cli"),
     SIMULATION("lab.simulation"),
     /** What the laboratory's processes have in common; the peers' too. */

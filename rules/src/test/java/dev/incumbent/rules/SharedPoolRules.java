@@ -32,6 +32,9 @@ final class SharedPoolRules {
           Module.FENCES,
           Module.JOBS,
           Module.GAMEDAY,
+          Module.OUTPUT,
+          Module.AGENT,
+          Module.MONITOR,
           Module.CLI);
 
   /** On the common pool, or on the thread of the time-outs, whatever they are given. */

@@ -1,6 +1,6 @@
 package dev.incumbent.cli;
 
-import dev.incumbent.cli.output.Output;
+import dev.incumbent.output.Output;
 import java.util.Arrays;
 import java.util.Optional;
 import picocli.CommandLine;

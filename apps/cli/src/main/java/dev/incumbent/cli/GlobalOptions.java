@@ -1,10 +1,9 @@
 package dev.incumbent.cli;
 
-import dev.incumbent.cli.monitor.DatabaseFile;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Coordinators;

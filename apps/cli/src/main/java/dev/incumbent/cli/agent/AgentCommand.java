@@ -1,24 +1,22 @@
 package dev.incumbent.cli.agent;
 
+import dev.incumbent.agent.Agent;
+import dev.incumbent.agent.ApiServer;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.http.ApiOptions;
-import dev.incumbent.cli.http.ApiServer;
 import dev.incumbent.cli.run.Signals;
-import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
-import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.concurrent.Callable;
 import java.util.concurrent.CountDownLatch;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Mixin;
@@ -31,9 +29,6 @@ import picocli.CommandLine.Option;
     footer = "Guide: docs/guides/other-languages.md%nAPI: docs/reference/agent.md")
 public final class AgentCommand implements Callable<Integer> {
   private static final int MAX_CANDIDACIES = 10_000;
-  private static final int SWEEPS_PER_TIMEOUT = 20;
-  private static final Duration NOTABLE_OUTAGE = Duration.ofSeconds(2);
-  private static final long OUTAGE_REPEAT_NANOS = TimeUnit.SECONDS.toNanos(30);
 
   @Mixin private final ApiOptions http = new ApiOptions();
 
@@ -77,7 +72,6 @@ public final class AgentCommand implements Callable<Integer> {
   private boolean secondary;
 
   private final GlobalOptions options;
-  private OptionalLong outageLoggedNanos = OptionalLong.empty();
 
   public AgentCommand(GlobalOptions options) {
     this.options = options;
@@ -89,56 +83,23 @@ public final class AgentCommand implements Callable<Integer> {
       throw new IllegalArgumentException(
           "--max-candidacies " + maxCandidacies + " is out of range: expected 1 to 10000");
     }
-    AgentFences named = AgentFences.parse(fences, options, secondary);
+    NamedFences named = NamedFences.parse(fences, options, secondary);
     LeaseTimings timings =
         LeaseTimings.ofTtl(
             Objects.requireNonNullElseGet(
                 ttl, () -> Coordinators.defaultTtl(options.coordinatorUri())));
     Duration timeout = options.givenTimeout().orElse(GlobalOptions.DEFAULT_TIMEOUT);
-    // Two connections for each candidacy, because a call can overlap its long poll.
-    try (ApiServer server = http.bind(2 * maxCandidacies + 2 * LeaderLookups.MAX_REQUESTS);
+    try (ApiServer server = http.bind(Agent.maxConnections(maxCandidacies));
         Coordinator coordinator = options.connect(Optional.of(timeout), timings)) {
-      AgentContext agent = AgentContext.of(coordinator, timings, grace, options.output());
-      serve(server, agent, new AgentCandidacies(agent, named, maxCandidacies));
+      Output output = options.output();
+      Agent agent = new Agent(coordinator, timings, grace, output, named, maxCandidacies);
+      CountDownLatch terminated = new CountDownLatch(1);
+      Signals.install(signal -> terminated.countDown());
+      agent.start(server);
+      output.note("the agent is listening on " + http.url());
+      terminated.await();
+      agent.shutDown();
     }
     return ExitCode.DONE;
-  }
-
-  private void serve(ApiServer server, AgentContext agent, AgentCandidacies candidacies)
-      throws InterruptedException {
-    LeaderLookups leaders = new LeaderLookups(agent);
-    Runnable sweep =
-        () -> {
-          candidacies.sweep();
-          leaders.sweep();
-          logOutage(agent);
-        };
-    long period = agent.timeoutNanos() / SWEEPS_PER_TIMEOUT;
-    var unused =
-        agent
-            .timer()
-            .scheduleWithFixedDelay(Daemon.lasting(sweep), period, period, TimeUnit.NANOSECONDS);
-    CountDownLatch terminated = new CountDownLatch(1);
-    Signals.install(signal -> terminated.countDown());
-    server.start(new AgentRoutes(agent, candidacies, leaders).endpoints(), agent.output()::redact);
-    agent.output().note("the agent is listening on " + http.url());
-    terminated.await();
-    candidacies.shutDown(grace);
-  }
-
-  /** Logs an outage's start, its current cause at intervals, and its end. */
-  private void logOutage(AgentContext agent) {
-    CoordinatorHealth health = agent.coordinator().health();
-    long nowNanos = System.nanoTime();
-    if (health.state() == CoordinatorHealth.State.AVAILABLE) {
-      outageLoggedNanos.ifPresent(it -> agent.output().warn("the coordinator is available again"));
-      outageLoggedNanos = OptionalLong.empty();
-    } else if (health.state() != CoordinatorHealth.State.CLOSED
-        && health.since().compareTo(NOTABLE_OUTAGE) > 0
-        && outageLoggedNanos.stream().allMatch(it -> nowNanos - it > OUTAGE_REPEAT_NANOS)) {
-      outageLoggedNanos = OptionalLong.of(nowNanos);
-      String why = health.why().replaceAll("[\\p{Cc}\\s]+", " ");
-      agent.output().warn("the coordinator is unavailable: " + why);
-    }
   }
 }

@@ -1,4 +1,4 @@
-/** {@code incumbent agent}: leader election over HTTP, for applications in other languages. */
+/** {@code incumbent agent}: its options, and the fences that they name. */
 @NullMarked
 package dev.incumbent.cli.agent;
 

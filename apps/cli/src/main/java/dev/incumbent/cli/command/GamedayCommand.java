@@ -2,7 +2,6 @@ package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.output.PageFile;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
 import dev.incumbent.election.Coordinator;
@@ -14,6 +13,7 @@ import dev.incumbent.gameday.GameDayReport;
 import dev.incumbent.gameday.GameDayScenario;
 import dev.incumbent.gameday.GameDayText;
 import dev.incumbent.gameday.GamedayConfig;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.CoordinatorUri;
 import java.nio.file.Path;
 import java.util.concurrent.Callable;

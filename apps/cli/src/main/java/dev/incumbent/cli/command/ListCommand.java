@@ -1,16 +1,16 @@
 package dev.incumbent.cli.command;
 
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.health.ElectionHealth;
 import dev.incumbent.cli.jobs.JobDatabase;
-import dev.incumbent.cli.monitor.ElectionMonitor;
-import dev.incumbent.cli.output.HealthOutput;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.output.StaleReadNotice;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.read.ElectionMonitor;
+import dev.incumbent.output.Output;
 import java.util.Iterator;
 import java.util.List;
 import picocli.CommandLine.Command;

@@ -1,9 +1,9 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.run.RunConfig;
 import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.monitor.health.CronTimes;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
 import java.time.DateTimeException;

@@ -1,6 +1,6 @@
 package dev.incumbent.cli.doctor;
 
-import dev.incumbent.cli.output.Output;
+import dev.incumbent.output.Output;
 import java.util.Locale;
 
 /**

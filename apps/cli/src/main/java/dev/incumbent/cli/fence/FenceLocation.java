@@ -2,12 +2,12 @@ package dev.incumbent.cli.fence;
 
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.ProcessText;
-import dev.incumbent.cli.output.ShellWords;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.ManagedFence;
+import dev.incumbent.output.ShellWords;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;

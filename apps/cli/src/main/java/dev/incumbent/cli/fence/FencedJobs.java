@@ -2,27 +2,25 @@ package dev.incumbent.cli.fence;
 
 import com.zaxxer.hikari.HikariDataSource;
 import dev.incumbent.Incumbent;
+import dev.incumbent.agent.AgentFences;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.FencedDataSource;
-import dev.incumbent.fencing.Fence;
 import dev.incumbent.jobs.Jobs;
 import dev.incumbent.spi.FenceSettings;
 import javax.sql.DataSource;
 
-/**
- * The jobs in the database of a JDBC fence.
- *
- * @param fence the one that their leaders claim
- */
-public record FencedJobs(Jobs jobs, Fence fence, FenceLocation location) {
+/** Opens the agent's jobs in the database of a JDBC fence. */
+public final class FencedJobs {
   private static final int MAX_CONNECTIONS = 8;
   private static final long CONNECTION_WAIT_MILLIS = 10_000;
 
   /** A remote attempt holds two threads of the agent, and none of its connections. */
   private static final int MAX_CONCURRENT_RUNS = 100;
+
+  private FencedJobs() {}
 
   /** Each job has a scope of its own, so a fence with a fixed scope cannot serve them. */
   public static boolean accepts(FenceLocation location) {
@@ -30,7 +28,7 @@ public record FencedJobs(Jobs jobs, Fence fence, FenceLocation location) {
   }
 
   /** Does not connect. The connections end with the process. */
-  public static FencedJobs open(
+  public static AgentFences.Database open(
       FenceLocation location, Coordinator coordinator, GlobalOptions options, boolean secondary) {
     DataSource direct = location.database(options);
     HikariDataSource pool = new HikariDataSource();
@@ -49,11 +47,9 @@ public record FencedJobs(Jobs jobs, Fence fence, FenceLocation location) {
             .maxConcurrentRuns(MAX_CONCURRENT_RUNS)
             .secondary(secondary)
             .build();
-    return new FencedJobs(jobs, database.fence(), location);
-  }
-
-  /** Removes the URI's secrets from a message. */
-  public String redact(String message) {
-    return location.redact(Failure.of(FailureCode.UNAVAILABLE, message)).message();
+    return new AgentFences.Database(
+        jobs,
+        database.fence(),
+        message -> location.redact(Failure.of(FailureCode.UNAVAILABLE, message)).message());
   }
 }

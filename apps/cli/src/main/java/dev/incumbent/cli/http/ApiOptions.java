@@ -1,6 +1,9 @@
 package dev.incumbent.cli.http;
 
+import dev.incumbent.agent.ApiAccess;
+import dev.incumbent.agent.ApiServer;
 import dev.incumbent.cluster.folder.Address;
+import java.net.InetSocketAddress;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
@@ -27,7 +30,13 @@ public final class ApiOptions {
 
   /** Binds the address, but does not serve requests yet. */
   public ApiServer bind(int maxConnections) {
-    return new ApiServer(http, new ApiAccess(Optional.ofNullable(tokenFile)), maxConnections);
+    ApiAccess access = new ApiAccess(Optional.ofNullable(tokenFile));
+    InetSocketAddress address = new InetSocketAddress(http.host(), http.port());
+    if (tokenFile == null && !address.isUnresolved() && !address.getAddress().isLoopbackAddress()) {
+      throw new IllegalArgumentException(
+          "--http '" + http + "' is not a loopback address. Add --token-file FILE");
+    }
+    return new ApiServer(() -> HttpPages.bind(http, maxConnections), access, maxConnections);
   }
 
   public String url() {

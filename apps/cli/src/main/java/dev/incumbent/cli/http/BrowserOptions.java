@@ -1,6 +1,7 @@
 package dev.incumbent.cli.http;
 
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.output.HttpPage;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -31,7 +32,7 @@ public final class BrowserOptions {
   private List<String> allowed = new ArrayList<>();
 
   /** Serves the pages at their paths until the result is closed. */
-  public BrowserSite serve(int defaultPort, Map<String, BrowserSite.Route> pages) {
+  public BrowserSite serve(int defaultPort, Map<String, HttpPage.Route> pages) {
     return new BrowserSite(
         http == null ? new Address("127.0.0.1", defaultPort) : http, allowed, pages);
   }

@@ -3,6 +3,8 @@ package dev.incumbent.cli.http;
 import com.sun.net.httpserver.Headers;
 import com.sun.net.httpserver.HttpExchange;
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.output.HttpPage;
+import dev.incumbent.output.HttpPage.Route;
 import java.net.URLDecoder;
 import java.nio.charset.StandardCharsets;
 import java.util.HashMap;
@@ -33,12 +35,6 @@ public final class BrowserSite implements AutoCloseable {
       "default-src 'none'; script-src 'self'; style-src 'self'; img-src 'self'; connect-src 'self';"
           + " base-uri 'none'; form-action 'none'; frame-ancestors 'none';"
           + " require-trusted-types-for 'script'; trusted-types 'none'";
-
-  /** The page at one path. */
-  public interface Route {
-    /** Renders it, and throws {@link IllegalArgumentException} for an invalid parameter. */
-    HttpPage render(Map<String, String> parameters);
-  }
 
   private final Set<String> hosts;
   private final Map<String, Route> routes;

@@ -2,8 +2,6 @@ package dev.incumbent.cli.http;
 
 import com.google.gson.JsonObject;
 import com.sun.net.httpserver.HttpExchange;
-import dev.incumbent.cli.output.Json;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
@@ -21,6 +19,10 @@ import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.NodeReport;
 import dev.incumbent.election.Observation;
+import dev.incumbent.output.CandidateJson;
+import dev.incumbent.output.HttpPage;
+import dev.incumbent.output.Output;
+import dev.incumbent.output.PrometheusText;
 import java.time.Duration;
 import java.util.EnumMap;
 import java.util.List;
@@ -124,7 +126,7 @@ final class CandidatePages implements Coordinator {
     object.addProperty("token", leads.map(it -> it.token().value()).orElse(null));
     object.addProperty("grant", leads.map(it -> it.grant().toString()).orElse(null));
     object.addProperty("validMillis", leads.map(it -> it.remaining().toMillis()).orElse(0L));
-    object.add("leader", holder.map(Json::leader).orElse(null));
+    object.add("leader", holder.map(CandidateJson::leader).orElse(null));
     return HttpPage.json(leads.isPresent() ? 200 : 503, object);
   }
 

@@ -6,8 +6,8 @@ import com.sun.net.httpserver.HttpServer;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.output.HttpPage;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.lang.management.ManagementFactory;
 import java.net.InetSocketAddress;
 import java.util.ArrayDeque;
@@ -42,7 +42,6 @@ public final class HttpPages implements AutoCloseable {
   static final int NOT_FOUND = 404;
   static final int NOT_ALLOWED = 405;
   private static final int FAILED = 500;
-  private static final int NO_BODY = -1;
 
   private final HttpServer server;
   private final ThreadPoolExecutor threads;
@@ -78,7 +77,7 @@ public final class HttpPages implements AutoCloseable {
     boundSlowClients();
     HttpServer server = bind(at, BACKLOG);
     HttpPages serving = new HttpPages(server, site);
-    server.createContext("/", exchange -> send(exchange, serving.render(exchange)));
+    server.createContext("/", exchange -> serving.render(exchange).send(exchange));
     server.setExecutor(serving::admit);
     server.start();
     return serving;
@@ -123,21 +122,6 @@ public final class HttpPages implements AutoCloseable {
       threads.purge();
     }
     requests.add(threads.submit(request));
-  }
-
-  static void send(HttpExchange exchange, HttpPage page) throws IOException {
-    try (exchange) {
-      boolean head = exchange.getRequestMethod().equals("HEAD");
-      byte[] bytes = page.bytes();
-      exchange.getResponseHeaders().set("Content-Type", page.contentType());
-      exchange.getResponseHeaders().set("Cache-Control", "no-store");
-      exchange.sendResponseHeaders(page.status(), head ? NO_BODY : bytes.length);
-      if (!head) {
-        try (OutputStream body = exchange.getResponseBody()) {
-          body.write(bytes);
-        }
-      }
-    }
   }
 
   private HttpPage render(HttpExchange exchange) {

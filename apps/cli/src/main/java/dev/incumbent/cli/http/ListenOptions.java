@@ -1,6 +1,7 @@
 package dev.incumbent.cli.http;
 
 import dev.incumbent.cluster.folder.Address;
+import dev.incumbent.output.HttpPage;
 import java.util.Objects;
 import java.util.SortedMap;
 import java.util.function.Supplier;

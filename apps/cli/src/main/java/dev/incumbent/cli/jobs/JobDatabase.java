@@ -1,12 +1,10 @@
 package dev.incumbent.cli.jobs;
 
 import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.DatabaseFile;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.fence.DatabaseUrl;
 import dev.incumbent.cli.fence.FenceLocation;
-import dev.incumbent.cli.health.ElectionHealth;
-import dev.incumbent.cli.health.HealthReport;
-import dev.incumbent.cli.monitor.DatabaseFile;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
@@ -14,6 +12,9 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.jobs.JobStore;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.read.JobSource;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.spi.CoordinatorUri;
 import java.time.Duration;

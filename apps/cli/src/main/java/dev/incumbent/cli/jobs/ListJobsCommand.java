@@ -1,15 +1,17 @@
 package dev.incumbent.cli.jobs;
 
 import dev.incumbent.cli.GlobalOptions;
-import dev.incumbent.cli.health.ElectionHealth;
-import dev.incumbent.cli.health.HealthReport;
-import dev.incumbent.cli.monitor.ElectionMonitor;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.JobStore;
+import dev.incumbent.monitor.format.JobTableOutput;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.read.ElectionMonitor;
+import dev.incumbent.monitor.read.JobSource;
+import dev.incumbent.output.Output;
 import java.time.Instant;
 import java.util.List;
 import java.util.Optional;

@@ -11,6 +11,7 @@ import dev.incumbent.jobs.JobInfo;
 import dev.incumbent.jobs.RunRecord;
 import dev.incumbent.jobs.RunState;
 import dev.incumbent.jobs.internal.JobArguments;
+import dev.incumbent.monitor.format.JobTableOutput;
 import dev.incumbent.periodic.JobSchedule;
 import java.time.Duration;
 import java.time.Instant;

@@ -1,6 +1,7 @@
 package dev.incumbent.cli.output;
 
 import dev.incumbent.election.Read;
+import dev.incumbent.output.Output;
 
 /** Reports that a read is not linearizable (S-10). */
 public final class StaleReadNotice {

@@ -1,4 +1,4 @@
-/** Formats output as text or JSON. Results go to stdout, and everything else to stderr. */
+/** Notices and files that several commands write. */
 @NullMarked
 package dev.incumbent.cli.output;
 

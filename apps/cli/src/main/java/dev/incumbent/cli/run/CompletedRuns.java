@@ -3,9 +3,7 @@ package dev.incumbent.cli.run;
 import static dev.incumbent.periodic.JobStatus.text;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.ExitCode;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
@@ -18,6 +16,8 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.monitor.health.CronTimes;
+import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;

@@ -1,10 +1,10 @@
 package dev.incumbent.cli.run;
 
-import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.run.CompletedRuns.Settled;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.monitor.health.CronTimes;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.PeriodicRun.Result;

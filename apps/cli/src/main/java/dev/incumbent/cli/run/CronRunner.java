@@ -1,11 +1,11 @@
 package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.CronTimes;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
 import dev.incumbent.client.Daemon;
 import dev.incumbent.election.Coordinator;
+import dev.incumbent.monitor.health.CronTimes;
+import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.OverdueWatch;
 import java.time.Duration;

@@ -1,6 +1,5 @@
 package dev.incumbent.cli.run;
 
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.supervisor.CommandEnd;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
 import dev.incumbent.cli.supervisor.StopCause;
@@ -15,6 +14,7 @@ import dev.incumbent.election.Leadership;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.error.LeadershipLostException;
+import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.PeriodicRun;
 import dev.incumbent.periodic.PeriodicRun.Result;

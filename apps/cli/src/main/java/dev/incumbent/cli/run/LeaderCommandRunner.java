@@ -2,7 +2,6 @@ package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.ExitCode;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.cli.supervisor.ForwardedSignal;
 import dev.incumbent.client.Daemon;
@@ -14,6 +13,7 @@ import dev.incumbent.election.Observation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
+import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.OverdueWatch;
 import java.time.Duration;

@@ -1,5 +1,6 @@
 package dev.incumbent.cli.run;
 
+import dev.incumbent.agent.AgentFences;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.fence.FenceLocation;
@@ -29,7 +30,7 @@ import java.util.stream.Stream;
  *
  * <p>Thread-safe after {@link #open}.
  */
-public final class RunFences implements AutoCloseable {
+public final class RunFences implements AgentFences.Opened, AutoCloseable {
   /** Long enough for a failover of the fence's store. */
   private static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(20);
 
@@ -89,11 +90,13 @@ public final class RunFences implements AutoCloseable {
   }
 
   /** The fence of the URI at this position. */
+  @Override
   public Fence opened(int index) {
     return fences.get(index).opened;
   }
 
   /** Registers the fences. A command can bypass them, so its successor waits for the lease. */
+  @Override
   public void applyTo(CampaignConfig.Builder campaign) {
     campaign.fencedBy(fences.toArray(new Fence[0])).revocation(Revocation.AFTER_LEASE);
   }
@@ -115,6 +118,7 @@ public final class RunFences implements AutoCloseable {
   }
 
   /** Checks each fence now, so that a standby does not find a mistake only when it is needed. */
+  @Override
   public void requireUsable() throws Exception {
     for (TrackedFence fence : fences) {
       Optional<FenceState> state = read(fence);

@@ -1,7 +1,5 @@
 package dev.incumbent.cli.run;
 
-import dev.incumbent.cli.output.ConditionsText;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
@@ -9,6 +7,8 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.fencing.Incarnation;
+import dev.incumbent.monitor.format.ConditionsText;
+import dev.incumbent.output.Output;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.Optional;

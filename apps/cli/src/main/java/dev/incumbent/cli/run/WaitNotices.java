@@ -1,7 +1,6 @@
 package dev.incumbent.cli.run;
 
 import dev.incumbent.cli.CommandFailedException;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Conditions;
 import dev.incumbent.election.Coordinator;
@@ -16,6 +15,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.internal.PreferenceWait;
+import dev.incumbent.output.Output;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;

@@ -1,9 +1,9 @@
 package dev.incumbent.cli.server;
 
-import dev.incumbent.cli.http.PrometheusText;
 import dev.incumbent.cluster.engine.LatencyHistogram;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import dev.incumbent.election.EndReason;
+import dev.incumbent.output.PrometheusText;
 import dev.incumbent.session.NodeView;
 import java.lang.management.ManagementFactory;
 import java.util.Locale;

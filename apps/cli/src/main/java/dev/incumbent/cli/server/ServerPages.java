@@ -1,10 +1,10 @@
 package dev.incumbent.cli.server;
 
-import dev.incumbent.cli.http.HttpPage;
 import dev.incumbent.cli.http.HttpPages;
-import dev.incumbent.cli.output.TlsStatus;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.cluster.node.Node;
+import dev.incumbent.monitor.health.TlsStatus;
+import dev.incumbent.output.HttpPage;
 import dev.incumbent.session.NodeView;
 import java.time.Instant;
 import java.util.Map;

@@ -7,6 +7,7 @@ import com.google.gson.JsonElement;
 import com.google.gson.JsonObject;
 import com.google.gson.JsonParser;
 import com.google.gson.JsonPrimitive;
+import dev.incumbent.agent.Agent;
 import java.io.InputStreamReader;
 import java.net.http.HttpResponse;
 import java.nio.charset.StandardCharsets;
@@ -19,7 +20,7 @@ final class OpenApiFile {
   static final JsonObject ROOT =
       JsonParser.parseReader(
               new InputStreamReader(
-                  AgentRoutes.class.getResourceAsStream("openapi.json"), StandardCharsets.UTF_8))
+                  Agent.class.getResourceAsStream("openapi.json"), StandardCharsets.UTF_8))
           .getAsJsonObject();
 
   private OpenApiFile() {}

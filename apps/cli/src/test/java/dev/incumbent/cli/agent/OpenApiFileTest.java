@@ -7,30 +7,11 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.google.gson.JsonElement;
 import com.google.gson.JsonParser;
-import dev.incumbent.cli.output.Output;
 import java.util.List;
-import java.util.Locale;
 import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 class OpenApiFileTest {
-  @Test
-  void describesExactlyTheEndpoints() {
-    Stream<String> described =
-        at(ROOT, "paths").entrySet().stream()
-            .flatMap(it -> at(it.getValue()).keySet().stream().map(m -> m + " " + it.getKey()));
-    assertThat(new AgentRoutes(null, null, null).endpoints())
-        .map(it -> it.method().toLowerCase(Locale.ROOT) + " " + it.path())
-        .containsExactlyInAnyOrderElementsOf(described.toList());
-  }
-
-  @Test
-  void listsExactlyTheStatesAndReasons() {
-    assertThat(words("state")).isEqualTo(words(RemoteCandidacy.State.values()));
-    assertThat(words("reason")).isEqualTo(words(RemoteCandidacy.Reason.values()));
-  }
-
   @Test
   void givesEveryTokenSixtyFourBits() {
     assertThat(
@@ -48,19 +29,5 @@ class OpenApiFileTest {
       assertThatThrownBy(() -> OpenApiFile.check(at(ROOT, "components", "schemas", "Token"), value))
           .isInstanceOf(AssertionError.class);
     }
-  }
-
-  private static List<String> words(Enum<?>[] values) {
-    return Stream.of(values).map(Output::word).toList();
-  }
-
-  private static List<String> words(String field) {
-    return at(ROOT, "components", "schemas", "Candidacy", "properties", field)
-        .getAsJsonArray("enum")
-        .asList()
-        .stream()
-        .filter(it -> !it.isJsonNull())
-        .map(JsonElement::getAsString)
-        .toList();
   }
 }

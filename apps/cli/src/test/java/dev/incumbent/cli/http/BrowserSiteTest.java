@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.output.HttpPage;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

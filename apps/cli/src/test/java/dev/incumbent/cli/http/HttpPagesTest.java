@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cluster.folder.Address;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.output.HttpPage;
 import java.io.IOException;
 import java.net.Socket;
 import java.net.URI;

@@ -2,7 +2,6 @@ package dev.incumbent.cli.released;
 
 import com.google.gson.Gson;
 import com.google.gson.GsonBuilder;
-import dev.incumbent.cli.output.Json;
 import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Candidacy;
@@ -21,6 +20,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.fencing.Fence;
+import dev.incumbent.monitor.format.Json;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;

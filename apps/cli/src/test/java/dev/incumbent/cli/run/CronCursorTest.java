@@ -2,7 +2,6 @@ package dev.incumbent.cli.run;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.cli.CronTimes;
 import dev.incumbent.cli.run.CompletedRuns.Settled;
 import dev.incumbent.cli.run.RunConfig.Repetition;
 import dev.incumbent.election.CandidateName;
@@ -13,6 +12,7 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.monitor.health.CronTimes;
 import dev.incumbent.periodic.JobRecord;
 import dev.incumbent.periodic.JobStatus;
 import dev.incumbent.periodic.PeriodicRun;

@@ -9,10 +9,11 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.Main;
 import dev.incumbent.cli.dev.ChildProcesses;
-import dev.incumbent.cli.http.BrowserSite;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.monitor.dashboard.Dashboard;
+import dev.incumbent.output.HttpPage;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorUri;
 import dev.incumbent.spi.Coordinators;
@@ -60,7 +61,7 @@ class DashboardTest {
                 new Output(System.out, System.err, false, true))) {
       assertThat(CommandLineRun.at(uri, "list").exitCode()).isZero();
       assertThat(reads).hasValue(0);
-      Map<String, BrowserSite.Route> pages = dashboard.pages();
+      Map<String, HttpPage.Route> pages = dashboard.pages();
       Await.until(() -> pages.get("/data/attention").render(Map.of()).text().contains("\"live\""));
       for (int request = 0; request < 100; request++) {
         pages.values().forEach(page -> page.render(Map.of()));
@@ -100,7 +101,7 @@ class DashboardTest {
     Output output = new Output(System.out, new PrintStream(err, true, UTF_8), false, true);
     try (Coordinator real = Coordinators.connect(uri, ClientConfig.of("ui"));
         Dashboard dashboard = new Dashboard(beforeEachRead(real, fault), settings, output)) {
-      BrowserSite.Route page = dashboard.pages().get("/data/attention");
+      HttpPage.Route page = dashboard.pages().get("/data/attention");
       Await.until(() -> page.render(Map.of()).text().contains("\"lost\"") && reads.get() > 3);
       assertThat(page.render(Map.of()).text()).contains("bad record").doesNotContain("Sesame");
       broken.set(false);

@@ -2,8 +2,8 @@ package dev.incumbent.lab.bench;
 
 import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.lab.Figure;
+import dev.incumbent.output.Output;
 
 /** A comparison's result as the one object that {@code --json} ends with. */
 final class BenchmarkJson {

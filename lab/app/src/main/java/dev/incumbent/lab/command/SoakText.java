@@ -3,9 +3,9 @@ package dev.incumbent.lab.command;
 import com.google.gson.JsonArray;
 import com.google.gson.JsonNull;
 import com.google.gson.JsonObject;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.lab.simulation.SimRun;
 import dev.incumbent.lab.simulation.SimSoak;
+import dev.incumbent.output.Output;
 import java.util.Locale;
 import java.util.stream.Collectors;
 

@@ -1,11 +1,11 @@
 package dev.incumbent.lab.demo;
 
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.StopSignal;
 import dev.incumbent.history.HistoryEvent;
 import dev.incumbent.history.HistoryFile;
+import dev.incumbent.output.Output;
 import java.io.PrintStream;
 
 /**

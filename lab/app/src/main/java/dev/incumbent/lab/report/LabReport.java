@@ -1,6 +1,5 @@
 package dev.incumbent.lab.report;
 
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.lab.report.Conclusions.Conclusion;
 import dev.incumbent.lab.report.Conclusions.Position;
 import dev.incumbent.lab.simulation.election.Algorithm;
@@ -8,6 +7,7 @@ import dev.incumbent.lab.simulation.election.FailureMode;
 import dev.incumbent.lab.simulation.election.Findings;
 import dev.incumbent.lab.simulation.election.LabRun;
 import dev.incumbent.lab.simulation.election.Quorums;
+import dev.incumbent.output.Output;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

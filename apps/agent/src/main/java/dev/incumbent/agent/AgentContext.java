@@ -1,0 +1,61 @@
+package dev.incumbent.agent;
+
+import dev.incumbent.client.Daemon;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.output.Output;
+import java.time.Duration;
+import java.util.concurrent.Executor;
+import java.util.concurrent.Executors;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.atomic.LongAdder;
+
+/**
+ * What the parts of one agent share. Its threads end with the process.
+ *
+ * @param grace how long work that the agent stops has to confirm
+ * @param replies builds and sends the replies to long polls
+ * @param workers runs what waits for a store, so that it delays no heartbeat
+ * @param losses counts the leaderships that ended before the application confirmed
+ */
+record AgentContext(
+    Coordinator coordinator,
+    LeaseTimings timings,
+    Duration grace,
+    Output output,
+    ScheduledExecutorService timer,
+    Executor replies,
+    Executor workers,
+    AgentRejections rejections,
+    LongAdder grants,
+    LongAdder losses) {
+  private static final int THREADS = 16;
+  private static final long MIN_WALL_GAIN_MILLIS = 100;
+
+  static AgentContext of(
+      Coordinator coordinator, LeaseTimings timings, Duration grace, Output output) {
+    AgentRejections rejections = new AgentRejections();
+    var unused = coordinator.reportProblems(rejections::problems);
+    return new AgentContext(
+        coordinator,
+        timings,
+        grace,
+        output,
+        Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-timer", it)),
+        Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-reply", it)),
+        Executors.newFixedThreadPool(THREADS, it -> Daemon.thread("incumbent-agent-worker", it)),
+        rejections,
+        new LongAdder(),
+        new LongAdder());
+  }
+
+  /** The heartbeat timeout, which is also the longest validity: what one renewal earns. */
+  long timeoutNanos() {
+    return timings.deadlineNanos(0);
+  }
+
+  /** The tolerance of the wall-clock check of S-7. */
+  long maxWallGainMillis() {
+    return Math.max(MIN_WALL_GAIN_MILLIS, timings.margin().toMillis());
+  }
+}

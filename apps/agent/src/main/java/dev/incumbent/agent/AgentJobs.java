@@ -1,0 +1,128 @@
+package dev.incumbent.agent;
+
+import dev.incumbent.client.Daemon;
+import dev.incumbent.election.WorkProblem;
+import dev.incumbent.fencing.Fence;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.ScheduledExecutorService;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
+
+/**
+ * Keeps exactly those jobs of one database scheduled that have a live worker, each as its newest
+ * worker describes it.
+ *
+ * <p>Thread-safe. One thread applies the changes, so that no call waits for the database.
+ */
+final class AgentJobs {
+  private static final long RETRY_SECONDS = 2;
+  private static final long SHUTDOWN_MILLIS = 3_000;
+
+  private final AgentContext agent;
+  private final AgentFences.Database database;
+  private final ScheduledExecutorService thread =
+      Daemon.readyTimer(it -> Daemon.thread("incumbent-agent-jobs", it));
+  private final List<JobWorker> workers = new CopyOnWriteArrayList<>();
+  private final Map<String, JobRequest> scheduled = new ConcurrentHashMap<>();
+  private final AtomicBoolean isQueued = new AtomicBoolean();
+  private volatile Optional<String> problem = Optional.empty();
+
+  AgentJobs(AgentContext agent, AgentFences.Database database) {
+    this.agent = agent;
+    this.database = database;
+    var unused =
+        agent
+            .coordinator()
+            .reportProblems(
+                () ->
+                    problem
+                        .map(it -> new WorkProblem(WorkProblem.Kind.CANNOT_START, "jobs", it))
+                        .stream()
+                        .toList());
+  }
+
+  void add(JobWorker worker) {
+    workers.add(worker);
+    reconcileIn(0);
+  }
+
+  void remove(JobWorker worker) {
+    workers.remove(worker);
+    reconcileIn(0);
+  }
+
+  List<JobWorker> workersOf(JobRequest job) {
+    return workers.stream().filter(it -> it.job().equals(job)).toList();
+  }
+
+  boolean has(String job) {
+    return workers.stream().anyMatch(it -> it.job().name().equals(job));
+  }
+
+  Fence fence() {
+    return database.fence();
+  }
+
+  /** Why the workers with this description get no runs. */
+  Optional<String> findProblem(JobRequest job) {
+    return scheduled.containsKey(job.name()) ? Optional.empty() : problem;
+  }
+
+  private void reconcileIn(long seconds) {
+    if (isQueued.compareAndSet(false, true)) {
+      var unused = thread.schedule(this::reconcile, seconds, TimeUnit.SECONDS);
+    }
+  }
+
+  private void reconcile() {
+    isQueued.set(false);
+    Map<String, JobRequest> wanted = new HashMap<>();
+    workers.forEach(it -> wanted.put(it.job().name(), it.job()));
+    for (JobRequest job : List.copyOf(scheduled.values())) {
+      if (!wanted.remove(job.name(), job)) {
+        database.jobs().unschedule(job.name());
+        scheduled.remove(job.name());
+      }
+    }
+    // A failure ends the round. In a fixed order, one job could keep the others from starting.
+    List<JobRequest> missing = new ArrayList<>(wanted.values());
+    Collections.shuffle(missing);
+    try {
+      missing.forEach(this::schedule);
+      problem = Optional.empty();
+    } catch (RuntimeException e) {
+      String why = database.redactor().apply("jobs cannot be scheduled: " + e.getMessage());
+      if (problem.isEmpty()) {
+        agent.output().warn(why);
+      }
+      problem = Optional.of(why);
+      reconcileIn(RETRY_SECONDS);
+    }
+  }
+
+  private void schedule(JobRequest job) {
+    WorkerTask task = new WorkerTask(() -> workersOf(job));
+    if (job.transactional()) {
+      database.jobs().scheduleWithOwnTransaction(job.definition(), task);
+    } else {
+      database.jobs().schedule(job.definition(), task);
+    }
+    scheduled.put(job.name(), job);
+  }
+
+  /**
+   * Lets the last results be recorded. The wait is bounded, because an abandoned attempt has none.
+   */
+  void shutDown() throws InterruptedException {
+    Thread closing = Daemon.thread("incumbent-agent-jobs-close", database.jobs()::close);
+    closing.start();
+    closing.join(SHUTDOWN_MILLIS);
+  }
+}

@@ -1,0 +1,110 @@
+package dev.incumbent.agent;
+
+import com.google.gson.JsonElement;
+import com.google.gson.JsonObject;
+import dev.incumbent.agent.RemoteCandidacy.Reason;
+import dev.incumbent.agent.RemoteCandidacy.State;
+import dev.incumbent.agent.RemoteCandidacy.WorkResult;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.jobs.JobRun;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+
+/** One process's offer to run a job. Its leaderships are that job's attempts. Thread-safe. */
+final class JobWorker extends AgentCandidacy {
+  /**
+   * A leadership that was announced to a worker.
+   *
+   * @param fetched whether the worker has called since
+   * @param work completes when the leadership can be released
+   */
+  record Offer(
+      JobWorker worker, CompletableFuture<Boolean> fetched, CompletableFuture<WorkResult> work) {}
+
+  private final AgentJobs jobs;
+  private JsonObject run = new JsonObject();
+
+  JobWorker(AgentContext agent, CampaignRequest request, AgentJobs jobs) {
+    super(agent, request);
+    this.jobs = jobs;
+  }
+
+  JobRequest job() {
+    return request().job().orElseThrow();
+  }
+
+  @Override
+  synchronized void start() {
+    if (refresh() != State.LOST) {
+      jobs.add(this);
+    }
+  }
+
+  @Override
+  void lost() {
+    jobs.remove(this);
+  }
+
+  @Override
+  Optional<String> findOwnProblem() {
+    return jobs.findProblem(job());
+  }
+
+  @Override
+  synchronized JsonElement run() {
+    return run;
+  }
+
+  synchronized Optional<Offer> offer(Leadership leadership) {
+    if (refresh() != State.STANDBY) {
+      return Optional.empty();
+    }
+    CompletableFuture<WorkResult> work = take(leadership);
+    Offer offer = new Offer(this, announce(), work);
+    refresh();
+    return Optional.of(offer);
+  }
+
+  /**
+   * Whether it still waits for its attempt. The call that fetched the offer may have been a leave.
+   */
+  boolean isElected() {
+    return refresh() == State.ELECTED;
+  }
+
+  /** Lets replies carry the leadership, together with its attempt. */
+  synchronized void assign(JobRun attempt, Optional<String> completion) {
+    run = new JsonObject();
+    run.addProperty("job", attempt.job());
+    run.addProperty("scheduledFor", attempt.scheduledFor().toString());
+    run.addProperty("scheduledForMillis", attempt.scheduledFor().toEpochMilli());
+    run.addProperty("attempt", attempt.attempt());
+    run.addProperty("idempotencyKey", attempt.idempotencyKey());
+    run.addProperty("manual", attempt.isManual());
+    addSql(job().database(), jobs.fence(), attempt.leadership(), completion);
+    update(RemoteCandidacy::reveal);
+  }
+
+  /** Asks the attempt to stop, and abandons it unless the worker confirms within the grace. */
+  synchronized void cancel(Offer offer, Reason reason) {
+    if (!offer.work().isDone()) {
+      update(it -> it.cancel(reason));
+      var unused =
+          agent
+              .timer()
+              .schedule(
+                  () -> abandon(offer, reason), agent.grace().toNanos(), TimeUnit.NANOSECONDS);
+    }
+  }
+
+  private synchronized void abandon(Offer offer, Reason reason) {
+    if (!offer.work().isDone()) {
+      update(it -> it.end(reason));
+    }
+  }
+
+  synchronized boolean isShuttingDown() {
+    return remote.isShuttingDown();
+  }
+}

@@ -1,0 +1,304 @@
+package dev.incumbent.agent;
+
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.time.MonotonicClock;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Decides what an application in another process is told about its candidacy, and when its
+ * leadership may be released.
+ *
+ * <p>Guarantees: A-1 to A-3, and A-6. It has no thread or timer, and every query checks the clock.
+ *
+ * <p>Not thread-safe.
+ */
+final class RemoteCandidacy {
+  /** How long an announced grant waits for the application's next call. */
+  static final long FETCH_NANOS = TimeUnit.SECONDS.toNanos(1);
+
+  enum State {
+    STANDBY,
+    /** It holds a grant that no reply may carry yet. */
+    ELECTED,
+    LEADING,
+    STOPPING,
+    /** The candidacy has ended. No other state follows. */
+    LOST
+  }
+
+  /** Why the work must stop, or why the candidacy has ended. */
+  enum Reason {
+    HANDOVER,
+    REVOKED,
+    RESIGNED,
+    SHUTDOWN,
+    LEASE_LOST,
+    NO_HEARTBEAT,
+    LEFT,
+    REJECTED,
+    NOT_FETCHED,
+    CANCELLED,
+    TIMEOUT
+  }
+
+  /**
+   * How the work ended, by the application's word.
+   *
+   * @param returned whether a job's code returned normally
+   * @param declined whether the work is known not to have started
+   */
+  record WorkResult(boolean returned, boolean declined, Optional<String> error) {
+    static final WorkResult NONE = new WorkResult(false, false, Optional.empty());
+    static final WorkResult DECLINED = new WorkResult(false, true, Optional.empty());
+  }
+
+  /**
+   * The content of one reply.
+   *
+   * @param leadership present until its end is confirmed
+   * @param validNanos counted from the arrival of the request; 0 unless leading or stopping
+   */
+  record Status(
+      State state, Optional<Reason> reason, Optional<Leadership> leadership, long validNanos) {}
+
+  private final MonotonicClock clock;
+  private final long timeoutNanos;
+  private long heartbeatNanos;
+  private long validCallNanos;
+  private long reportedToken;
+  private boolean isShuttingDown;
+  private @Nullable Leadership held;
+  private CompletableFuture<WorkResult> work = new CompletableFuture<>();
+  private CompletableFuture<Boolean> fetched = CompletableFuture.completedFuture(false);
+  private long announcedNanos;
+  private boolean isWithheld;
+  private @Nullable Reason stopping;
+  private @Nullable Reason end;
+
+  /**
+   * @param timeoutNanos how long one call keeps the candidacy alive
+   */
+  RemoteCandidacy(MonotonicClock clock, long timeoutNanos) {
+    this.clock = clock;
+    this.timeoutNanos = timeoutNanos;
+    heartbeatNanos = clock.nanos();
+    validCallNanos = heartbeatNanos;
+  }
+
+  /** Takes a promoted leadership. It is released when the result completes. */
+  CompletableFuture<WorkResult> granted(Leadership leadership) {
+    if (state() == State.LOST) {
+      return CompletableFuture.completedFuture(WorkResult.NONE);
+    }
+    held = leadership;
+    work = new CompletableFuture<>();
+    return work;
+  }
+
+  /**
+   * Withholds the leadership that was just granted until {@link #reveal}. The result is true at the
+   * application's next call, or false if the leadership is released first.
+   */
+  CompletableFuture<Boolean> announce() {
+    if (held == null || end != null) {
+      return CompletableFuture.completedFuture(false);
+    }
+    isWithheld = true;
+    announcedNanos = clock.nanos();
+    fetched = new CompletableFuture<>();
+    return fetched;
+  }
+
+  void reveal() {
+    isWithheld = false;
+  }
+
+  /** Counts a call, and returns its time of arrival. A late call revives nothing. */
+  long heartbeat() {
+    check();
+    heartbeatNanos = clock.nanos();
+    if (end == null) {
+      validCallNanos = heartbeatNanos;
+    }
+    fetched.complete(true);
+    return heartbeatNanos;
+  }
+
+  State state() {
+    check();
+    if (end != null) {
+      return State.LOST;
+    }
+    if (held == null) {
+      return State.STANDBY;
+    }
+    if (isWithheld) {
+      return State.ELECTED;
+    }
+    return stopping == null ? State.LEADING : State.STOPPING;
+  }
+
+  /** How long a long poll that has just arrived may wait. */
+  long maxWaitNanos() {
+    return Math.min(timeoutNanos, held == null ? timeoutNanos : held.remaining().toNanos()) / 3;
+  }
+
+  /** Builds a reply. From here on, the application may be working under the leadership in it. */
+  Status report(long arrivalNanos) {
+    // Read before the lease, so that a pause between the two readings shortens the validity.
+    long waitedNanos = clock.nanos() - arrivalNanos;
+    long leftNanos = held == null ? 0 : held.remaining().toNanos();
+    State state = state();
+    if (state == State.ELECTED) {
+      return new Status(state, Optional.empty(), Optional.empty(), 0);
+    }
+    long validNanos = 0;
+    if (held != null && state != State.LOST) {
+      reportedToken = held.token().value();
+      validNanos = Math.min(timeoutNanos, waitedNanos + leftNanos);
+    }
+    return new Status(state, findReason(), Optional.ofNullable(held), validNanos);
+  }
+
+  Optional<Reason> findReason() {
+    return Optional.ofNullable(end == null ? stopping : end);
+  }
+
+  /** The newest token that a reply has carried, or 0. */
+  long reportedToken() {
+    return reportedToken;
+  }
+
+  /** Asks the work under that token to stop. A repeat does not affect a later leadership. */
+  void resign(long token) {
+    if (holds(token)) {
+      stop(Reason.RESIGNED);
+    }
+  }
+
+  /** Asks a job's attempt to stop. It replaces a reason that would have let the attempt finish. */
+  void cancel(Reason reason) {
+    check();
+    if (stopping != Reason.REVOKED) {
+      stopping = null;
+      stop(reason);
+    }
+  }
+
+  /** Nothing runs under that token any more. A repeat does not affect a later leadership. */
+  void confirm(long token, WorkResult result) {
+    if (holds(token)) {
+      release(result);
+    }
+  }
+
+  /**
+   * @param hasStopped whether the application confirms that no work runs, and that none will start
+   * @param token that of the work that the result is about; by default the newest
+   */
+  void leave(boolean hasStopped, Optional<Long> token, WorkResult result) {
+    if (hasStopped && holds(reportedToken)) {
+      release(holds(token.orElse(reportedToken)) ? result : WorkResult.NONE);
+    }
+    end(Reason.LEFT);
+  }
+
+  /** Asks a leader to stop. The candidacy ends as soon as it holds nothing. */
+  void shutDown() {
+    isShuttingDown = true;
+    stop(Reason.SHUTDOWN);
+  }
+
+  boolean isShuttingDown() {
+    return isShuttingDown;
+  }
+
+  /** Ends the candidacy. A leadership under which work may be running is abandoned (S-5). */
+  void end(Reason reason) {
+    if (end != null) {
+      return;
+    }
+    end = reason;
+    if (held == null || !holds(reportedToken)) {
+      release();
+    } else {
+      held.giveUp("the application has not confirmed that its work has stopped");
+    }
+  }
+
+  /** The leadership of an ended candidacy whose work may still be running. */
+  Optional<Leadership> findAbandoned() {
+    return Optional.ofNullable(end == null ? null : held);
+  }
+
+  /** The time since the last call that could earn validity. */
+  long silenceNanos() {
+    return clock.nanos() - validCallNanos;
+  }
+
+  /** Whether the application has stopped calling for so long that it no longer expects a reply. */
+  boolean isForgotten() {
+    return end != null && held == null && clock.nanos() - heartbeatNanos > 3 * timeoutNanos;
+  }
+
+  private void check() {
+    if (held != null && held.remaining().isZero()) {
+      if (holds(reportedToken)) {
+        end(Reason.LEASE_LOST);
+      } else {
+        release();
+      }
+    }
+    if (held != null) {
+      held.stopSignal().cause().map(RemoteCandidacy::reasonOf).ifPresent(this::stop);
+    }
+    if (clock.nanos() - heartbeatNanos >= timeoutNanos) {
+      end(Reason.NO_HEARTBEAT);
+    }
+    if (!fetched.isDone() && clock.nanos() - announcedNanos >= FETCH_NANOS) {
+      end(Reason.NOT_FETCHED);
+    }
+    if (isShuttingDown && held == null) {
+      end(Reason.SHUTDOWN);
+    }
+  }
+
+  private static Reason reasonOf(StopSignal.Cause cause) {
+    return switch (cause) {
+      case HANDOVER, UNHEALTHY -> Reason.HANDOVER;
+      case WITHDRAWN -> Reason.REVOKED;
+      case CLOSING -> Reason.SHUTDOWN;
+      case LOST -> Reason.LEASE_LOST;
+    };
+  }
+
+  /** No work can have started under a leadership that no reply has carried. */
+  private void stop(Reason reason) {
+    if (!holds(reportedToken)) {
+      release();
+    } else if (stopping == null) {
+      stopping = reason;
+    }
+  }
+
+  private boolean holds(long token) {
+    return held != null && held.token().value() == token;
+  }
+
+  /** For a leadership that no reply has carried. */
+  private void release() {
+    release(WorkResult.DECLINED);
+  }
+
+  private void release(WorkResult result) {
+    isWithheld = false;
+    held = null;
+    stopping = null;
+    fetched.complete(false);
+    work.complete(result);
+  }
+}

@@ -1,0 +1,301 @@
+package dev.incumbent.agent;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import dev.incumbent.agent.RemoteCandidacy.Reason;
+import dev.incumbent.agent.RemoteCandidacy.State;
+import dev.incumbent.agent.RemoteCandidacy.Status;
+import dev.incumbent.agent.RemoteCandidacy.WorkResult;
+import dev.incumbent.election.Leadership;
+import dev.incumbent.election.StopSignal;
+import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.fencing.FencingToken;
+import java.lang.reflect.Proxy;
+import java.time.Duration;
+import java.util.Optional;
+import java.util.Random;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.junit.jupiter.api.Test;
+
+/** The agent's safety decisions, in virtual time. */
+class RemoteCandidacyTest {
+  private static final long TIMEOUT = 900;
+
+  private long now = -500;
+  private RemoteCandidacy remote = new RemoteCandidacy(() -> now, TIMEOUT);
+
+  /** A leadership whose lease the test moves. */
+  private final class Grant {
+    long deadline = now + TIMEOUT;
+    Optional<Cause> cause = Optional.empty();
+    boolean isGivenUp;
+    final CompletableFuture<?> released;
+
+    Grant(long token) {
+      StopSignal signal = fake(StopSignal.class, method -> cause);
+      Leadership leadership =
+          fake(
+              Leadership.class,
+              method ->
+                  switch (method) {
+                    case "token" -> new FencingToken(token);
+                    case "stopSignal" -> signal;
+                    case "remaining" ->
+                        Duration.ofNanos(isGivenUp ? 0 : Math.max(0, deadline - now));
+                    case "giveUp" -> isGivenUp = true;
+                    default -> throw new UnsupportedOperationException(method);
+                  });
+      released = remote.granted(leadership).toCompletableFuture();
+    }
+  }
+
+  private static <T> T fake(Class<T> type, Function<String, Object> answers) {
+    return type.cast(
+        Proxy.newProxyInstance(
+            type.getClassLoader(),
+            new Class<?>[] {type},
+            (proxy, method, arguments) -> answers.apply(method.getName())));
+  }
+
+  private Status call() {
+    return remote.report(remote.heartbeat());
+  }
+
+  private Grant lead(long token) {
+    Grant grant = new Grant(token);
+    assertThat(call().state()).isEqualTo(State.LEADING);
+    return grant;
+  }
+
+  private void assertLost(Reason reason) {
+    Status status = call();
+    assertThat(status.state()).isEqualTo(State.LOST);
+    assertThat(status.reason()).contains(reason);
+    assertThat(status.validNanos()).isZero();
+  }
+
+  @Test
+  void computesValidityAgainForEachReply() {
+    lead(1);
+    now += 200;
+    assertThat(call().validNanos()).isEqualTo(700);
+    now += 200;
+    assertThat(call().validNanos()).isEqualTo(500);
+  }
+
+  @Test
+  void countsTheValidityOfALongPollFromItsArrival() {
+    Grant grant = lead(1);
+    now += 300;
+    long arrival = remote.heartbeat();
+    assertThat(remote.maxWaitNanos()).isEqualTo(200);
+    now += 200;
+    assertThat(remote.report(arrival).validNanos()).isEqualTo(600);
+
+    grant.deadline = now + TIMEOUT;
+    assertThat(remote.report(arrival).validNanos()).as("one heartbeat's worth").isEqualTo(TIMEOUT);
+  }
+
+  @Test
+  void theReplyToALongPollIsNoHeartbeat() {
+    Grant grant = lead(1);
+    long arrival = remote.heartbeat();
+    grant.deadline = now + 10 * TIMEOUT;
+    now += TIMEOUT - 1;
+    assertThat(remote.report(arrival).state()).isEqualTo(State.LEADING);
+    now++;
+
+    assertLost(Reason.NO_HEARTBEAT);
+    assertThat(grant.isGivenUp).isTrue();
+    assertThat(grant.released).isNotDone();
+  }
+
+  @Test
+  void aLateCallDoesNotReviveAStandby() {
+    now += TIMEOUT;
+    assertLost(Reason.NO_HEARTBEAT);
+    assertThat(new Grant(1).released).isDone();
+    assertThat(call().leadership()).isEmpty();
+  }
+
+  @Test
+  void releasesALeadershipThatNoReplyCarried() {
+    Grant asked = new Grant(1);
+    asked.cause = Optional.of(Cause.HANDOVER);
+    assertThat(call().state()).isEqualTo(State.STANDBY);
+    assertThat(asked.released).isDone();
+
+    Grant unseen = new Grant(2);
+    unseen.deadline += TIMEOUT;
+    now += TIMEOUT;
+    assertLost(Reason.NO_HEARTBEAT);
+    assertThat(unseen.released).isDone();
+    assertThat(unseen.isGivenUp).isFalse();
+  }
+
+  @Test
+  void aHandOverWaitsForTheConfirmation() {
+    Grant grant = lead(1);
+    grant.cause = Optional.of(Cause.HANDOVER);
+    Status stopping = call();
+    assertThat(stopping.state()).isEqualTo(State.STOPPING);
+    assertThat(stopping.validNanos()).isPositive();
+    assertThat(grant.released).isNotDone();
+
+    remote.confirm(1, WorkResult.NONE);
+    assertThat(grant.released).isDone();
+    assertThat(call()).isEqualTo(new Status(State.STANDBY, Optional.empty(), Optional.empty(), 0));
+  }
+
+  @Test
+  void repeatedCallsDoNotAffectTheNextLeadership() {
+    lead(1);
+    remote.resign(1);
+    assertThat(call().reason()).contains(Reason.RESIGNED);
+    remote.confirm(1, WorkResult.NONE);
+    Grant next = lead(2);
+
+    remote.resign(1);
+    remote.confirm(1, WorkResult.NONE);
+    assertThat(call().state()).isEqualTo(State.LEADING);
+    assertThat(next.released).isNotDone();
+  }
+
+  @Test
+  void leavingWithoutConfirmingAbandonsUntilALaterConfirmation() {
+    Grant grant = lead(1);
+    remote.leave(false, Optional.empty(), WorkResult.NONE);
+    assertLost(Reason.LEFT);
+    assertThat(grant.isGivenUp).isTrue();
+    now += 100 * TIMEOUT;
+    assertThat(remote.isForgotten()).isFalse();
+    assertThat(grant.released).isNotDone();
+
+    remote.confirm(1, WorkResult.NONE);
+    assertThat(grant.released).isDone();
+    assertThat(remote.isForgotten()).isTrue();
+  }
+
+  @Test
+  void aLostLeaseEndsTheCandidacyPermanently() {
+    Grant grant = lead(1);
+    grant.deadline = now;
+    assertLost(Reason.LEASE_LOST);
+    remote.confirm(1, WorkResult.NONE);
+    assertLost(Reason.LEASE_LOST);
+  }
+
+  @Test
+  void aShutdownWaitsForTheConfirmation() {
+    Grant grant = lead(1);
+    remote.shutDown();
+    assertThat(call().state()).isEqualTo(State.STOPPING);
+    assertThat(grant.released).isNotDone();
+    remote.confirm(1, WorkResult.NONE);
+    assertLost(Reason.SHUTDOWN);
+  }
+
+  @Test
+  void aWaitingPollAnnouncesTheElectionAndTheNextCallFetchesIt() {
+    long arrival = remote.heartbeat();
+    Grant grant = new Grant(1);
+    var unused = remote.announce().thenRun(remote::reveal);
+
+    assertThat(remote.report(arrival))
+        .isEqualTo(new Status(State.ELECTED, Optional.empty(), Optional.empty(), 0));
+    assertThat(call().state()).isEqualTo(State.LEADING);
+    assertThat(grant.released).isNotDone();
+  }
+
+  @Test
+  void releasesAGrantThatIsNotFetchedWithinASecond() {
+    remote = new RemoteCandidacy(() -> now, 5 * RemoteCandidacy.FETCH_NANOS);
+    Grant grant = new Grant(1);
+    grant.deadline += 5 * RemoteCandidacy.FETCH_NANOS;
+    CompletableFuture<Boolean> fetched = remote.announce();
+    now += RemoteCandidacy.FETCH_NANOS - 1;
+    assertThat(remote.state()).isEqualTo(State.ELECTED);
+
+    now++;
+    assertLost(Reason.NOT_FETCHED);
+    assertThat(fetched).isCompletedWithValue(false);
+    assertThat(grant.released).isDone();
+    assertThat(grant.isGivenUp).isFalse();
+  }
+
+  @Test
+  void aResultNeverCountsForALaterLeadership() {
+    WorkResult returned = new WorkResult(true, false, Optional.empty());
+    Grant first = lead(1);
+    remote.confirm(1, returned);
+    Grant second = lead(2);
+    remote.leave(true, Optional.of(1L), returned);
+
+    assertThat(first.released.join()).isEqualTo(returned);
+    assertThat(second.released.join()).isEqualTo(WorkResult.NONE);
+  }
+
+  @Test
+  void workIsDeclinedIfNoReplyHasCarriedItsGrant() {
+    Grant grant = new Grant(1);
+    remote.leave(true, Optional.empty(), WorkResult.NONE);
+
+    assertThat(grant.released.join()).isEqualTo(WorkResult.DECLINED);
+  }
+
+  @Test
+  void countsSilenceFromTheLastCallThatEarnedValidity() {
+    now += 100;
+    lead(1);
+    now += TIMEOUT;
+    assertLost(Reason.LEASE_LOST);
+    assertThat(remote.silenceNanos()).isEqualTo(TIMEOUT);
+  }
+
+  @Test
+  void noOrderOfEventsReleasesUnconfirmedWorkOrOutlastsTheLease() {
+    int releasedAfterWork = 0;
+    for (int seed = 0; seed < 2_000; seed++) {
+      remote = new RemoteCandidacy(() -> now, TIMEOUT);
+      releasedAfterWork += play(new Random(seed), "seed " + seed);
+    }
+    assertThat(releasedAfterWork).isGreaterThan(100);
+  }
+
+  private int play(Random random, String seed) {
+    long token = 1;
+    Grant grant = new Grant(token);
+    long arrival = remote.heartbeat();
+    boolean isWorking = false;
+    int confirmed = 0;
+    for (int step = 0; step < 40; step++) {
+      now += random.nextInt(120);
+      switch (random.nextInt(16)) {
+        case 0 -> grant.cause = Optional.of(Cause.values()[random.nextInt(Cause.values().length)]);
+        case 1 -> remote.resign(1 + random.nextLong(token));
+        case 2 -> remote.confirm(token - 1, WorkResult.NONE);
+        case 3 -> {
+          confirmed += isWorking ? 1 : 0;
+          isWorking = false;
+          remote.confirm(token, WorkResult.NONE);
+        }
+        case 4 ->
+            (random.nextBoolean()
+                    ? (Runnable) remote::shutDown
+                    : (Runnable) () -> remote.leave(false, Optional.empty(), WorkResult.NONE))
+                .run();
+        case 5, 6 -> grant = grant.released.isDone() ? new Grant(++token) : grant;
+        case 7, 8 -> grant.deadline = grant.deadline > now ? now + TIMEOUT : grant.deadline;
+        case 9, 10, 11 -> arrival = remote.heartbeat();
+        default -> {
+          long valid = remote.report(arrival).validNanos();
+          isWorking |= valid > 0;
+          assertThat(valid == 0 || arrival + valid <= grant.deadline).as(seed).isTrue();
+        }
+      }
+      assertThat(isWorking && grant.released.isDone()).as(seed).isFalse();
+    }
+    return confirmed;
+  }
+}

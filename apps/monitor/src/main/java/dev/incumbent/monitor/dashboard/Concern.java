@@ -1,0 +1,84 @@
+package dev.incumbent.monitor.dashboard;
+
+import dev.incumbent.output.ShellWords;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Something that needs an operator's attention.
+ *
+ * @param subject the name of an election, or the address of a node
+ * @param dueAt since when a run is due; the page shows it in the reader's time zone
+ */
+record Concern(
+    Kind kind, String subject, String detail, List<Remedy> remedies, Optional<Instant> dueAt) {
+  Concern(Kind kind, String subject, String detail, List<Remedy> remedies) {
+    this(kind, subject, detail, remedies, Optional.empty());
+  }
+
+  Concern dueSince(Instant at) {
+    return new Concern(kind, subject, detail, remedies, Optional.of(at));
+  }
+
+  /** Groups the items whose concerns have the same kind and detail, the most urgent first. */
+  static <T> List<List<T>> byCause(Stream<T> items, Function<T, Concern> concern) {
+    Comparator<Concern> cause = Comparator.comparing(Concern::kind).thenComparing(Concern::detail);
+    return List.copyOf(
+        items
+            .collect(
+                Collectors.groupingBy(concern, () -> new TreeMap<>(cause), Collectors.toList()))
+            .values());
+  }
+
+  /** In order of urgency. */
+  enum Kind {
+    NO_QUORUM("No quorum", true),
+    NODE_DOWN("Node down", true),
+    DISK_FULL("Disk nearly full", true),
+    BLOCKED("Blocked", true),
+    NO_LEADER("No leader", true),
+    NO_OWNER("No owner", true),
+    OVERDUE("Overdue", true),
+    FAILED("Failed", false),
+    FAILING("Failing", false),
+    FLAPPING("Flapping", false),
+    RETRYING("Retrying", false),
+    SLOW("Slow", false),
+    PAUSED("Paused", false),
+    SECURITY("Security", false),
+    MEMBERSHIP("Membership", false),
+    NO_STANDBY("No standby", false);
+
+    final String title;
+    final boolean critical;
+
+    Kind(String title, boolean critical) {
+      this.title = title;
+      this.critical = critical;
+    }
+  }
+
+  /**
+   * What to do. A word in angle brackets is for the operator to replace. Such a line also ends with
+   * one, so that a shell rejects the unedited line.
+   */
+  record Remedy(String advice, String command) {
+    /** The command {@code incumbent VERB NAME OPTIONS}, for any name. */
+    static Remedy of(String advice, String verb, String name, String options) {
+      String rest = options.isEmpty() ? "" : " " + options;
+      return new Remedy(
+          advice,
+          "incumbent "
+              + verb
+              + (name.startsWith("-")
+                  ? rest + " -- " + ShellWords.quote(name)
+                  : " " + ShellWords.quote(name) + rest));
+    }
+  }
+}

@@ -1,0 +1,286 @@
+package dev.incumbent.monitor.dashboard;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.NodeReport;
+import dev.incumbent.election.Read;
+import dev.incumbent.monitor.dashboard.Concern.Remedy;
+import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.format.Json;
+import dev.incumbent.monitor.health.ClusterSummary;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.ElectionHealth.Kind;
+import dev.incumbent.output.Output;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.function.BiConsumer;
+import java.util.function.Function;
+import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/** The data of each view, as JSON. Only the dashboard's own scripts read it, so it may change. */
+final class DashboardViews {
+  private static final int PAGE_SIZE = 50;
+  private static final int MAX_SUBJECTS = 8;
+  private static final Map<String, Predicate<DashboardRow>> FILTERS =
+      Map.of(
+          "all", it -> true,
+          "attention", it -> !it.concerns().isEmpty(),
+          "services", it -> it.kind() == Kind.SERVICE,
+          "jobs", it -> it.kind() == Kind.JOB,
+          "shards", DashboardRow::isGroup,
+          "locks", it -> it.kind() == Kind.LOCK);
+
+  private record Affected(DashboardRow row, Concern concern) {}
+
+  private final List<ElectionHealth> elections;
+  private final Function<ElectionHealth, List<Concern>> explain;
+  private final List<DashboardRow> rows;
+  private final List<List<Affected>> causes;
+  private final List<NodeReport> nodes;
+  private final List<Concern> nodeConcerns;
+
+  DashboardViews(
+      List<ElectionHealth> elections,
+      Function<ElectionHealth, List<Concern>> explain,
+      List<NodeReport> nodes) {
+    this.elections = elections;
+    this.explain = explain;
+    this.rows = DashboardRow.of(elections, explain);
+    this.causes =
+        Concern.byCause(
+            rows.stream().flatMap(row -> row.concerns().stream().map(it -> new Affected(row, it))),
+            Affected::concern);
+    this.nodes = nodes;
+    this.nodeConcerns = NodeRules.concerns(nodes, Instant.now());
+  }
+
+  JsonObject counts() {
+    JsonObject counts = new JsonObject();
+    FILTERS.forEach((name, it) -> counts.addProperty(name, rows.stream().filter(it).count()));
+    counts.addProperty("elections", elections.size());
+    counts.addProperty("led", elections.stream().filter(it -> it.leader().isPresent()).count());
+    counts.addProperty(
+        "unknownJobs", elections.stream().filter(ElectionHealth::hasUnknownRuns).count());
+    counts.addProperty("concerns", nodeConcerns.size() + causes.size());
+    counts.addProperty(
+        "critical",
+        Stream.concat(nodeConcerns.stream(), causes.stream().map(it -> it.get(0).concern()))
+            .filter(it -> it.kind().critical)
+            .count());
+    return counts;
+  }
+
+  JsonObject attention() {
+    JsonObject view = new JsonObject();
+    view.add("nodeConcerns", concerns(nodeConcerns));
+    view.add("concerns", array(causes.stream().limit(PAGE_SIZE).map(DashboardViews::cause)));
+    return view;
+  }
+
+  /** The remedies are those of the first subject. */
+  private static JsonObject cause(List<Affected> affected) {
+    JsonObject object = concern(affected.get(0).concern());
+    object.addProperty("affected", affected.size());
+    object.addProperty(
+        "dueAtMillis",
+        affected.stream()
+            .flatMap(it -> it.concern().dueAt().stream())
+            .min(Comparator.naturalOrder())
+            .map(Instant::toEpochMilli)
+            .orElse(null));
+    object.add(
+        "subjects", array(affected.stream().limit(MAX_SUBJECTS).map(DashboardViews::subject)));
+    return object;
+  }
+
+  private static JsonObject subject(Affected affected) {
+    JsonObject subject = new JsonObject();
+    subject.addProperty("name", affected.row().name());
+    subject.addProperty("isGroup", affected.row().isGroup());
+    subject.addProperty("extent", affected.row().extent(affected.concern()).orElse(null));
+    return subject;
+  }
+
+  JsonObject elections(Map<String, String> query) {
+    return page(query, query.getOrDefault("show", "all"), DashboardViews::row);
+  }
+
+  /**
+   * @param addRuns adds a job's runs to its row
+   */
+  JsonObject jobs(Map<String, String> query, BiConsumer<JsonObject, ElectionHealth> addRuns) {
+    return page(
+        query,
+        "jobs",
+        it -> {
+          JsonObject row = row(it);
+          addRuns.accept(row, it.elections().get(0));
+          return row;
+        });
+  }
+
+  /** One page of the rows in which a name or a leader contains the parameter {@code q}. */
+  private JsonObject page(
+      Map<String, String> query, String show, Function<DashboardRow, JsonObject> render) {
+    Predicate<DashboardRow> filter = FILTERS.get(show);
+    String wanted = query.getOrDefault("page", "1");
+    if (filter == null || !wanted.matches("[1-9][0-9]{0,8}")) {
+      throw new IllegalArgumentException(
+          "the address is invalid: expected a page from 1, and show=all, attention, services, jobs, shards or locks");
+    }
+    String text = query.getOrDefault("q", "").strip().toLowerCase(Locale.ROOT);
+    List<DashboardRow> matches =
+        rows.stream().filter(filter).filter(it -> contains(it, text)).toList();
+    int pages = Math.max(1, (matches.size() + PAGE_SIZE - 1) / PAGE_SIZE);
+    int page = Math.min(Integer.parseInt(wanted), pages);
+    JsonObject view = new JsonObject();
+    view.addProperty("matches", matches.size());
+    view.addProperty("page", page);
+    view.addProperty("pages", pages);
+    view.add(
+        "rows", array(matches.stream().skip((page - 1L) * PAGE_SIZE).limit(PAGE_SIZE).map(render)));
+    return view;
+  }
+
+  private static boolean contains(DashboardRow row, String text) {
+    return row.elections().stream()
+        .flatMap(it -> Stream.concat(Stream.of(it.name()), leader(it).stream()))
+        .anyMatch(it -> it.toLowerCase(Locale.ROOT).contains(text));
+  }
+
+  private static Optional<String> leader(ElectionHealth election) {
+    return election.leader().map(it -> it.candidate().value());
+  }
+
+  private static JsonObject row(DashboardRow from) {
+    JsonObject row = new JsonObject();
+    row.addProperty("name", from.name());
+    row.add("concerns", concerns(from.concerns()));
+    if (from.isGroup()) {
+      JsonObject owners = new JsonObject();
+      List<ElectionHealth> shards = from.shards();
+      shards.stream()
+          .flatMap(it -> leader(it).stream())
+          .collect(Collectors.groupingBy(it -> it, TreeMap::new, Collectors.counting()))
+          .forEach(owners::addProperty);
+      row.addProperty("kind", "group");
+      row.addProperty("shards", shards.size());
+      row.add("owners", owners);
+      return row;
+    }
+    ElectionHealth it = from.elections().get(0);
+    row.addProperty("kind", Output.word(it.kind()));
+    row.addProperty("leader", leader(it).orElse(null));
+    row.addProperty("token", it.leader().map(holder -> holder.token().value()).orElse(null));
+    row.addProperty("renewalAgeMillis", it.renewalAge().map(Duration::toMillis).orElse(null));
+    row.addProperty("standbys", it.standbys());
+    row.add("job", it.job().map(HealthOutput::json).orElse(null));
+    row.addProperty("inTable", it.row().isPresent());
+    row.addProperty("unknownRuns", it.hasUnknownRuns());
+    return row;
+  }
+
+  /** An empty object if there is no such election. */
+  JsonObject election(String name, Function<ElectionHealth, JsonObject> history) {
+    JsonObject view = new JsonObject();
+    for (ElectionHealth it : elections) {
+      if (it.name().equals(name)) {
+        view.add("row", row(new DashboardRow(name, false, List.of(it), explain.apply(it))));
+        view.add("detail", detail(it));
+        it.shard().ifPresent(shard -> view.add("group", group(shard.group())));
+        it.row().ifPresent(job -> view.add("job", history.apply(it)));
+      }
+    }
+    return view;
+  }
+
+  private static JsonObject detail(ElectionHealth election) {
+    JsonObject detail =
+        Json.election(election.listed(), new Read<>(election, 0, true, OptionalLong.empty()));
+    List<ElectionView.Past> history = election.view().history();
+    for (int i = 0; i < history.size(); i++) {
+      JsonObject past = detail.getAsJsonArray("history").get(i).getAsJsonObject();
+      past.addProperty("unplanned", election.isUnplanned(history.get(i)));
+    }
+    return detail;
+  }
+
+  /** An empty object if there is no such shard group. */
+  JsonObject group(String name) {
+    JsonObject view = new JsonObject();
+    for (DashboardRow it : rows) {
+      if (it.isGroup() && it.name().equals(name)) {
+        view.add("row", row(it));
+        view.add("shards", array(it.shards().stream().map(DashboardViews::shard)));
+      }
+    }
+    return view;
+  }
+
+  private static JsonObject shard(ElectionHealth election) {
+    JsonObject shard = new JsonObject();
+    shard.addProperty("name", election.name());
+    shard.addProperty("number", election.shard().orElseThrow().number());
+    shard.addProperty("owner", leader(election).orElse(null));
+    return shard;
+  }
+
+  JsonObject nodes(UnaryOperator<String> redactor) {
+    JsonObject view = new JsonObject();
+    view.add("nodes", array(nodes.stream().map(it -> node(it, redactor))));
+    view.add("nodeConcerns", concerns(nodeConcerns));
+    ClusterSummary.of(nodes)
+        .ifPresent(
+            cluster -> {
+              view.addProperty("members", cluster.members());
+              view.addProperty("failuresTolerated", cluster.failuresTolerated());
+            });
+    return view;
+  }
+
+  private static JsonObject node(NodeReport report, UnaryOperator<String> redactor) {
+    JsonObject node = Json.node(report);
+    node.addProperty(
+        "error", report.failure().map(it -> redactor.apply(it.message())).orElse(null));
+    return node;
+  }
+
+  private static JsonArray concerns(List<Concern> concerns) {
+    return array(concerns.stream().map(DashboardViews::concern));
+  }
+
+  private static JsonObject concern(Concern concern) {
+    JsonObject object = new JsonObject();
+    object.addProperty("title", concern.kind().title);
+    object.addProperty("critical", concern.kind().critical);
+    object.addProperty("subject", concern.subject());
+    object.addProperty("detail", concern.detail());
+    object.addProperty("dueAtMillis", concern.dueAt().map(Instant::toEpochMilli).orElse(null));
+    object.add("remedies", array(concern.remedies().stream().map(DashboardViews::remedy)));
+    return object;
+  }
+
+  private static JsonObject remedy(Remedy remedy) {
+    JsonObject object = new JsonObject();
+    object.addProperty("advice", remedy.advice());
+    object.addProperty("command", remedy.command());
+    return object;
+  }
+
+  static JsonArray array(Stream<JsonObject> objects) {
+    JsonArray array = new JsonArray();
+    objects.forEachOrdered(array::add);
+    return array;
+  }
+}

@@ -1,0 +1,268 @@
+package dev.incumbent.monitor.dashboard;
+
+import dev.incumbent.election.Conditions;
+import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.jobs.internal.JobArguments;
+import dev.incumbent.monitor.dashboard.Concern.Remedy;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.ElectionHealth.Kind;
+import dev.incumbent.monitor.health.ElectionHealth.Problem;
+import dev.incumbent.monitor.read.JobSource;
+import dev.incumbent.output.ShellWords;
+import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.periodic.JobSchedule;
+import dev.incumbent.periodic.PeriodicRun;
+import dev.incumbent.spi.Secrets;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+
+/**
+ * Explains the problems of one election, and what fixes them. A detail states only the cause,
+ * because the page groups the concerns that have the same one.
+ *
+ * @param source where the job table is, if one is read
+ */
+record ElectionConcerns(ElectionHealth election, Optional<JobSource> source, Instant now) {
+  private static final int MAX_ERROR_LENGTH = 300;
+
+  /** The most urgent first. */
+  List<Concern> concerns() {
+    return election.problems().stream().map(this::explain).toList();
+  }
+
+  private Concern explain(Problem problem) {
+    return switch (problem) {
+      case BLOCKED -> blocked(election.view().conditions());
+      case NO_LEADER ->
+          concern(
+              problem,
+              vacancy(),
+              run("Start the service, or for a command", "-- <command>"),
+              command("If it is no longer used", "delete-election", ""));
+      case NO_OWNER ->
+          concern(
+              problem,
+              "No member of the group is serving these shards.",
+              new Remedy(
+                  "Start a member of the group, then check",
+                  "incumbent list --prefix="
+                      + ShellWords.quote(election.shard().orElseThrow().group() + "/")));
+      case OVERDUE -> overdue(election.job().orElseThrow());
+      case FAILED -> concern(problem, failure(election.job().orElseThrow()), runAgain());
+      case FAILING ->
+          concern(
+              problem,
+              election.lastError().orElseThrow(),
+              command("Read the leader's log. To find the leader", "show", ""));
+      case FLAPPING -> flapping();
+      case RETRYING ->
+          concern(
+              problem,
+              "A run has failed, and is being retried"
+                  + error(election.job().flatMap(JobSummary::lastResult).orElseThrow()),
+              jobs("See its attempts", "history"));
+      case SLOW -> slow();
+      case PAUSED -> paused();
+      case NO_STANDBY ->
+          concern(
+              problem,
+              "No candidate can take over if %s fails."
+                  .formatted(election.leader().orElseThrow().candidate()),
+              run("Start another replica, or on a second host", "-- <command>"));
+    };
+  }
+
+  private Concern blocked(Conditions conditions) {
+    if (conditions.heldOff()) {
+      return concern(
+          Problem.BLOCKED,
+          "The cluster was restored from a backup, and waits for earlier leases to end.",
+          new Remedy("See how long that takes", "incumbent status"));
+    }
+    if (conditions.lockDelay().isPresent()) {
+      Conditions.LockDelay delay = conditions.lockDelay().get();
+      return concern(
+          Problem.BLOCKED,
+          "A lock delay of %s follows an unconfirmed end."
+              .formatted(JobSchedule.text(Duration.ofMillis(delay.millis()))),
+          command(
+              "Wait, or verify that its processes are dead and then",
+              "confirm-dead",
+              "--token " + delay.token()));
+    }
+    Conditions.FailedPromotion failed = conditions.failedPromotion().orElseThrow();
+    return concern(
+        Problem.BLOCKED,
+        "The promotion of %s failed%s"
+            .formatted(
+                failed.candidate(), failed.detail().isEmpty() ? "." : ": " + failed.detail()),
+        new Remedy(
+            "Repair the fence. If a predecessor's fence no longer exists",
+            command("", "fence retire", "").command() + " <fence>"));
+  }
+
+  private String vacancy() {
+    return election
+        .view()
+        .holder()
+        .map(it -> it.candidate() + " has stopped renewing its lease, and is probably dead.")
+        .orElse(
+            election.standbys() == 0
+                ? "No candidate is campaigning."
+                : "No waiting candidate has taken over.");
+  }
+
+  private Concern overdue(JobSummary job) {
+    Concern concern;
+    if (election.row().isEmpty()) {
+      concern = concern(Problem.OVERDUE, "No run has succeeded in time.", runAgain());
+    } else if (job.runningOn().isEmpty() && !election.problems().contains(Problem.RETRYING)) {
+      concern =
+          concern(
+              Problem.OVERDUE,
+              "No replica is running it.",
+              jobs("Start a replica that has this job, then check", "history"),
+              jobs("If the job is retired, delete it and its history", "remove"));
+    } else {
+      concern =
+          concern(
+              Problem.OVERDUE,
+              "An unfinished run is holding up later ones.",
+              jobs("Check that its replica is alive. To find that replica", "history"));
+    }
+    return job.dueSince().map(concern::dueSince).orElse(concern);
+  }
+
+  private static String failure(JobSummary job) {
+    String earlier = "An earlier run failed, and none has succeeded since.";
+    return job.lastResult()
+        .map(
+            run -> {
+              String subject = "The latest run" + (run.host().isEmpty() ? "" : " on " + run.host());
+              return switch (run.result()) {
+                case "failed" -> subject + " failed" + error(run);
+                case "unknown" -> subject + " has an unknown outcome" + error(run);
+                case "timed-out" -> subject + " timed out.";
+                case "cut-short" -> subject + " was cut short.";
+                case "missed" -> "The latest scheduled run was missed.";
+                default -> earlier;
+              };
+            })
+        .orElse(earlier);
+  }
+
+  /** The end of a sentence about the run. */
+  private static String error(JobSummary.Outcome run) {
+    return run.error().isEmpty() ? "." : ": " + shorten(run.error());
+  }
+
+  /** An application's error, without passwords. */
+  static String shorten(String error) {
+    String text = Secrets.mask(error);
+    return text.codePointCount(0, text.length()) <= MAX_ERROR_LENGTH
+        ? text
+        : text.substring(0, text.offsetByCodePoints(0, MAX_ERROR_LENGTH)) + "…";
+  }
+
+  private Concern flapping() {
+    String often =
+        "%d or more times in %d minutes"
+            .formatted(ElectionHealth.FLAPPING_ENDS, ElectionHealth.FLAPPING_WINDOW.toMinutes());
+    Optional<PeriodicRun> failed =
+        election.recentFailures(now).stream()
+            .findFirst()
+            .flatMap(JobRecord::runOf)
+            .filter(it -> election.kind() == Kind.SERVICE)
+            .filter(it -> it.result() == PeriodicRun.Result.FAILED);
+    if (failed.isEmpty()) {
+      return concern(
+          Problem.FLAPPING,
+          "The leadership has ended unexpectedly " + often + ".",
+          new Remedy(
+              "Check on each candidate's host whether the TTL is too short",
+              "incumbent doctor --ttl <ttl>"));
+    }
+    OptionalInt code = failed.get().exitCode();
+    String error = ServiceErrors.of(election.recentFailures(now).get(0)).orElse("an exception");
+    return concern(
+        Problem.FLAPPING,
+        "The leader has failed %s, most recently with %s."
+            .formatted(often, code.isPresent() ? "exit code " + code.getAsInt() : error),
+        command("Read the service's log. For the hosts and the times", "show", ""));
+  }
+
+  private Concern slow() {
+    return concern(
+        Problem.SLOW,
+        "The attempt on %s has been running far longer than any recent success."
+            .formatted(election.job().flatMap(JobSummary::runningOn).orElseThrow()),
+        jobs("Compare it with earlier runs", "history"),
+        jobs("If it is stuck, end it without a retry", "cancel"));
+  }
+
+  private Concern paused() {
+    return election.view().conditions().paused()
+        ? concern(
+            Problem.PAUSED,
+            "An operator has paused this election. No new leader is elected.",
+            command("Resume it", "resume", ""))
+        : concern(
+            Problem.PAUSED,
+            "An operator has paused this job. No scheduled run starts.",
+            jobs("Resume it", "resume"));
+  }
+
+  private Remedy runAgain() {
+    if (election.row().isEmpty()) {
+      return run(
+          "Fix the cause, then run it now with its usual options",
+          "--force <options> -- <command>");
+    }
+    JobInfo job = election.row().get();
+    boolean mayHaveRun = job.lastRun().filter(it -> it.state() == RunState.UNKNOWN).isPresent();
+    String advice =
+        mayHaveRun
+            ? "If it had no effect, run that instant"
+            : "Fix the cause, then run that instant";
+    return JobArguments.failedInstant(job)
+        .map(it -> jobs(advice, "run", "--for", it.toString()))
+        .orElseGet(
+            () -> jobs("Find the failed instant, to pass it to 'jobs run --for'", "history"));
+  }
+
+  /** The command {@code incumbent jobs VERB NAME}, with the options that find the table. */
+  Remedy jobs(String advice, String verb, String... arguments) {
+    JobSource table = source.orElseThrow();
+    String options =
+        Stream.concat(
+                Stream.concat(Stream.of(arguments), table.arguments().stream())
+                    .map(ShellWords::quote),
+                table.needsUrl() ? Stream.of("--url <jdbc-url>") : Stream.empty())
+            .collect(Collectors.joining(" "));
+    return Remedy.of(advice, "jobs " + verb, election.row().orElseThrow().name(), options);
+  }
+
+  /** {@code run} would take a name that starts with a dash for an option. */
+  private Remedy run(String advice, String rest) {
+    return election.name().startsWith("-")
+        ? command("Start the application, and watch it campaign", "observe", "")
+        : command(advice, "run", rest);
+  }
+
+  private Remedy command(String advice, String verb, String options) {
+    return Remedy.of(advice, verb, election.name(), options);
+  }
+
+  private Concern concern(Problem problem, String detail, Remedy... remedies) {
+    return new Concern(
+        Concern.Kind.valueOf(problem.name()), election.name(), detail, List.of(remedies));
+  }
+}

@@ -1,0 +1,217 @@
+package dev.incumbent.monitor.exporter;
+
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.HealthReport;
+import dev.incumbent.monitor.health.ShardName;
+import dev.incumbent.monitor.health.TimedRead;
+import dev.incumbent.monitor.read.ElectionMonitor;
+import dev.incumbent.monitor.read.JobMonitor;
+import dev.incumbent.monitor.read.JobMonitor.JobOverview;
+import dev.incumbent.output.HttpPage;
+import dev.incumbent.output.Output;
+import dev.incumbent.output.PrometheusText;
+import dev.incumbent.periodic.JobStatus;
+import dev.incumbent.periodic.PeriodicRun;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.List;
+import java.util.Optional;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Supplier;
+
+/** The exporter's metrics; {@code docs/reference/metrics.md} lists them. */
+public final class ElectionMetrics {
+  private static final double MILLIS_PER_SECOND = 1_000;
+
+  private final PrometheusText text;
+  private final String election;
+
+  private ElectionMetrics(PrometheusText text, String election) {
+    this.text = text;
+    this.election = election;
+  }
+
+  /** The exporter's metrics and probes by path, which are answered from the last read. */
+  public static SortedMap<String, Supplier<HttpPage>> pages(
+      ElectionMonitor monitor, Optional<JobMonitor> jobs, String prefix) {
+    Supplier<JobOverview> table = () -> jobs.map(JobMonitor::overview).orElse(JobOverview.NONE);
+    SortedMap<String, Supplier<HttpPage>> routes = new TreeMap<>();
+    routes.put("/metrics", () -> HttpPage.metrics(of(monitor.overview(), table.get(), prefix)));
+    routes.put("/health", () -> HttpPage.verdict(true, "this process is running"));
+    routes.put(
+        "/ready",
+        () -> {
+          Optional<String> problem = monitor.overview().problem();
+          return HttpPage.verdict(
+              problem.isEmpty(), problem.orElse("the elections are up to date"));
+        });
+    return routes;
+  }
+
+  public static PrometheusText of(
+      ElectionMonitor.Overview overview, JobOverview jobs, String prefix) {
+    PrometheusText text = new PrometheusText();
+    text.gauge(
+        "incumbent_exporter_coordinator_up",
+        "1 if the elections could be read. While it is 0, no election is reported.",
+        overview.problem().isEmpty() ? 1 : 0);
+    overview
+        .readAt()
+        .ifPresent(
+            at ->
+                text.gauge(
+                    "incumbent_exporter_last_read_timestamp_seconds",
+                    "When the last successful read started.",
+                    at.toEpochMilli() / MILLIS_PER_SECOND));
+    Instant at = overview.readAt().orElseGet(Instant::now);
+    Optional<TimedRead<JobInfo>> table =
+        jobs.read().filter(it -> jobs.problem().isEmpty() && overview.problem().isEmpty());
+    List<ElectionHealth> elections =
+        HealthReport.of(overview.elections(), at, table).judgeExpected(prefix);
+    boolean isMissing =
+        table.isEmpty() && elections.stream().anyMatch(ElectionHealth::hasUnknownRuns);
+    text.gauge(
+        "incumbent_exporter_job_table_up",
+        "0 if the job table cannot be read, or if there are jobs whose table was not named.",
+        jobs.problem().isPresent() || isMissing ? 0 : 1);
+    for (ElectionHealth it : elections) {
+      ElectionMetrics metrics = new ElectionMetrics(text, it.name());
+      metrics.addJudgement(it);
+      metrics.addElection(it);
+      metrics.addJob(it);
+    }
+    return text;
+  }
+
+  private void addJudgement(ElectionHealth it) {
+    String kind = Output.word(it.kind());
+    String group = it.shard().map(ShardName::group).orElse("");
+    text.gauge(
+        "incumbent_election_info",
+        "Always 1. The labels state what the election is for.",
+        1,
+        "election",
+        election,
+        "kind",
+        kind,
+        "group",
+        group);
+    for (ElectionHealth.Problem problem : it.problems()) {
+      text.gauge(
+          "incumbent_election_problem",
+          "1 for each current problem of the election; absent otherwise.",
+          1,
+          "election",
+          election,
+          "kind",
+          kind,
+          "group",
+          group,
+          "problem",
+          Output.word(problem));
+    }
+  }
+
+  private void addElection(ElectionHealth it) {
+    flag("election_has_leader", "1 if a live candidate leads.", it.leader().isPresent());
+    it.leader()
+        .ifPresent(
+            leader ->
+                text.gauge(
+                    "incumbent_election_leader_token",
+                    "The fencing token of the leader.",
+                    leader.token().value(),
+                    "election",
+                    election,
+                    "candidate",
+                    leader.candidate().value()));
+    gauge("election_standbys", "Candidates that are waiting.", it.standbys());
+    seconds(
+        "election_renewal_age_seconds",
+        "Time since the holder last renewed its lease, as of the last read.",
+        it.renewalAge().map(Duration::toMillis));
+    flag(
+        "election_paused",
+        "1 if an operator has paused the election.",
+        it.view().conditions().paused());
+    flag(
+        "election_scheduled",
+        "1 if the election records a schedule.",
+        it.records().schedule().isPresent());
+  }
+
+  /** A service and a lock have no schedule, but they record their runs too. */
+  private void addJob(ElectionHealth it) {
+    JobStatus records = it.records();
+    Optional<JobSummary> job = it.job();
+    if (job.isEmpty() && records.equals(JobStatus.NONE)) {
+      return;
+    }
+    flag(
+        "job_overdue",
+        "1 if a run should have succeeded by now.",
+        job.filter(JobSummary::overdue).isPresent());
+    flag(
+        "job_failed",
+        "1 if the latest run did not succeed.",
+        job.map(JobSummary::failed).orElse(records.isFailed()));
+    job.ifPresent(
+        status ->
+            flag("job_running", "1 while a run is under way.", status.runningOn().isPresent()));
+    seconds(
+        "job_period_seconds",
+        "The job's period.",
+        records.schedule().map(schedule -> schedule.period().toMillis()));
+    seconds(
+        "job_due_timestamp_seconds",
+        "When the next run is or was due.",
+        records
+            .dueAt()
+            .or(() -> job.flatMap(JobSummary::dueSince))
+            .or(() -> job.flatMap(JobSummary::nextRun))
+            .map(Instant::toEpochMilli));
+    addRuns(records, job);
+  }
+
+  /** A job in the table has no records in its election. */
+  private void addRuns(JobStatus records, Optional<JobSummary> job) {
+    Optional<JobSummary.Outcome> last = job.flatMap(JobSummary::lastResult);
+    Optional<JobSummary.Outcome> success = last.filter(run -> run.result().equals("succeeded"));
+    seconds(
+        "job_last_success_timestamp_seconds",
+        "When the last successful run started.",
+        records
+            .lastSuccess()
+            .map(PeriodicRun::start)
+            .or(() -> success.map(JobSummary.Outcome::start))
+            .or(() -> job.flatMap(JobSummary::lastSuccess))
+            .map(Instant::toEpochMilli));
+    seconds(
+        "job_last_success_duration_seconds",
+        "How long the last successful run took.",
+        records
+            .lastSuccess()
+            .flatMap(PeriodicRun::duration)
+            .or(() -> success.flatMap(JobSummary.Outcome::duration))
+            .map(Duration::toMillis));
+    seconds(
+        "job_last_failure_timestamp_seconds",
+        "When the last unsuccessful run started.",
+        records.lastFailure().map(run -> run.start().toEpochMilli()));
+  }
+
+  private void flag(String name, String help, boolean value) {
+    gauge(name, help, value ? 1 : 0);
+  }
+
+  private void seconds(String name, String help, Optional<Long> millis) {
+    millis.ifPresent(it -> gauge(name, help, it / MILLIS_PER_SECOND));
+  }
+
+  private void gauge(String name, String help, double value) {
+    text.gauge("incumbent_" + name, help, value, "election", election);
+  }
+}

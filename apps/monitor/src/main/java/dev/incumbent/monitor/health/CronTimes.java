@@ -1,0 +1,62 @@
+package dev.incumbent.monitor.health;
+
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.jobs.CronSchedule;
+import dev.incumbent.periodic.JobSchedule;
+import dev.incumbent.periodic.JobStatus;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.ZoneId;
+import java.time.temporal.ChronoUnit;
+import java.util.Optional;
+
+/** The instants of {@code run --cron} after {@code start}, which is a whole second. */
+public record CronTimes(CronSchedule schedule, Instant start) implements JobSchedule.Cron {
+  /** How far away the next instant is assumed to be if the expression has no more. */
+  private static final Duration NEVER = Duration.ofDays(100 * 365);
+
+  public CronTimes {
+    start = start.truncatedTo(ChronoUnit.SECONDS);
+  }
+
+  /** The status of an election's job, whichever kind of schedule it has. */
+  public static JobStatus statusOf(ElectionView view) {
+    return JobStatus.of(view, CronTimes::parse);
+  }
+
+  private static Optional<JobSchedule.Cron> parse(
+      String expression, ZoneId zone, boolean adjustedForDst, Instant start) {
+    try {
+      CronSchedule schedule = CronSchedule.parseStored(expression, zone);
+      return Optional.of(new CronTimes(adjustedForDst ? schedule.adjustForDst() : schedule, start));
+    } catch (IllegalArgumentException e) {
+      return Optional.empty();
+    }
+  }
+
+  @Override
+  public String expression() {
+    return schedule.expression();
+  }
+
+  @Override
+  public ZoneId zone() {
+    return schedule.zone();
+  }
+
+  @Override
+  public boolean isAdjustedForDst() {
+    return schedule.isAdjustedForDst();
+  }
+
+  @Override
+  public Instant next(Instant time) {
+    Instant after = time.isAfter(start) ? time : start;
+    return schedule.next(after).orElseGet(() -> after.plus(NEVER));
+  }
+
+  /** The last instant that is not after {@code time}; empty before the first. */
+  public Optional<Instant> latest(Instant time) {
+    return schedule.latest(start, time);
+  }
+}

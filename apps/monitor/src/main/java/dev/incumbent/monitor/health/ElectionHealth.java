@@ -1,0 +1,230 @@
+package dev.incumbent.monitor.health;
+
+import dev.incumbent.election.Conditions;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Elections;
+import dev.incumbent.internal.ServiceErrors;
+import dev.incumbent.jobs.JobInfo;
+import dev.incumbent.jobs.JobSummary;
+import dev.incumbent.jobs.RunRecord;
+import dev.incumbent.jobs.RunState;
+import dev.incumbent.periodic.JobRecord;
+import dev.incumbent.periodic.JobStatus;
+import dev.incumbent.periodic.PeriodicRun.Result;
+import java.time.Duration;
+import java.time.Instant;
+import java.time.temporal.ChronoUnit;
+import java.util.Collections;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Predicate;
+import java.util.stream.Stream;
+
+/**
+ * What an election is for, and what is wrong with it. The exporter, the dashboard, {@code list} and
+ * {@code show} all report this judgement, and make none of their own.
+ *
+ * @param records the runs that the election itself records
+ * @param row what the job table says, if it has a job with this election
+ * @param job present for a job, unless its runs are in a table that was not read
+ * @param problems the most urgent first
+ */
+public record ElectionHealth(
+    Elections.Listed listed,
+    Kind kind,
+    JobStatus records,
+    Optional<JobInfo> row,
+    Optional<JobSummary> job,
+    List<Problem> problems) {
+  public static final int FLAPPING_ENDS = 3;
+  public static final Duration FLAPPING_WINDOW = Duration.ofMinutes(15);
+
+  /** The libraries' elections are recognized by their names. */
+  public enum Kind {
+    /** Should always have a leader and a standby. */
+    SERVICE,
+    JOB,
+    SHARD,
+    /** The slot of a member of a shard group. */
+    MEMBER,
+    /** Held now and then, by {@code run --once} or {@code run --wait}. */
+    LOCK
+  }
+
+  /** In order of urgency. */
+  public enum Problem {
+    BLOCKED,
+    NO_LEADER,
+    NO_OWNER,
+    OVERDUE,
+    FAILED,
+    FAILING,
+    FLAPPING,
+    RETRYING,
+    SLOW,
+    PAUSED,
+    NO_STANDBY
+  }
+
+  /**
+   * @param isRetired whether it is a shard beyond its group's current count
+   * @param now no later than the read of the election
+   * @param rowReadAt when {@code row} was read
+   */
+  static ElectionHealth of(
+      Elections.Listed listed,
+      Optional<JobInfo> row,
+      boolean isRetired,
+      Instant now,
+      Instant rowReadAt) {
+    JobStatus records = CronTimes.statusOf(listed.view());
+    Kind kind = row.isPresent() ? Kind.JOB : kindOf(listed.view(), records);
+    ElectionHealth bare =
+        new ElectionHealth(listed, kind, records, row, Optional.empty(), List.of());
+    Optional<JobSummary> job =
+        row.map(it -> JobSummary.of(it, rowReadAt, bare.leaderless(it, now)))
+            .or(() -> ElectionJobs.summary(bare, now));
+    return new ElectionHealth(listed, kind, records, row, job, bare.judge(job, isRetired, now));
+  }
+
+  private static Kind kindOf(ElectionView view, JobStatus records) {
+    String name = view.election().value();
+    if (records.schedule().isPresent()) {
+      return Kind.JOB;
+    }
+    Optional<Kind> sharded =
+        ShardName.parse(name).map(it -> it.isSlot() ? Kind.MEMBER : Kind.SHARD);
+    if (sharded.isPresent()) {
+      return sharded.get();
+    }
+    if (JobRecord.isLock(view)) {
+      return Kind.LOCK;
+    }
+    return name.startsWith(HealthReport.JOB_PREFIX) ? Kind.JOB : Kind.SERVICE;
+  }
+
+  private List<Problem> judge(Optional<JobSummary> summary, boolean isRetired, Instant now) {
+    Conditions conditions = view().conditions();
+    // Only a later promotion clears a failed one, and an idle job has none until its next run.
+    boolean needsLeader = row.filter(it -> it.overdue().isZero()).isEmpty();
+    boolean isBlocked =
+        conditions.heldOff()
+            || conditions.lockDelay().isPresent()
+            || (conditions.failedPromotion().isPresent() && needsLeader);
+    // A pause or a block already explains a vacancy.
+    boolean isVacant = leader().isEmpty() && !isBlocked && !conditions.paused();
+    Predicate<Problem> applies =
+        problem ->
+            switch (problem) {
+              case BLOCKED -> isBlocked;
+              case NO_LEADER -> isVacant && kind == Kind.SERVICE;
+              case NO_OWNER -> isVacant && kind == Kind.SHARD && !isRetired;
+              case OVERDUE ->
+                  summary.filter(JobSummary::overdue).isPresent() && !conditions.paused();
+              case FAILED -> summary.filter(JobSummary::failed).isPresent();
+              case FAILING -> leader().flatMap(ServiceErrors::of).isPresent();
+              case FLAPPING -> recentFailures(now).size() >= FLAPPING_ENDS;
+              case RETRYING -> row.filter(it -> !it.failed() && isRetrying(it)).isPresent();
+              case SLOW ->
+                  row.filter(JobInfo::slow).isPresent()
+                      && summary.flatMap(JobSummary::runningOn).isPresent();
+              case PAUSED -> conditions.paused() || row.filter(JobInfo::paused).isPresent();
+              case NO_STANDBY -> kind == Kind.SERVICE && leader().isPresent() && standbys() == 0;
+            };
+    return Stream.of(Problem.values()).filter(applies).toList();
+  }
+
+  private static boolean isRetrying(JobInfo job) {
+    return job.lastRun()
+        .filter(it -> it.state() == RunState.RUNNING || it.state() == RunState.RETRYING)
+        .filter(it -> it.failures() > 0)
+        .isPresent();
+  }
+
+  /** The unplanned ends that count as flapping, newest first. */
+  public List<ElectionView.Past> recentFailures(Instant now) {
+    long since = now.minus(FLAPPING_WINDOW).toEpochMilli();
+    return view().history().stream()
+        .filter(it -> it.endedAtMillis() >= since && isUnplanned(it))
+        .toList();
+  }
+
+  /** The error of a leader whose work is failing, or else the latest that ended a leadership. */
+  public Optional<String> lastError() {
+    return leader()
+        .flatMap(ServiceErrors::of)
+        .or(
+            () ->
+                view().history().stream().flatMap(it -> ServiceErrors.of(it).stream()).findFirst());
+  }
+
+  /** A failed service releases its election cleanly, but that still counts as unplanned. */
+  public boolean isUnplanned(ElectionView.Past past) {
+    return switch (past.reason()) {
+      case EXPIRED, CRASHED, SILENT, ABANDONED, LOST, UNHEALTHY, PROMOTION_FAILED -> true;
+      case HANDED_OVER, REVOKED, RESTORED, CONFIRMED_DEAD -> false;
+      case RESIGNED, CLOSED ->
+          kind == Kind.SERVICE
+              && JobRecord.runOf(past).filter(it -> it.result() == Result.FAILED).isPresent();
+    };
+  }
+
+  /** The election says nothing about an attempt that started after it was read. */
+  private Duration leaderless(JobInfo job, Instant now) {
+    Instant started = job.lastRun().map(RunRecord::startedAt).orElse(now);
+    return Collections.min(List.of(leaderless(now), Duration.between(started, now)));
+  }
+
+  /** Zero also if the election is unknown: the job may use another coordinator. */
+  private Duration leaderless(Instant now) {
+    if (view().holder().isPresent()) {
+      return leader().isPresent()
+          ? Duration.ZERO
+          : renewalAge().orElse(ChronoUnit.FOREVER.getDuration());
+    }
+    return view().history().stream()
+        .findFirst()
+        .map(it -> Duration.between(Instant.ofEpochMilli(it.endedAtMillis()), now))
+        .orElse(Duration.ZERO);
+  }
+
+  public ElectionView view() {
+    return listed.view();
+  }
+
+  public String name() {
+    return view().election().value();
+  }
+
+  /** The holder, unless it has not renewed for its TTL. */
+  public Optional<ElectionView.Holder> leader() {
+    return view().holder().filter(it -> !listed.isOverdue());
+  }
+
+  /** The length of the queue. On a store it includes dead waiters until their turn. */
+  public int standbys() {
+    return view().queue().size();
+  }
+
+  /** The age of the holder's last renewal, even if overdue; empty if there is none or unknown. */
+  public Optional<Duration> renewalAge() {
+    if (listed.renewalAgeMillis().isPresent()) {
+      return view().holder().map(it -> Duration.ofMillis(listed.renewalAgeMillis().getAsLong()));
+    }
+    // The built-in cluster reports what is left of the lease instead.
+    return view()
+        .holder()
+        .filter(it -> listed.leaseLeftMillis() >= 0)
+        .map(it -> Duration.ofMillis(Math.max(0, it.ttlMillis() - listed.leaseLeftMillis())));
+  }
+
+  /** Present for a shard and for a member's slot. */
+  public Optional<ShardName> shard() {
+    return kind == Kind.SHARD || kind == Kind.MEMBER ? ShardName.parse(name()) : Optional.empty();
+  }
+
+  /** Whether this is a job whose runs are in a table that was not read. */
+  public boolean hasUnknownRuns() {
+    return kind == Kind.JOB && job.isEmpty();
+  }
+}

@@ -1,0 +1,125 @@
+package dev.incumbent.monitor.read;
+
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.CoordinatorHealth;
+import dev.incumbent.election.Elections;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.election.Read;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.concurrent.CompletionException;
+
+/**
+ * The latest state of a coordinator's elections. It only reads, and never presents an outdated
+ * state as current.
+ *
+ * <p>Threads: one thread calls {@link #refresh}; any may call {@link #overview}, which never
+ * blocks.
+ */
+public final class ElectionMonitor {
+  private static final Duration MIN_INTERVAL = Duration.ofMillis(100);
+
+  /** How much longer than the interval a refresh may take before its predecessor is outdated. */
+  public static final Duration SLOW_READ = Duration.ofSeconds(30);
+
+  private static final int PAGE = 1_000;
+
+  /**
+   * The elections, or why they are not known.
+   *
+   * @param elections in order of name; none if there is a problem
+   * @param readAt when the last complete read started
+   */
+  public record Overview(
+      List<Elections.Listed> elections, Optional<String> problem, Optional<Instant> readAt) {
+    public Overview {
+      elections = List.copyOf(elections);
+    }
+  }
+
+  private record Refreshed(Overview overview, long atNanos) {}
+
+  private final Coordinator coordinator;
+  private final String prefix;
+  private final Duration maxAge;
+  private volatile Refreshed latest =
+      new Refreshed(
+          new Overview(
+              List.of(), Optional.of("the elections have not been read yet"), Optional.empty()),
+          0);
+
+  /**
+   * @param maxAge after which a state is outdated, because the next refresh has not finished
+   */
+  public ElectionMonitor(Coordinator coordinator, String prefix, Duration maxAge) {
+    this.coordinator = coordinator;
+    this.prefix = prefix;
+    this.maxAge = maxAge;
+  }
+
+  /** Rejects an {@code --interval} between two refreshes that is too short. */
+  public static void requireInterval(Duration interval) {
+    if (interval.compareTo(MIN_INTERVAL) < 0) {
+      throw new IllegalArgumentException(
+          "--interval '" + interval.toMillis() + "ms' is too short: allowed 100ms or more");
+    }
+  }
+
+  /** Reads all elections; blocks until that has succeeded or failed. */
+  public Overview refresh() {
+    Instant start = Instant.now();
+    Overview overview;
+    try {
+      List<Elections.Listed> all =
+          readAll(coordinator, prefix, Freshness.LINEARIZABLE).stream()
+              .flatMap(it -> it.value().elections().stream())
+              .toList();
+      overview = new Overview(all, Optional.empty(), Optional.of(start));
+    } catch (CompletionException e) {
+      overview = unknown(String.valueOf((e.getCause() == null ? e : e.getCause()).getMessage()));
+    }
+    latest = new Refreshed(overview, System.nanoTime());
+    return overview;
+  }
+
+  /**
+   * Every page of the elections whose names start with {@code prefix}.
+   *
+   * @throws CompletionException if a read fails
+   */
+  public static List<Read<Elections.Page>> readAll(
+      Coordinator coordinator, String prefix, Freshness freshness) {
+    List<Read<Elections.Page>> pages = new ArrayList<>();
+    String after = "";
+    while (true) {
+      Read<Elections.Page> read =
+          coordinator.elections().list(prefix, after, PAGE, freshness).join();
+      pages.add(read);
+      List<Elections.Listed> page = read.value().elections();
+      if (!read.value().more() || page.isEmpty()) {
+        return pages;
+      }
+      after = page.get(page.size() - 1).view().election().value();
+    }
+  }
+
+  /** The result of the last refresh, unless it is outdated or the coordinator has failed since. */
+  public Overview overview() {
+    Refreshed last = latest;
+    CoordinatorHealth health = coordinator.health();
+    if (health.state() != CoordinatorHealth.State.AVAILABLE) {
+      return unknown(health.why());
+    }
+    boolean outdated = System.nanoTime() - last.atNanos() > maxAge.toNanos();
+    return outdated && last.overview().problem().isEmpty()
+        ? unknown("reading the elections takes too long")
+        : last.overview();
+  }
+
+  private Overview unknown(String problem) {
+    return new Overview(List.of(), Optional.of(problem), latest.overview().readAt());
+  }
+}

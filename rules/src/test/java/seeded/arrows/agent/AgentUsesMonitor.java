@@ -1,0 +1,7 @@
+package seeded.arrows.agent;
+
+import seeded.arrows.monitor.MonitorUsesCli;
+
+public abstract class AgentUsesMonitor {
+  abstract MonitorUsesCli used();
+}

@@ -1,0 +1,7 @@
+package seeded.arrows.monitor;
+
+import seeded.arrows.cli.StatusUsesCluster;
+
+public abstract class MonitorUsesCli {
+  abstract StatusUsesCluster used();
+}
