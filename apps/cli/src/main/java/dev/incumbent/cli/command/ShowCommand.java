@@ -1,5 +1,6 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.election.Revocation;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
@@ -64,6 +65,12 @@ public final class ShowCommand implements Runnable {
           .forEach(page -> known.addAll(page.value().elections()));
       ElectionHealth it = database.judge(known).get(0);
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));
+      if (!coordinator.capabilities().suspects()
+          && it.view().holder().filter(h -> h.revocation() == Revocation.ON_SUSPICION).isPresent()) {
+        output.aside(
+            "this coordinator replaces a failed on-suspicion leader after its lease ends, unless it"
+                + " uses fast failover on PostgreSQL, MySQL or MariaDB");
+      }
     }
   }
 

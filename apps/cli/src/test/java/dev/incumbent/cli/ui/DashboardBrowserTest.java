@@ -1,5 +1,9 @@
 package dev.incumbent.cli.ui;
 
+import dev.incumbent.fencing.Fence;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.testing.Await;
+import java.util.concurrent.atomic.AtomicBoolean;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -287,6 +291,65 @@ class DashboardBrowserTest {
       Files.move(moved, file);
       assertThat(page.locator(".banner")).hasCount(0);
     }
+  }
+
+  @Test
+  void aFreeLockIsIdleAndNotVacant() {
+    campaign("orders", "anna", "");
+    campaign("orders", "bert", "");
+    Assertions.assertThat(
+            CommandLineRun.at(node.uri(), "run", "migrate", "--once", "--", "true").exitCode())
+        .isZero();
+    page.navigate(ui.url());
+    assertThat(main()).containsText("1 with a leader, 1 idle");
+    assertThat(main()).containsText("Each election has a leader or is idle");
+    page.navigate(ui.url() + "#election?name=migrate");
+    assertThat(page.locator(".tile").first()).containsText("idle");
+  }
+
+  @Test
+  void promisesReplacementOnSuspicionOnlyIfTheCoordinatorSuspects() {
+    leadWithAFence(client);
+    page.navigate(ui.url() + "#election?name=fenced");
+    assertThat(main()).containsText("as soon as it is suspected");
+    Assertions.assertThat(CommandLineRun.at(node.uri(), "show", "fenced").err()).isEmpty();
+
+    String uri = "jdbc:sqlite:" + directory.resolve("elections.db");
+    try (Coordinator store = Coordinators.connect(uri, ClientConfig.of("test"))) {
+      leadWithAFence(store);
+      try (RunningUi ofStore = new RunningUi(uri, "200ms", "30s")) {
+        page.navigate(ofStore.url() + "#election?name=fenced");
+        assertThat(main()).containsText("If it fails, it is replaced after its lease ends");
+        assertThat(main()).not().containsText("suspected");
+      }
+      CommandLineRun show = CommandLineRun.at(uri, "show", "fenced");
+      Assertions.assertThat(show.out()).contains("on-suspicion");
+      Assertions.assertThat(show.err()).contains("after its lease ends");
+      Assertions.assertThat(CommandLineRun.at(uri, "show", "fenced", "--json").err()).isEmpty();
+    }
+  }
+
+  private static void leadWithAFence(Coordinator coordinator) {
+    Fence fence =
+        new Fence() {
+          @Override
+          public String name() {
+            return "ledger";
+          }
+
+          @Override
+          public void claim(Claim claim) {}
+        };
+    AtomicBoolean leads = new AtomicBoolean();
+    coordinator.campaign(
+        CampaignConfig.of(new ElectionName("fenced"), new CandidateName("anna"))
+            .fencedBy(fence)
+            .build(),
+        leadership -> {
+          leads.set(true);
+          leadership.stopSignal().await();
+        });
+    Await.until(leads::get);
   }
 
   @Test

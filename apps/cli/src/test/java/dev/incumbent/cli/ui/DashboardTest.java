@@ -76,7 +76,7 @@ class DashboardTest {
             Coordinator.class.getClassLoader(),
             new Class<?>[] {Coordinator.class},
             (proxy, method, arguments) -> {
-              if (!method.getName().equals("health")) {
+              if (!method.getName().matches("health|capabilities")) {
                 action.run();
               }
               return method.invoke(real, arguments);

@@ -203,6 +203,7 @@ public final class Dashboard implements AutoCloseable {
     status.addProperty("coordinator", redact(settings.coordinator().toString()));
     status.addProperty("prefix", settings.prefix());
     status.addProperty("hasNodes", settings.hasNodes());
+    status.addProperty("suspects", coordinator.capabilities().suspects());
     return status;
   }
 

@@ -70,6 +70,7 @@ final class DashboardViews {
     FILTERS.forEach((name, it) -> counts.addProperty(name, rows.stream().filter(it).count()));
     counts.addProperty("elections", elections.size());
     counts.addProperty("led", elections.stream().filter(it -> it.leader().isPresent()).count());
+    counts.addProperty("idle", elections.stream().filter(ElectionHealth::isIdle).count());
     counts.addProperty(
         "unknownJobs", elections.stream().filter(ElectionHealth::hasUnknownRuns).count());
     counts.addProperty("concerns", nodeConcerns.size() + causes.size());

@@ -201,6 +201,11 @@ public record ElectionHealth(
     return view().holder().filter(it -> !listed.isOverdue());
   }
 
+  /** Whether it has no leader and needs none, like a job between its runs. */
+  public boolean isIdle() {
+    return leader().isEmpty() && problems.isEmpty();
+  }
+
   /** The length of the queue. On a store it includes dead waiters until their turn. */
   public int standbys() {
     return view().queue().size();

@@ -2,6 +2,8 @@ import {h} from './dom.js';
 import {uncheckedJobs, unknownJobs} from './jobs.js';
 import {causeItem, empty, link, nodeConcern, number, tile} from './parts.js';
 
+const ELECTIONS_ARE_FINE = 'Each election has a leader or is idle, and none is blocked or flapping.';
+
 export function attention({status, concerns, nodeConcerns}) {
   const {counts} = status;
   const warnings = counts.concerns - counts.critical;
@@ -11,7 +13,8 @@ export function attention({status, concerns, nodeConcerns}) {
     h('div.tiles',
       tile('Critical', number(counts.critical), 'act now', counts.critical > 0 ? 'bad' : 'plain'),
       tile('Warnings', number(warnings), 'act soon', warnings > 0 ? 'warn' : 'plain'),
-      tile('Elections', number(counts.elections), `${number(counts.led)} with a leader`),
+      tile('Elections', number(counts.elections),
+        `${number(counts.led)} with a leader${counts.idle > 0 ? `, ${number(counts.idle)} idle` : ''}`),
       tile('Jobs', number(counts.jobs),
         counts.unknownJobs > 0 ? `${number(counts.unknownJobs)} with unknown runs` : 'known to this page')),
     h('ul.concerns', nodeConcerns.map(nodeConcern), concerns.map(causeItem), unknownJobs(status)),
@@ -27,10 +30,10 @@ export function attention({status, concerns, nodeConcerns}) {
 function allClear({state, counts, jobs}) {
   if (state !== 'live') return empty('The current state is unknown', 'Nothing needed attention at the last read.');
   if (counts.unknownJobs > 0 || ['reading', 'lost'].includes(jobs.state)) {
-    return empty('The state of jobs is unknown', 'No election is vacant, blocked or flapping.');
+    return empty('The state of jobs is unknown', ELECTIONS_ARE_FINE);
   }
   if (counts.all === 0) {
     return empty('No elections yet', 'Start one with ', h('code', 'incumbent run demo -- sleep 600'));
   }
-  return empty('Nothing needs attention', 'No election is vacant, blocked or flapping, and no known job is overdue or has failed.');
+  return empty('Nothing needs attention', `${ELECTIONS_ARE_FINE} No known job is overdue or has failed.`);
 }

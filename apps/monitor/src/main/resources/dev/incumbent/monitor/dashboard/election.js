@@ -15,7 +15,8 @@ export function election({status, row, detail, group, job}, {name}) {
     back,
     h('div.title', h('h1', row.name), badge('idle', kindOf(row)), stateBadges(row, status)),
     row.job ? jobTiles(row.job, now) : h('div.tiles',
-      tile('Leader', row.leader ?? none(), row.leader === null ? 'vacant' : `for ${duration(now - holder.grantedAtMillis)}`),
+      tile('Leader', row.leader ?? none(),
+        row.leader !== null ? `for ${duration(now - holder.grantedAtMillis)}` : row.concerns.length > 0 ? 'vacant' : 'idle'),
       tile('Token', row.token ?? none(), row.leader !== null && (holder.promoted ? 'promoted' : 'not yet promoted')),
       tile('Renewed', row.renewalAgeMillis === null ? none() : ago(row.renewalAgeMillis),
         holder && `TTL ${duration(holder.ttlMillis)}`),
@@ -26,7 +27,7 @@ export function election({status, row, detail, group, job}, {name}) {
     job && runHistory(row, job),
     row.unknownRuns && unknownRuns(status),
     timeline(detail, now),
-    h('div.columns', candidates(detail, row.kind), fences(detail)),
+    h('div.columns', candidates(detail, row.kind), fences(detail, status)),
   ];
 }
 
@@ -118,24 +119,31 @@ function candidates({holder, queue}, kind) {
       queue.map(it => item(it, badge('idle', it.priority === 0 ? 'Standby' : `Standby, priority ${it.priority}`)))));
 }
 
+/** The coordinator does not report whether a leader has opted in to fast failover. */
+function replacement(onSuspicion, suspects) {
+  if (!onSuspicion) return 'It is replaced only after its lease ends.';
+  if (suspects) return 'It can be replaced as soon as it is suspected.';
+  return 'If it fails, it is replaced after its lease ends, unless it uses fast failover on PostgreSQL, MySQL or MariaDB.';
+}
+
 /** Only a candidate with a fence may choose revocation on suspicion. */
-function holderFences({candidate, token, promoted, revocation}) {
+function holderFences({candidate, token, promoted, revocation}, suspects) {
   const fenced = revocation === 'on-suspicion';
   return h('li',
     h('div.headline', h('bdi.name', candidate), h('code', `token ${token}`),
       promoted ? badge('good', 'Promoted') : badge('warn', 'Promoting')),
     h('div.note', `${promoted ? 'Has claimed' : 'Is claiming'} its fences${fenced ? '' : ', if it has any,'} with this token. `,
-      fenced ? 'It can be replaced as soon as it is suspected.' : 'It is replaced only after its lease ends.'));
+      replacement(fenced, suspects)));
 }
 
-function fences({holder, predecessors, predecessorCount, mergedFences}) {
+function fences({holder, predecessors, predecessorCount, mergedFences}, {suspects}) {
   const names = list => list.length === 0 ? h('div.note', 'no fences') : h('div.headline', list.map(it => h('code', it)));
   const more = predecessorCount - predecessors.length;
   return card('Fences',
     ['The coordinator names only the fences of former leaders that may still be writing. A fence’s token is in its ',
       'own store: see ', h('code', 'incumbent fence show'), '.'],
     h('ul.items',
-      holder && holderFences(holder),
+      holder && holderFences(holder, suspects),
       predecessors.map(it => h('li',
         h('div.headline', h('bdi.name', it.candidate), h('code', `token ${it.token}`), badge('warn', 'May still write')),
         names(it.fences))),

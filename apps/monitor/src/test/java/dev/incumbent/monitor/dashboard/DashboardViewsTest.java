@@ -58,6 +58,21 @@ class DashboardViewsTest {
   }
 
   @Test
+  void countsAnElectionAsIdleOnlyIfItNeedsNoLeader() {
+    JsonObject counts =
+        views(
+                Stream.of(
+                    new Listing("orders").led(1).standby(),
+                    new Listing("job/nightly"),
+                    new Listing("job/hourly"),
+                    new Listing("vacant")))
+            .counts();
+    assertThat(Stream.of("elections", "led", "idle", "critical"))
+        .map(it -> counts.get(it).getAsInt())
+        .containsExactly(4, 1, 2, 1);
+  }
+
+  @Test
   void keepsFiftyCausesAndCountsAll() {
     DashboardViews views =
         views(
