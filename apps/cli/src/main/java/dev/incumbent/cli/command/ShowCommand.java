@@ -1,20 +1,21 @@
 package dev.incumbent.cli.command;
 
+import dev.incumbent.election.Revocation;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
-import dev.incumbent.cli.health.ElectionHealth;
-import dev.incumbent.cli.health.ShardName;
 import dev.incumbent.cli.jobs.JobDatabase;
-import dev.incumbent.cli.monitor.ElectionMonitor;
-import dev.incumbent.cli.output.HealthOutput;
-import dev.incumbent.cli.output.Output;
 import dev.incumbent.cli.output.StaleReadNotice;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.monitor.format.HealthOutput;
+import dev.incumbent.monitor.health.ElectionHealth;
+import dev.incumbent.monitor.health.ShardName;
+import dev.incumbent.monitor.read.ElectionMonitor;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -64,6 +65,12 @@ public final class ShowCommand implements Runnable {
           .forEach(page -> known.addAll(page.value().elections()));
       ElectionHealth it = database.judge(known).get(0);
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));
+      if (!coordinator.capabilities().suspects()
+          && it.view().holder().filter(h -> h.revocation() == Revocation.ON_SUSPICION).isPresent()) {
+        output.aside(
+            "this coordinator replaces a failed on-suspicion leader after its lease ends, unless it"
+                + " uses fast failover on PostgreSQL, MySQL or MariaDB");
+      }
     }
   }
 
