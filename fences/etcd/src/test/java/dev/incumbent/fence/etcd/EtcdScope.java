@@ -3,17 +3,14 @@ package dev.incumbent.fence.etcd;
 import static dev.incumbent.kit.fence.TestClaims.SPACE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import dev.incumbent.error.Failure;
+import dev.incumbent.election.Leadership;
 import dev.incumbent.fencing.Claim;
-import dev.incumbent.fencing.FenceState;
 import dev.incumbent.fencing.WriterIdentity;
-import dev.incumbent.kit.fence.FenceUnderTest;
-import dev.incumbent.kit.fence.TestClaims;
-import dev.incumbent.kit.store.TcpProxy;
 import dev.incumbent.spi.FenceSettings;
 import dev.incumbent.spi.Fences;
 import dev.incumbent.testing.Await;
 import dev.incumbent.testing.EtcdServer;
+import dev.incumbent.testing.ProxiedFenceScope;
 import io.etcd.jetcd.ByteSequence;
 import io.etcd.jetcd.Client;
 import io.etcd.jetcd.KeyValue;
@@ -27,14 +24,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
 /** A created fence behind a proxy, whose effects are keys. */
-final class EtcdScope implements AutoCloseable {
+final class EtcdScope extends ProxiedFenceScope {
   final String key = "/" + UUID.randomUUID();
   final String data = key + "-data/";
-  final TcpProxy proxy;
 
   /** A client that bypasses the proxy. */
   final Client client;
@@ -44,7 +39,7 @@ final class EtcdScope implements AutoCloseable {
   private final Optional<Client> proxied;
 
   EtcdScope(EtcdServer server, boolean byUri) throws Exception {
-    proxy = new TcpProxy(server.port());
+    super(server.port());
     client = connect(server.port());
     direct = EtcdFence.of(client, key);
     proxied = byUri ? Optional.empty() : Optional.of(connect(proxy.port()));
@@ -71,89 +66,58 @@ final class EtcdScope implements AutoCloseable {
     return ByteSequence.from(text, UTF_8);
   }
 
-  FenceUnderTest underTest() {
-    return FenceUnderTest.of(SPACE, () -> fence, this::write, this::effects)
-        .pausesClaims(
-            (claim, betweenSteps) -> fence.claim(TestClaims.observed(claim, betweenSteps)))
-        .losesWriteReplies(
-            (claim, effect) -> {
-              loseReply(effect, () -> count(effect) > 0);
-              write(claim, effect);
-            },
-            this::count)
-        .losesClaimReplies(
-            () -> {
-              Optional<FenceState> before = direct.findState();
-              loseReply("token: ", () -> !direct.findState().equals(before));
-              return fence;
-            })
-        .obstructedBy(
-            () -> {
-              proxy.fallSilent();
-              return proxy::mend;
-            })
-        .splitWrites(this::checkThenWrite)
-        .lostBy(this::deleteFence)
-        .clearedBy(this::clear)
-        .closedBy(this::close);
+  @Override
+  protected EtcdFence fence() {
+    return fence;
   }
 
-  /** The control: the same check, followed by a write that no claim can stop. */
-  private void checkThenWrite(Claim claim, String effect) throws Exception {
-    Optional<Failure> rejection =
-        fence.findState().orElseThrow().findRejection(WriterIdentity.of(claim));
-    if (rejection.isPresent()) {
-      throw rejection.get().toException();
-    }
-    // Stands for a short pause: a write is late only if a claim and a read fit in here.
-    TimeUnit.MILLISECONDS.sleep(effect.hashCode() & 15);
-    writeUnfenced(effect);
-  }
-
-  /** Drops the reply to the request that contains the text, and resets once it has been applied. */
-  private void loseReply(String text, Await.Condition applied) {
-    proxy.swallowRepliesTo(text);
-    Thread mender =
-        new Thread(
-            () -> {
-              Await.until(applied);
-              proxy.mend();
-            });
-    mender.setDaemon(true);
-    mender.start();
+  @Override
+  protected EtcdFence direct() {
+    return direct;
   }
 
   List<Op> effect(String effect) {
     return List.of(Op.put(bytes(data + effect), bytes("x"), PutOption.DEFAULT));
   }
 
-  void write(Claim claim, String effect) {
+  @Override
+  protected void write(Claim claim, String effect) {
     fence.txn(WriterIdentity.of(claim), List.of(), effect(effect), List.of());
   }
 
-  private void writeUnfenced(String effect) throws Exception {
+  @Override
+  protected void write(Leadership leadership, String effect) {
+    fence.write(leadership, effect(effect).get(0));
+  }
+
+  @Override
+  protected void writeUnfenced(String effect) throws Exception {
     Await.answer(client.getKVClient().put(bytes(data + effect), bytes("x")));
   }
 
-  Set<String> effects() throws Exception {
+  @Override
+  protected Set<String> effects() throws Exception {
     GetOption all = GetOption.builder().isPrefix(true).build();
     return Await.answer(client.getKVClient().get(bytes(data), all)).getKvs().stream()
         .map(it -> it.getKey().toString(UTF_8).substring(data.length()))
         .collect(Collectors.toSet());
   }
 
-  private long count(String effect) throws Exception {
+  @Override
+  protected long count(String effect) throws Exception {
     return Await.answer(client.getKVClient().get(bytes(data + effect))).getKvs().stream()
         .mapToLong(KeyValue::getVersion)
         .sum();
   }
 
-  private void clear() throws Exception {
+  @Override
+  protected void clear() throws Exception {
     Await.answer(
         client.getKVClient().delete(bytes(data), DeleteOption.builder().isPrefix(true).build()));
   }
 
-  void deleteFence() throws Exception {
+  @Override
+  protected void deleteFence() throws Exception {
     Await.answer(client.getKVClient().delete(bytes(key)));
   }
 
