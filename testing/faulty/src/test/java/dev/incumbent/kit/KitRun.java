@@ -21,31 +21,31 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** One run of a kit by JUnit, as its users run it, all checks at once. */
+/** Runs a kit through JUnit, as its users do, with all checks in parallel. */
 public final class KitRun implements TestExecutionListener {
   private static final String PARALLEL = "junit.jupiter.execution.parallel.";
-  private static final String LIE = "lie";
+  private static final String DEFECT = "defect";
 
   private final Set<String> passed = new ConcurrentSkipListSet<>();
-  private final Set<String> convicted = new ConcurrentSkipListSet<>();
+  private final Set<String> failed = new ConcurrentSkipListSet<>();
   private final Set<String> skipped = new ConcurrentSkipListSet<>();
   private final Set<String> reasons = new ConcurrentSkipListSet<>();
 
   private KitRun() {}
 
   /**
-   * Runs these checks of it.
+   * Runs the given checks of a kit.
    *
-   * @param kit its constructor takes the lie, by {@link GivesTheLie}
-   * @param lie the constant's name
+   * @param kit a class whose constructor receives the defect from {@link DefectResolver}
+   * @param defect the name of the defect's enum constant
    */
-  public static KitRun of(Class<?> kit, String lie, Set<String> checks) {
+  public static KitRun of(Class<?> kit, String defect, Set<String> checks) {
     KitRun run = new KitRun();
     LauncherFactory.create()
         .execute(
             LauncherDiscoveryRequestBuilder.request()
                 .selectors(checks.stream().map(check -> selectMethod(kit, check)).toList())
-                .configurationParameter(LIE, lie)
+                .configurationParameter(DEFECT, defect)
                 .configurationParameter(PARALLEL + "enabled", "true")
                 .configurationParameter(PARALLEL + "mode.default", "concurrent")
                 .configurationParameter(PARALLEL + "config.strategy", "fixed")
@@ -56,20 +56,20 @@ public final class KitRun implements TestExecutionListener {
   }
 
   /**
-   * Runs its checks again, as often as said, until each has convicted the liar once: some lies are
-   * told only if a fault meets a call that is under way.
+   * Repeats the checks that passed, up to {@code tries} runs in all, because some defects appear
+   * only if a fault hits a call in flight.
    */
-  KitRun untilConvicted(Class<?> kit, String lie, int tries) {
+  KitRun retryUntilDetected(Class<?> kit, String defect, int tries) {
     for (int i = 1; i < tries && !passed.isEmpty(); i++) {
-      KitRun again = of(kit, lie, Set.copyOf(passed));
-      convicted.addAll(again.convicted);
+      KitRun again = of(kit, defect, Set.copyOf(passed));
+      failed.addAll(again.failed);
       reasons.addAll(again.reasons);
-      passed.removeAll(again.convicted);
+      passed.removeAll(again.failed);
     }
     return this;
   }
 
-  /** The names of a kit's checks. */
+  /** Returns the names of a kit's checks. */
   public static Set<String> checks(Class<?> kit) {
     return Arrays.stream(kit.getMethods())
         .filter(method -> method.isAnnotationPresent(Test.class))
@@ -81,15 +81,15 @@ public final class KitRun implements TestExecutionListener {
     return passed;
   }
 
-  public Set<String> convicted() {
-    return convicted;
+  public Set<String> failed() {
+    return failed;
   }
 
   public Set<String> skipped() {
     return skipped;
   }
 
-  /** Why, for each that did not pass. */
+  /** Returns the exception of each check that did not pass. */
   public Set<String> reasons() {
     return reasons;
   }
@@ -109,13 +109,13 @@ public final class KitRun implements TestExecutionListener {
   private Set<String> of(Status status) {
     return switch (status) {
       case SUCCESSFUL -> passed;
-      case FAILED -> convicted;
+      case FAILED -> failed;
       case ABORTED -> skipped;
     };
   }
 
-  /** Reads the lie from the run's configuration, so that several runs can go on at once. */
-  public static final class GivesTheLie implements ParameterResolver {
+  /** Reads the defect from the run's configuration, so that several runs can be concurrent. */
+  public static final class DefectResolver implements ParameterResolver {
     @Override
     public boolean supportsParameter(ParameterContext parameter, ExtensionContext context) {
       return parameter.getParameter().getType().isEnum();
@@ -123,9 +123,9 @@ public final class KitRun implements TestExecutionListener {
 
     @Override
     public Object resolveParameter(ParameterContext parameter, ExtensionContext context) {
-      String name = context.getConfigurationParameter(LIE).orElseThrow();
+      String name = context.getConfigurationParameter(DEFECT).orElseThrow();
       return Stream.of(parameter.getParameter().getType().getEnumConstants())
-          .filter(lie -> ((Enum<?>) lie).name().equals(name))
+          .filter(defect -> ((Enum<?>) defect).name().equals(name))
           .findFirst()
           .orElseThrow();
     }

@@ -19,14 +19,16 @@ import javax.tools.ToolProvider;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What docs/internals/adapters.md shows compiles, and passes the checks that it tells of. */
+/**
+ * The example in docs/internals/adapters.md compiles, and passes the checks that the page names.
+ */
 final class NewCoordinatorPageTest {
   private static final Path PAGE = Path.of("../../docs/internals/adapters.md");
   private static final Pattern SOURCE = Pattern.compile("(?s)```java\n(.*?)```");
   private static final Pattern NAME = Pattern.compile("final class (\\w+)");
   private static final String SERVICE = "META-INF/services/dev.incumbent.spi.CoordinatorProvider";
 
-  /** Enough to show that it is found by its URI, and elects. */
+  /** Enough checks to show that the adapter is found by its URI and holds elections. */
   private static final Set<String> ELECTIONS =
       Set.of("s1_tokensGrowThroughEveryCleanEnd", "l4_operatorsHandOverIsTheHolders");
 
@@ -52,7 +54,7 @@ final class NewCoordinatorPageTest {
   /** The checks that need a network or credentials are skipped. */
   private static void assertPasses(Class<?> kit, Set<String> checks) {
     KitRun run = KitRun.of(kit, "", checks);
-    assertThat(run.convicted()).as(run.reasons().toString()).isEmpty();
+    assertThat(run.failed()).as(run.reasons().toString()).isEmpty();
     assertThat(run.passed()).hasSizeGreaterThanOrEqualTo(run.skipped().size());
   }
 
@@ -67,10 +69,10 @@ final class NewCoordinatorPageTest {
     return sources;
   }
 
-  /** Returns what the compiler says. */
+  /** Returns the compiler's diagnostics. */
   private String compile(List<Path> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    StringWriter said = new StringWriter();
+    StringWriter diagnostics = new StringWriter();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       List<String> options =
           List.of(
@@ -81,9 +83,10 @@ final class NewCoordinatorPageTest {
               "-cp",
               System.getProperty("java.class.path"));
       compiler
-          .getTask(said, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
+          .getTask(
+              diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
           .call();
     }
-    return said.toString();
+    return diagnostics.toString();
   }
 }

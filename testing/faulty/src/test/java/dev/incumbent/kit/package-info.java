@@ -1,4 +1,4 @@
-/** Runs the kits as their users do. */
+/** Runs the kits through JUnit, as their users do. */
 @NullMarked
 package dev.incumbent.kit;
 

@@ -20,19 +20,20 @@ import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.Nullable;
 import org.junit.jupiter.api.Test;
 
-/** C-2, C-3 and C-4: whose threads run the user's code, and what it can do to others. */
+/** C-2, C-3 and C-4: which threads run user code, and its isolation from other candidacies. */
 abstract class CallbackChecks extends EndChecks {
   private static final Duration SHORT_DRAIN = Duration.ofMillis(200);
 
-  /** Another thread that calls the API must get through while the callback waits for it. */
+  /** Another thread can call the API while the work waits for that thread. */
   @Test
   public final void c2_noLockIsHeldWhileTheWorkRuns() throws Exception {
     Coordinator client = client("one");
     CompletableFuture<Void> probed = new CompletableFuture<>();
     campaign(client, contender("probing", l -> probe(client, l, probed)));
-    answer("the probe", probed);
+    await("the probe", probed);
   }
 
+  /** Another thread can call the API during the {@code ended} callback. */
   @Test
   public final void c2_noLockIsHeldWhileTheEndIsTold() throws Exception {
     Coordinator client = client("one");
@@ -48,7 +49,7 @@ abstract class CallbackChecks extends EndChecks {
           }
         };
     campaign(client, configOf("a"), task);
-    answer("the probe", probed);
+    await("the probe", probed);
   }
 
   @Test
@@ -56,33 +57,35 @@ abstract class CallbackChecks extends EndChecks {
     Coordinator client = client("one");
     CompletableFuture<Void> probed = new CompletableFuture<>();
     RecordingFence fence =
-        new RecordingFence("fence", journal, claim -> probeOf(probed, () -> useApi(client)));
+        new RecordingFence(
+            "fence", journal, claim -> probeFromAnotherThread(probed, () -> useApi(client)));
     campaign(client, contender("fenced"), config -> config.fencedBy(fence));
-    answer("the probe", probed);
+    await("the probe", probed);
   }
 
+  /** Another thread can call the API during an observer's callback. */
   @Test
   public final void c2_noLockIsHeldWhileAnObserverIsTold() throws Exception {
     Coordinator client = client("one");
     CompletableFuture<Void> probed = new CompletableFuture<>();
-    CompletableFuture<ElectionEvent.Position> began = new CompletableFuture<>();
+    CompletableFuture<ElectionEvent.Position> initialState = new CompletableFuture<>();
     ElectionObserver observer =
         new ElectionObserver() {
           @Override
           public void resync(ElectionEvent.Position at, List<ElectionView> views) {
-            began.complete(at);
+            initialState.complete(at);
           }
 
           @Override
           public void event(ElectionEvent event) {
-            probeOf(probed, () -> useApi(client));
+            probeFromAnotherThread(probed, () -> useApi(client));
           }
         };
     Observation observation = client.elections().observe(List.of(election()), observer);
-    answer("the initial state", began);
+    await("the initial state", initialState);
     lead(client("two"), contender("observed"));
-    answer("the probe", probed);
-    answer("closing the observation", begin(observation::close));
+    await("the probe", probed);
+    await("closing the observation", runAsync(observation::close));
   }
 
   @Test
@@ -91,52 +94,55 @@ abstract class CallbackChecks extends EndChecks {
     CompletableFuture<Candidacy> own = new CompletableFuture<>();
     Contender contender = contender("closing itself", l -> own.get(30, TimeUnit.SECONDS).close());
     own.complete(campaign(client, contender));
-    assertThat(answer("the candidacy", own.join().finished())).isPresent();
+    assertThat(await("the candidacy", own.join().finished())).isPresent();
     assertThat(awaitEnd(contender, 1).reason().clean()).isTrue();
   }
 
+  /** A blocked callback does not delay the stop signal of another leadership. */
   @Test
   public final void c2_stopSignalQueuesBehindNoCallback() throws Exception {
     WorkGate gate = gate();
     Coordinator client = client("one");
     Contender blocking = contender("blocking");
     Candidacy first = campaign(client, blocking);
-    awaitLead(blocking, 1).stopSignal().asStage().thenAccept(cause -> gate.passStubbornly());
+    awaitLead(blocking, 1).stopSignal().asStage().thenAccept(cause -> gate.passUninterruptibly());
     Contender other = contender("other");
-    Candidacy second = campaign(client, elsewhere("other"), other, config -> {});
+    Candidacy second = campaign(client, otherElection("other"), other, config -> {});
     Leadership held = awaitLead(other, 1);
-    CompletableFuture<Boolean> closing = begin(first::close);
+    CompletableFuture<Boolean> closing = runAsync(first::close);
     until("the callback is blocked", gate::isReached);
-    CompletableFuture<Boolean> closingOther = begin(second::close);
+    CompletableFuture<Boolean> closingOther = runAsync(second::close);
     until("the other leader receives its stop signal", () -> held.stopSignal().cause().isPresent());
-    answer("closing the other candidacy", closingOther);
+    await("closing the other candidacy", closingOther);
     gate.open();
-    answer("the call to close()", closing);
+    await("the call to close()", closing);
   }
 
+  /** Blocked work does not affect the client's other candidacies. */
   @Test
   public final void c3_stuckWorkHurtsNobodyElse() throws Exception {
     WorkGate gate = gate();
     Coordinator client = client("one");
-    lead(client, contender("stuck", l -> gate.passStubbornly()));
+    lead(client, contender("stuck", l -> gate.passUninterruptibly()));
     Contender other = contender("other");
-    Candidacy candidacy = campaign(client, elsewhere("other"), other, config -> {});
+    Candidacy candidacy = campaign(client, otherElection("other"), other, config -> {});
     awaitLead(other, 1);
-    answer("closing the other candidacy", begin(candidacy::close));
+    await("closing the other candidacy", runAsync(candidacy::close));
     assertThat(awaitEnd(other, 1).reason().clean()).isTrue();
   }
 
+  /** Work that throws an {@code Error} does not affect the client's other candidacies. */
   @Test
   public final void c3_throwingWorkHurtsNobodyElse() throws Exception {
     Coordinator client = client("one");
     Contender other = contender("other");
-    campaign(client, elsewhere("other"), other, config -> {});
+    campaign(client, otherElection("other"), other, config -> {});
     Leadership held = awaitLead(other, 1);
     Contender throwing =
         contender(
             "throwing",
             l -> {
-              throw new AssertionError("not even an exception");
+              throw new AssertionError("an Error thrown by the work");
             });
     campaign(client, throwing);
     awaitEnd(throwing, 1);
@@ -145,6 +151,7 @@ abstract class CallbackChecks extends EndChecks {
     assertThat(held.stopSignal().cause()).isEmpty();
   }
 
+  /** A blocked {@code ended} callback does not keep the next candidate from leading. */
   @Test
   public final void c3_stuckEndHurtsNobodyElse() throws Exception {
     WorkGate gate = gate();
@@ -156,7 +163,7 @@ abstract class CallbackChecks extends EndChecks {
 
           @Override
           public void ended(Leadership leadership, EndReason reason) {
-            gate.passStubbornly();
+            gate.passUninterruptibly();
           }
         };
     campaign(client, configOf("a"), task);
@@ -182,14 +189,14 @@ abstract class CallbackChecks extends EndChecks {
     Candidacy candidacy =
         campaign(client("one"), contender, config -> config.drainBound(SHORT_DRAIN));
     awaitLead(contender, 1);
-    answer("closing a candidacy whose work overruns its drain bound", begin(candidacy::close));
-    giveTheChance(interrupted::isDone);
+    await("closing a candidacy whose work overruns its drain bound", runAsync(candidacy::close));
+    watchFor(interrupted::isDone);
     gate.open();
-    assertThat(answer("the work", interrupted)).as("interrupted").isFalse();
+    assertThat(await("the work", interrupted)).as("interrupted").isFalse();
   }
 
   private void probe(Coordinator client, Leadership held, CompletableFuture<Void> probed) {
-    probeOf(
+    probeFromAnotherThread(
         probed,
         () -> {
           held.remaining();
@@ -199,25 +206,28 @@ abstract class CallbackChecks extends EndChecks {
   }
 
   private void useApi(Coordinator client) throws Exception {
-    answer("a read", client.elections().find(election(), Freshness.LINEARIZABLE));
-    Contender other = contender("of the probe");
-    Candidacy candidacy = campaign(client, elsewhere("probe"), other, config -> {});
+    await("a read", client.elections().find(election(), Freshness.LINEARIZABLE));
+    Contender other = contender("probe candidate");
+    Candidacy candidacy = campaign(client, otherElection("probe"), other, config -> {});
     candidacy.findLeadership();
     candidacy.close();
   }
 
-  /** Waits, in the callback, for another thread; only so can it be seen what the callback holds. */
-  private void probeOf(CompletableFuture<Void> probed, Step use) {
-    CompletableFuture<Boolean> through = begin(use);
-    if (comesTrue(under().patience().dividedBy(2), through::isDone)) {
-      CompletableFuture<Boolean> unused = through.whenComplete((done, t) -> tell(probed, t));
+  /**
+   * Waits inside the callback for another thread, which is the only way to detect a lock that the
+   * callback holds.
+   */
+  private void probeFromAnotherThread(CompletableFuture<Void> probed, Step apiCall) {
+    CompletableFuture<Boolean> finished = runAsync(apiCall);
+    if (becomesTrue(underTest().patience().dividedBy(2), finished::isDone)) {
+      CompletableFuture<Boolean> unused = finished.whenComplete((done, t) -> complete(probed, t));
     } else {
       probed.completeExceptionally(
           new AssertionError("another thread was blocked during the callback"));
     }
   }
 
-  private static void tell(CompletableFuture<Void> probed, @Nullable Throwable failure) {
+  private static void complete(CompletableFuture<Void> probed, @Nullable Throwable failure) {
     if (failure == null) {
       probed.complete(null);
     } else {

@@ -13,25 +13,25 @@ import java.util.concurrent.CopyOnWriteArrayList;
  * <p>Threads: called by the coordinator's threads, read by the check's thread.
  */
 final class Contender implements LeaderTask {
-  /** What it does while it leads. */
+  /** The work that the candidate runs while it leads. */
   @FunctionalInterface
   interface Work {
     void run(Leadership leadership) throws Exception;
   }
 
-  /** Leads until it is told to stop. */
-  static final Work UNTIL_TOLD = leadership -> leadership.stopSignal().await();
+  /** Runs until the stop signal is set. */
+  static final Work UNTIL_STOPPED = leadership -> leadership.stopSignal().await();
 
-  /** Has nothing to do. */
+  /** Returns immediately. */
   static final Work NONE = leadership -> {};
 
-  /** What it is told of jeopardy. */
-  enum Word {
+  /** A call of {@code onJeopardy} or {@code onSafe}. */
+  enum Notification {
     JEOPARDY,
     SAFE
   }
 
-  /** What an end was told as. */
+  /** The arguments of one call of {@code ended}. */
   record End(Leadership leadership, EndReason reason) {}
 
   private final CandidateName name;
@@ -40,13 +40,13 @@ final class Contender implements LeaderTask {
   private final List<Leadership> led = new CopyOnWriteArrayList<>();
   private final List<Leadership> returned = new CopyOnWriteArrayList<>();
   private final List<End> ends = new CopyOnWriteArrayList<>();
-  private final List<Word> words = new CopyOnWriteArrayList<>();
+  private final List<Notification> notifications = new CopyOnWriteArrayList<>();
   private volatile Runnable inJeopardy = () -> {};
 
   /**
-   * Writes its story into a journal that several may share.
+   * Creates a candidate that logs its events to a journal, which other candidates may share.
    *
-   * @param journal takes notes from several threads
+   * @param journal must be thread-safe
    */
   Contender(String name, List<String> journal, Work work) {
     this.name = new CandidateName(name);
@@ -68,13 +68,13 @@ final class Contender implements LeaderTask {
 
   @Override
   public void onJeopardy(Leadership leadership) {
-    words.add(Word.JEOPARDY);
+    notifications.add(Notification.JEOPARDY);
     inJeopardy.run();
   }
 
   @Override
   public void onSafe(Leadership leadership) {
-    words.add(Word.SAFE);
+    notifications.add(Notification.SAFE);
   }
 
   @Override
@@ -83,26 +83,26 @@ final class Contender implements LeaderTask {
     ends.add(new End(leadership, reason));
   }
 
-  /** Does that when it is told of jeopardy. */
+  /** Sets a callback that runs inside {@code onJeopardy}. */
   Contender inJeopardy(Runnable callback) {
     inJeopardy = callback;
     return this;
   }
 
-  List<Word> words() {
-    return words;
+  List<Notification> notifications() {
+    return notifications;
   }
 
   CandidateName name() {
     return name;
   }
 
-  /** The leaderships under which its work began. */
+  /** Returns the leaderships whose work has started. */
   List<Leadership> led() {
     return led;
   }
 
-  /** Those from which its work has returned. */
+  /** Returns the leaderships whose work has returned. */
   List<Leadership> returned() {
     return returned;
   }

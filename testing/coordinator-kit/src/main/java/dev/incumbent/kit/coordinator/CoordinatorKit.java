@@ -55,11 +55,12 @@ import org.opentest4j.TestAbortedException;
 public abstract class CoordinatorKit extends RevocationChecks {
   private static final int CHANGES = 20;
 
+  /** Writes sent before, during and after a disconnection are each applied at most once. */
   @Test
   public final void s9_changesThroughABrokenWireTakeEffectOnce() throws Exception {
     Coordinator client = clientWithValues();
     Leadership held = lead(client, contender("writing"));
-    List<CompletableFuture<Long>> changes = changeThroughABrokenWire(client, Writer.of(held));
+    List<CompletableFuture<Long>> changes = writeAcrossADisconnection(client, Writer.of(held));
     long done = 0;
     long unknown = 0;
     for (CompletableFuture<Long> change : changes) {
@@ -71,14 +72,15 @@ public abstract class CoordinatorKit extends RevocationChecks {
     assertThat(done).as("changes that were acknowledged").isPositive();
   }
 
+  /** The key-value store rejects a former leader's writes, with or without a successor. */
   @Test
   public final void s3_formerLeaderWritesNothing() throws Exception {
     Coordinator client = clientWithValues();
     Contender first = contender("first");
     Candidacy candidacy = campaign(client, first);
     Writer former = Writer.of(awaitLead(first, 1));
-    ask("a write of the leader", () -> put(client, former, "its own"));
-    answer("the call to close()", begin(candidacy::close));
+    request("a write of the leader", () -> put(client, former, "while leading"));
+    await("the call to close()", runAsync(candidacy::close));
     assertThat(failure(put(client, former, "after its end")))
         .as("a write while there is no leader")
         .isPresent();
@@ -86,17 +88,17 @@ public abstract class CoordinatorKit extends RevocationChecks {
     assertThat(failure(put(client, former, "late")))
         .as("a write while another candidate leads")
         .isPresent();
-    assertThat(stored(client).orElseThrow().value()).isEqualTo(Bytes.utf8("its own"));
+    assertThat(stored(client).orElseThrow().value()).isEqualTo(Bytes.utf8("while leading"));
   }
 
   @Test
   public final void values_changeOnlyAtTheExpectedVersion() throws Exception {
     Coordinator client = clientWithValues();
     Writer writer = Writer.of(lead(client, contender("writing")));
-    assertThat(ask("a first write", () -> putIf(client, writer, "first", 0))).isEqualTo(1);
+    assertThat(request("a first write", () -> putIf(client, writer, "first", 0))).isEqualTo(1);
     assertThat(failure(putIf(client, writer, "first again", 0)).map(IncumbentException::code))
         .contains(FailureCode.COMPARE_FAILED);
-    assertThat(ask("a second write", () -> putIf(client, writer, "second", 1))).isEqualTo(2);
+    assertThat(request("a second write", () -> putIf(client, writer, "second", 1))).isEqualTo(2);
     assertThat(stored(client).orElseThrow().value()).isEqualTo(Bytes.utf8("second"));
   }
 
@@ -104,23 +106,23 @@ public abstract class CoordinatorKit extends RevocationChecks {
   public final void values_areGoneOnceDeleted() throws Exception {
     Coordinator client = clientWithValues();
     Writer writer = Writer.of(lead(client, contender("writing")));
-    ask("a write", () -> put(client, writer, "value"));
-    ask("a deletion", () -> client.store().delete(writer, key(), OptionalLong.empty()));
+    request("a write", () -> put(client, writer, "value"));
+    request("a deletion", () -> client.store().delete(writer, key(), OptionalLong.empty()));
     assertThat(stored(client)).isEmpty();
   }
 
-  /** Half of them, then one while the client is cut off, then the others. */
-  private List<CompletableFuture<Long>> changeThroughABrokenWire(Coordinator client, Writer writer)
+  /** Sends half of the writes, then one while the client is cut off, then the other half. */
+  private List<CompletableFuture<Long>> writeAcrossADisconnection(Coordinator client, Writer writer)
       throws Exception {
     List<CompletableFuture<Long>> changes = new ArrayList<>();
     for (int i = 0; i < CHANGES / 2; i++) {
       changes.add(put(client, writer, "before " + i));
     }
-    Step mend = cut(client);
+    Step reconnect = cut(client);
     CompletableFuture<Long> stuck = put(client, writer, "cut");
-    giveTheChance(stuck::isDone);
+    watchFor(stuck::isDone);
     changes.add(stuck);
-    mend(mend);
+    heal(reconnect);
     for (int i = 0; i < CHANGES / 2; i++) {
       changes.add(put(client, writer, "after " + i));
     }
@@ -141,13 +143,13 @@ public abstract class CoordinatorKit extends RevocationChecks {
     return call("a write", () -> client.store().put(writer, key(), Bytes.utf8(text), ifVersion));
   }
 
-  /** Of the one key of this check: how often it was changed. */
+  /** Returns the version of this check's key, which is the number of writes applied to it. */
   private long version(Coordinator client) {
     return stored(client).map(FencedStore.Stored::version).orElse(0L);
   }
 
   private Optional<FencedStore.Stored> stored(Coordinator client) {
-    return ask("a read", () -> client.store().get(key(), Freshness.LINEARIZABLE)).value();
+    return request("a read", () -> client.store().get(key(), Freshness.LINEARIZABLE)).value();
   }
 
   private String key() {
@@ -156,7 +158,7 @@ public abstract class CoordinatorKit extends RevocationChecks {
 
   private Optional<IncumbentException> failure(CompletableFuture<?> change) {
     try {
-      answer("a change", change);
+      await("a change", change);
       return Optional.empty();
     } catch (IncumbentException e) {
       return Optional.of(e);

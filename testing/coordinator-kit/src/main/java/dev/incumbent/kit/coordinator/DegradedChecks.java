@@ -19,31 +19,31 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
 /** S-10: behaviour without a quorum, and how it is reported. */
-abstract class DegradedChecks extends InheritanceChecks {
+abstract class DegradedChecks extends PredecessorChecks {
   @Test
   @BackendUse.Alone
   public final void s10_nothingChangesWithoutAQuorum() throws Exception {
     Loss loss = requiredLoss();
     Coordinator client = client("one");
     Contender first = contender("first");
-    campaign(client, elsewhere("held"), first, config -> {});
+    campaign(client, otherElection("held"), first, config -> {});
     Leadership held = awaitLead(first, 1);
     Coordinator other = client("two");
-    Step regain = loss.lose();
+    Step restore = loss.lose();
     Contender late = contender("late");
     try {
       campaign(other, late);
-      giveTheChance(() -> !late.led().isEmpty());
+      watchFor(() -> !late.led().isEmpty());
       assertThat(late.led()).as("leaderships granted without a quorum").isEmpty();
       assertThatThrownBy(
               () ->
-                  askOnce(
+                  requestOnce(
                       "a revocation",
                       () -> client.elections().revoke(held.election(), held.token())))
           .as("the result of a change without a quorum")
           .isInstanceOf(IncumbentException.class);
     } finally {
-      regain.run();
+      restore.run();
     }
   }
 
@@ -51,25 +51,26 @@ abstract class DegradedChecks extends InheritanceChecks {
   @BackendUse.Alone
   public final void s10_withoutAQuorumNoLeadershipOutlivesItsLease() throws Exception {
     Loss loss = requiredLoss();
-    Leadership held = lead(hastyClient("one"), contender("first"));
-    Step regain = loss.lose();
+    Leadership held = lead(shortLeaseClient("one"), contender("first"));
+    Step restore = loss.lose();
     try {
       until("the lease has expired", () -> held.remaining().isZero());
     } finally {
-      regain.run();
+      restore.run();
     }
   }
 
+  /** {@code health()} and its observers report the loss of the quorum, and its recovery. */
   @Test
   @BackendUse.Alone
   public final void s10_healthTellsWhetherAnythingCanChange() throws Exception {
     Loss loss = requiredLoss();
     Coordinator client = client("one");
     until("the coordinator is available", () -> client.health().state() == State.AVAILABLE);
-    List<State> told = new CopyOnWriteArrayList<>();
-    client.observeHealth(health -> told.add(health.state()));
-    until("the health observer is notified of the initial state", () -> !told.isEmpty());
-    Step regain = loss.lose();
+    List<State> states = new CopyOnWriteArrayList<>();
+    client.observeHealth(health -> states.add(health.state()));
+    until("the health observer is notified of the initial state", () -> !states.isEmpty());
+    Step restore = loss.lose();
     try {
       until("the coordinator is unavailable", () -> client.health().state() != State.AVAILABLE);
       CoordinatorHealth health = client.health();
@@ -77,23 +78,24 @@ abstract class DegradedChecks extends InheritanceChecks {
       assertThat(health.why()).isNotEmpty();
       until(
           "the health observer is notified of the change",
-          () -> told.get(told.size() - 1) != State.AVAILABLE);
+          () -> states.get(states.size() - 1) != State.AVAILABLE);
     } finally {
-      regain.run();
+      restore.run();
     }
     until("the coordinator is available again", () -> client.health().state() == State.AVAILABLE);
     until(
         "the health observer is notified of the recovery",
-        () -> told.get(told.size() - 1) == State.AVAILABLE);
+        () -> states.get(states.size() - 1) == State.AVAILABLE);
   }
 
+  /** Without a quorum, a linearizable read fails, and a stale read fails or is marked as stale. */
   @Test
   @BackendUse.Alone
   public final void s10_readsWithoutAQuorumSayThatTheyAreStale() throws Exception {
     Loss loss = requiredLoss();
     Coordinator client = client("one");
     lead(client("two"), contender("holder"));
-    Step regain = loss.lose();
+    Step restore = loss.lose();
     try {
       assertThatThrownBy(() -> read(client, Freshness.LINEARIZABLE))
           .isInstanceOf(IncumbentException.class);
@@ -103,28 +105,31 @@ abstract class DegradedChecks extends InheritanceChecks {
           .as("the failure means that nothing was applied")
           .isTrue();
     } finally {
-      regain.run();
+      restore.run();
     }
   }
 
+  /**
+   * After the client is closed, the last state that a health observer receives is {@code CLOSED}.
+   */
   @Test
   public final void health_isToldClosedLast() throws Exception {
     Coordinator client = client("one");
-    List<State> told = new CopyOnWriteArrayList<>();
-    client.observeHealth(health -> told.add(health.state()));
-    until("the health observer is notified of the initial state", () -> !told.isEmpty());
+    List<State> states = new CopyOnWriteArrayList<>();
+    client.observeHealth(health -> states.add(health.state()));
+    until("the health observer is notified of the initial state", () -> !states.isEmpty());
     close(client);
     assertThat(client.health().state()).isEqualTo(State.CLOSED);
     until(
         "the health observer is notified of the change",
-        () -> told.get(told.size() - 1) == State.CLOSED);
+        () -> states.get(states.size() - 1) == State.CLOSED);
   }
 
   private Loss requiredLoss() {
-    return required(under().quorumLoss(), "whose backend cannot lose its quorum");
+    return required(underTest().quorumLoss(), "whose backend cannot lose its quorum");
   }
 
   private Read<Optional<Listed>> read(Coordinator client, Freshness freshness) {
-    return askOnce("a read", () -> client.elections().find(election(), freshness));
+    return requestOnce("a read", () -> client.elections().find(election(), freshness));
   }
 }

@@ -22,53 +22,55 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void s5_releasesOnlyAfterTheWorkHasReturned() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passStubbornly());
+    Contender first = contender("first", l -> gate.passUninterruptibly());
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
     Coordinator other = client("two");
-    queueUp(other, next);
-    CompletableFuture<Boolean> closing = begin(candidacy::close);
+    enqueue(other, next);
+    CompletableFuture<Boolean> closing = runAsync(candidacy::close);
     until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
-    giveTheChance(() -> !next.led().isEmpty() || closing.isDone());
+    watchFor(() -> !next.led().isEmpty() || closing.isDone());
     assertThat(next.led()).as("leaderships that started before the work had returned").isEmpty();
     assertThat(closing).as("close() before the work had returned").isNotDone();
     gate.open();
-    answer("the call to close()", closing);
+    await("the call to close()", closing);
     awaitLead(next, 1);
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.CLOSING);
     assertThat(awaitEnd(first, 1).reason().clean()).isTrue();
   }
 
+  /** An asynchronous task's leadership is released only after its stage has completed. */
   @Test
   public final void s5_releasesOnlyAfterTheStageHasCompleted() throws Exception {
     CompletableFuture<Void> work = new CompletableFuture<>();
-    CompletableFuture<Leadership> begun = new CompletableFuture<>();
+    CompletableFuture<Leadership> started = new CompletableFuture<>();
     CompletableFuture<EndReason> ended = new CompletableFuture<>();
-    Candidacy candidacy = campaign(client("one"), configOf("first"), staged(begun, work, ended));
-    Leadership held = answer("the start of the work", begun);
+    Candidacy candidacy =
+        campaign(client("one"), configOf("first"), asyncTask(started, work, ended));
+    Leadership held = await("the start of the work", started);
     Contender next = contender("next");
-    queueUp(client("two"), next);
-    CompletableFuture<Boolean> closing = begin(candidacy::close);
+    enqueue(client("two"), next);
+    CompletableFuture<Boolean> closing = runAsync(candidacy::close);
     until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
-    giveTheChance(() -> !next.led().isEmpty() || closing.isDone() || ended.isDone());
+    watchFor(() -> !next.led().isEmpty() || closing.isDone() || ended.isDone());
     assertThat(next.led()).as("leaderships that started before the stage had completed").isEmpty();
     assertThat(closing).as("close() before the stage had completed").isNotDone();
     assertThat(ended).as("the end before the stage had completed").isNotDone();
     work.complete(null);
-    answer("the call to close()", closing);
+    await("the call to close()", closing);
     awaitLead(next, 1);
-    assertThat(answer("the end", ended).clean()).isTrue();
+    assertThat(await("the end", ended).clean()).isTrue();
   }
 
-  private static AsyncLeaderTask staged(
-      CompletableFuture<Leadership> begun,
+  private static AsyncLeaderTask asyncTask(
+      CompletableFuture<Leadership> started,
       CompletableFuture<Void> work,
       CompletableFuture<EndReason> ended) {
     return new AsyncLeaderTask() {
       @Override
       public CompletionStage<?> begin(Leadership leadership) {
-        begun.complete(leadership);
+        started.complete(leadership);
         return work;
       }
 
@@ -79,6 +81,7 @@ abstract class DrainChecks extends PromotionChecks {
     };
   }
 
+  /** The release also waits for each {@link Leadership#call} that is in flight. */
   @Test
   public final void s5_releasesOnlyAfterTheCallsHaveReturned() throws Exception {
     WorkGate gate = gate();
@@ -87,43 +90,44 @@ abstract class DrainChecks extends PromotionChecks {
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
     Coordinator other = client("two");
-    queueUp(other, next);
-    CompletableFuture<Boolean> call = begin(() -> callAndPass(held, gate));
+    enqueue(other, next);
+    CompletableFuture<Boolean> call = runAsync(() -> callAndPass(held, gate));
     until("the call is in flight", gate::isReached);
-    CompletableFuture<Boolean> closing = begin(candidacy::close);
+    CompletableFuture<Boolean> closing = runAsync(candidacy::close);
     until("the work has returned", () -> !first.returned().isEmpty());
-    giveTheChance(() -> !next.led().isEmpty());
+    watchFor(() -> !next.led().isEmpty());
     assertThat(next.led()).as("leaderships that started before the call had returned").isEmpty();
     gate.open();
-    answer("the call", call);
-    answer("the call to close()", closing);
+    await("the call", call);
+    await("the call to close()", closing);
     awaitLead(next, 1);
   }
 
   private static void callAndPass(Leadership held, WorkGate gate) throws Exception {
     held.call(
         () -> {
-          gate.passStubbornly();
+          gate.passUninterruptibly();
           return "done";
         });
   }
 
+  /** If the work overruns its drain bound, the successor waits for the lease to expire. */
   @Test
   public final void s5_drainOverrunReleasesNothing() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passStubbornly());
+    Contender first = contender("first", l -> gate.passUninterruptibly());
     Candidacy candidacy =
-        campaign(hastyClient("one"), first, config -> config.drainBound(SHORT_DRAIN));
+        campaign(shortLeaseClient("one"), first, config -> config.drainBound(SHORT_DRAIN));
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
     Coordinator other = client("two");
-    queueUp(other, next);
+    enqueue(other, next);
     long closed = now();
-    answer("closing a candidacy whose work overruns its drain bound", begin(candidacy::close));
+    await("closing a candidacy whose work overruns its drain bound", runAsync(candidacy::close));
     awaitLead(next, 1);
     assertThat(since(closed))
         .as("the time until the successor led, which must cover the abandoned lease")
-        .isGreaterThanOrEqualTo(under().lease().minus(under().lease().dividedBy(5)));
+        .isGreaterThanOrEqualTo(underTest().lease().minus(underTest().lease().dividedBy(5)));
     assertThat(held.remaining()).isZero();
     assertThat(first.ends()).as("ends reported before the work returned").isEmpty();
     gate.open();
@@ -137,16 +141,16 @@ abstract class DrainChecks extends PromotionChecks {
         contender(
             "stuck",
             l -> {
-              gate.passStubbornly();
+              gate.passUninterruptibly();
               l.stopSignal().await();
             });
-    Coordinator client = hastyClient("cut off");
+    Coordinator client = shortLeaseClient("cut off");
     campaign(client, contender);
     Leadership held = awaitLead(contender, 1);
-    Step mend = cut(client);
+    Step reconnect = cut(client);
     until("the leadership is lost", () -> held.remaining().isZero());
-    mend(mend);
-    giveTheChance(() -> contender.led().size() > 1);
+    heal(reconnect);
+    watchFor(() -> contender.led().size() > 1);
     assertThat(contender.led())
         .as("leaderships before the first one's work had returned")
         .hasSize(1);
@@ -158,15 +162,15 @@ abstract class DrainChecks extends PromotionChecks {
   @Test
   public final void s5_revokedLeadershipStopsBeforeTheNext() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passStubbornly());
+    Contender first = contender("first", l -> gate.passUninterruptibly());
     Coordinator one = client("one");
     campaign(one, first, config -> config.finishAfterLoss());
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
     Coordinator other = client("two");
-    queueUp(other, next);
-    ask("a revocation", () -> other.elections().revoke(election(), held.token()));
-    assertNobodyLeadsBeforeItReturns(held, next);
+    enqueue(other, next);
+    request("a revocation", () -> other.elections().revoke(election(), held.token()));
+    assertSuccessorWaitsForTheWork(held, next);
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.WITHDRAWN);
     gate.open();
     awaitLead(next, 1);
@@ -177,33 +181,36 @@ abstract class DrainChecks extends PromotionChecks {
   public final void s5_revocationOfAnOlderTokenDoesNothing() throws Exception {
     Coordinator client = client("one");
     Contender first = contender("first", Contender.NONE);
-    answer("the end of work that returns", campaign(client, first).finished());
+    await("the end of work that returns", campaign(client, first).finished());
     Leadership held = lead(client, contender("second"));
     FencingToken old = first.led().get(0).token();
     CompletableFuture<Void> revoking =
         call("a revocation", () -> client.elections().revoke(election(), old));
     until("the revocation completes", revoking::isDone);
-    giveTheChance(() -> held.stopSignal().cause().isPresent());
+    watchFor(() -> held.stopSignal().cause().isPresent());
     assertThat(held.stopSignal().cause()).as("the current leader's stop signal").isEmpty();
     held.requireValid();
   }
 
-  /** The lease is far longer than the check's patience with it. */
+  /**
+   * A hand-over waits for the work to return, but not for the lease, which is far longer than the
+   * time that this check allows.
+   */
   @Test
   public final void l4_handOverWaitsForTheWorkAndForNoTimer() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passStubbornly());
+    Contender first = contender("first", l -> gate.passUninterruptibly());
     Candidacy candidacy = campaign(client("one"), first, config -> config.finishAfterLoss());
     Leadership held = awaitLead(first, 1);
     Contender earlier = contender("earlier");
     Contender named = contender("named");
-    queueUp(client("two"), earlier, named);
+    enqueue(client("two"), earlier, named);
     CompletionStage<Void> handOver = call("a hand-over", () -> candidacy.handOver(named.name()));
-    assertNobodyLeadsBeforeItReturns(held, named);
+    assertSuccessorWaitsForTheWork(held, named);
     Duration left = held.remaining();
     long from = now();
     gate.open();
-    answer("the hand-over", handOver);
+    await("the hand-over", handOver);
     awaitLead(named, 1);
     assertThat(since(from)).isLessThan(left.dividedBy(2));
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.HANDOVER);
@@ -213,46 +220,54 @@ abstract class DrainChecks extends PromotionChecks {
         .isEmpty();
   }
 
+  /** If the named successor leaves during a hand-over, the next candidate in the queue leads. */
   @Test
   public final void l4_successorThatLeftIsPassedOver() throws Exception {
     WorkGate gate = gate();
-    Contender first = contender("first", l -> gate.passStubbornly());
+    Contender first = contender("first", l -> gate.passUninterruptibly());
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Coordinator other = client("two");
     Contender waiting = contender("waiting");
-    queueUp(other, waiting);
+    enqueue(other, waiting);
     Contender named = contender("named");
-    Candidacy leaving = queueUp(other, named);
+    Candidacy leaving = enqueue(other, named);
     CompletionStage<Void> handOver = call("a hand-over", () -> candidacy.handOver(named.name()));
     until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
-    answer("leaving the queue", begin(leaving::close));
+    await("leaving the queue", runAsync(leaving::close));
     gate.open();
-    answer("the hand-over", handOver);
+    await("the hand-over", handOver);
     awaitLead(waiting, 1);
     assertThat(awaitEnd(first, 1).reason().clean()).isTrue();
     assertThat(named.led()).isEmpty();
   }
 
+  /**
+   * An operator's hand-over request returns the current leader's token, and that leader hands over.
+   */
   @Test
   public final void l4_operatorsHandOverIsTheHolders() throws Exception {
     Coordinator one = client("one");
-    Contender first = forerunner(one, "first");
+    Contender first = outgoingLeader(one, "first");
     campaign(one, first);
-    FencingToken asked = awaitLead(first, 1).token();
+    FencingToken firstToken = awaitLead(first, 1).token();
     Coordinator other = client("two");
     Contender named = contender("named");
-    queueUp(other, named);
-    assertThat(ask("a request", () -> other.elections().requestHandover(election(), named.name())))
-        .isEqualTo(asked);
+    enqueue(other, named);
+    assertThat(
+            request("a request", () -> other.elections().requestHandover(election(), named.name())))
+        .isEqualTo(firstToken);
     awaitLead(named, 1);
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.HANDED_OVER);
   }
 
-  /** The work of {@code held} does not return although it is told to stop. */
-  final void assertNobodyLeadsBeforeItReturns(Leadership held, Contender next) {
+  /**
+   * Asserts that {@code next} does not lead while the work of {@code held} runs on after its stop
+   * signal.
+   */
+  final void assertSuccessorWaitsForTheWork(Leadership held, Contender next) {
     until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
-    giveTheChance(() -> !next.led().isEmpty());
+    watchFor(() -> !next.led().isEmpty());
     assertThat(next.led()).as("leaderships that started before the work had returned").isEmpty();
   }
 }

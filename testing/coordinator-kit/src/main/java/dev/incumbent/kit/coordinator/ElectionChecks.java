@@ -32,15 +32,16 @@ abstract class ElectionChecks extends CallbackChecks {
     awaitLead(first, 1);
     Coordinator other = client("two");
     Contender low = contender("low");
-    queueUp(other, low);
+    enqueue(other, low);
     Contender high = contender("high");
     campaign(other, high, config -> config.priority(5));
     awaitQueued(other, high);
-    answer("the call to close()", begin(candidacy::close));
+    await("the call to close()", runAsync(candidacy::close));
     awaitLead(high, 1);
     assertThat(low.led()).isEmpty();
   }
 
+  /** An {@code onlyIfVacant} candidate is elected immediately or finishes; it never queues. */
   @Test
   public final void queue_grantsOnlyIfVacantAtOnceOrNever() throws Exception {
     Coordinator client = client("one");
@@ -49,54 +50,58 @@ abstract class ElectionChecks extends CallbackChecks {
     awaitLead(first, 1);
     Contender late = contender("late");
     assertThat(
-            answer(
+            await(
                 "the candidacy",
                 campaign(client("two"), late, config -> config.onlyIfVacant()).finished()))
         .isEmpty();
-    answer("the call to close()", begin(candidacy::close));
+    await("the call to close()", runAsync(candidacy::close));
     Contender inTime = contender("in time");
     campaign(client, inTime, config -> config.onlyIfVacant());
     awaitLead(inTime, 1);
     assertThat(late.led()).isEmpty();
   }
 
+  /** A client cannot campaign twice in one election under the same candidate name. */
   @Test
   public final void queue_refusesASecondCandidacyInTheSamePlace() throws Exception {
     lead(client("one"), contender("first"));
     Coordinator client = client("two");
     Contender contender = contender("twice");
-    queueUp(client, contender);
+    enqueue(client, contender);
     assertThatThrownBy(() -> campaign(client, contender))
         .isInstanceOf(RejectedException.class)
         .hasMessageContaining("twice");
   }
 
-  /** "Café" as Linux writes it, and as a Mac writes the name of a file. */
+  /**
+   * The composed and decomposed Unicode forms of a name identify the same election. Linux usually
+   * produces the first, and macOS file names the second.
+   */
   @Test
   public final void queue_formsOfANameAreOneElection() throws Exception {
-    ElectionName composed = elsewhere("Caf\u00e9");
-    ElectionName decomposed = elsewhere("Cafe\u0301");
+    ElectionName composed = otherElection("Caf\u00e9");
+    ElectionName decomposed = otherElection("Cafe\u0301");
     Coordinator one = client("one");
-    Contender first = forerunner(one, "first");
+    Contender first = outgoingLeader(one, "first");
     campaign(one, decomposed, first, config -> {});
     Leadership held = awaitLead(first, 1);
     assertThat(held.election()).as("the name of a new election").isEqualTo(composed);
     Coordinator client = client("two");
-    Journalist journalist = new Journalist();
-    Observation observation = client.elections().observe(List.of(decomposed), journalist);
-    until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
+    RecordingObserver recorder = new RecordingObserver();
+    Observation observation = client.elections().observe(List.of(decomposed), recorder);
+    until("the observer has received the initial state", () -> !recorder.resyncs().isEmpty());
     Contender second = contender("second");
     campaign(client, composed, second, config -> {});
-    until("the second waits for the first", () -> waiting(client, decomposed) == 1);
-    ask("a revocation", () -> client.elections().revoke(decomposed, held.token()));
+    until("the second waits for the first", () -> queueLength(client, decomposed) == 1);
+    request("a revocation", () -> client.elections().revoke(decomposed, held.token()));
     Leadership next = awaitLead(second, 1);
     assertThat(next.election()).isEqualTo(composed);
-    until("the observer has received the event", () -> journalist.saw(Kind.PROMOTED, next.token()));
+    until("the observer has received the event", () -> recorder.saw(Kind.PROMOTED, next.token()));
     observation.close();
   }
 
-  private int waiting(Coordinator client, ElectionName where) {
-    return ask("a read", () -> client.elections().find(where, Freshness.LINEARIZABLE))
+  private int queueLength(Coordinator client, ElectionName electionName) {
+    return request("a read", () -> client.elections().find(electionName, Freshness.LINEARIZABLE))
         .value()
         .map(it -> it.view().queue().size())
         .orElse(0);
@@ -109,12 +114,12 @@ abstract class ElectionChecks extends CallbackChecks {
     awaitLead(first, 1);
     Coordinator other = client("two");
     Contender leaving = contender("leaving");
-    Candidacy waiting = queueUp(other, leaving);
-    answer("leaving the queue", begin(waiting::close));
-    assertThat(answer("the candidacy", waiting.finished())).isEmpty();
+    Candidacy waiting = enqueue(other, leaving);
+    await("leaving the queue", runAsync(waiting::close));
+    assertThat(await("the candidacy", waiting.finished())).isEmpty();
     assertThat(view(other).orElseThrow().queue()).isEmpty();
-    answer("the call to close()", begin(leading::close));
-    giveTheChance(() -> !leaving.led().isEmpty());
+    await("the call to close()", runAsync(leading::close));
+    watchFor(() -> !leaving.led().isEmpty());
     assertThat(leaving.led()).isEmpty();
   }
 
@@ -134,36 +139,37 @@ abstract class ElectionChecks extends CallbackChecks {
 
   @Test
   public final void observers_seeEachLeadershipInOrder() throws Exception {
-    Journalist journalist = new Journalist();
+    RecordingObserver recorder = new RecordingObserver();
     Coordinator client = client("one");
-    Observation observation = client.elections().observe(List.of(election()), journalist);
-    until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
+    Observation observation = client.elections().observe(List.of(election()), recorder);
+    until("the observer has received the initial state", () -> !recorder.resyncs().isEmpty());
     Contender first = contender("first", Contender.NONE);
-    answer("a candidacy", campaign(client("two"), first).finished());
+    await("a candidacy", campaign(client("two"), first).finished());
     Leadership second = lead(client("three"), contender("second"));
     until(
         "the observer has received the second promotion",
-        () -> journalist.saw(Kind.PROMOTED, second.token()));
+        () -> recorder.saw(Kind.PROMOTED, second.token()));
     FencingToken token = first.led().get(0).token();
-    assertThat(journalist.kindsOf(token)).containsExactly(Kind.GRANTED, Kind.PROMOTED, Kind.ENDED);
-    assertThat(journalist.positions()).doesNotHaveDuplicates().isSorted();
-    assertThat(journalist.indexOf(Kind.ENDED, token))
-        .isLessThan(journalist.indexOf(Kind.GRANTED, second.token()));
+    assertThat(recorder.kindsOf(token)).containsExactly(Kind.GRANTED, Kind.PROMOTED, Kind.ENDED);
+    assertThat(recorder.positions()).doesNotHaveDuplicates().isSorted();
+    assertThat(recorder.indexOf(Kind.ENDED, token))
+        .isLessThan(recorder.indexOf(Kind.GRANTED, second.token()));
     observation.close();
-    int before = journalist.calls();
+    int before = recorder.calls();
     Contender later = contender("later");
-    queueUp(client, later);
-    giveTheChance(() -> journalist.calls() > before);
-    assertThat(journalist.calls()).as("calls after the observation was closed").isEqualTo(before);
+    enqueue(client, later);
+    watchFor(() -> recorder.calls() > before);
+    assertThat(recorder.calls()).as("calls after the observation was closed").isEqualTo(before);
   }
 
+  /** A page size that is out of range is rejected with a message that states the limit. */
   @Test
   public final void bounds_areRefusedWithTheirRange() throws Exception {
     Coordinator client = client("one");
     for (int limit : new int[] {0, 1_001}) {
       assertThatThrownBy(
               () ->
-                  ask(
+                  request(
                       "a page of " + limit,
                       () -> client.elections().list("", "", limit, Freshness.LINEARIZABLE)))
           .isInstanceOf(RejectedException.class)
@@ -172,19 +178,20 @@ abstract class ElectionChecks extends CallbackChecks {
     }
   }
 
+  /** Operator requests for an unknown election fail with {@code NOT_FOUND}, and a read is empty. */
   @Test
   public final void operators_areToldWhatIsNotThere() throws Exception {
     Elections elections = client("one").elections();
-    ElectionName unknown = elsewhere("unknown");
+    ElectionName unknown = otherElection("unknown");
     assertNotFound("a revocation", () -> elections.revoke(unknown, new FencingToken(1)));
     assertNotFound(
-        "a request", () -> elections.requestHandover(unknown, new CandidateName("somebody")));
-    assertThat(ask("a read", () -> elections.find(unknown, Freshness.LINEARIZABLE)).value())
+        "a request", () -> elections.requestHandover(unknown, new CandidateName("successor")));
+    assertThat(request("a read", () -> elections.find(unknown, Freshness.LINEARIZABLE)).value())
         .isEmpty();
   }
 
   private <T> void assertNotFound(String what, Callable<? extends CompletionStage<T>> api) {
-    assertThatThrownBy(() -> ask(what, api))
+    assertThatThrownBy(() -> request(what, api))
         .isInstanceOfSatisfying(
             IncumbentException.class, e -> assertThat(e.code()).isEqualTo(FailureCode.NOT_FOUND));
   }

@@ -21,7 +21,7 @@ abstract class EndChecks extends DrainChecks {
   @Test
   public final void c1_oneEndWhenTheWorkReturns() throws Exception {
     Contender contender = contender("a", Contender.NONE);
-    assertThat(answer("the candidacy", campaign(client("one"), contender).finished()))
+    assertThat(await("the candidacy", campaign(client("one"), contender).finished()))
         .contains(EndReason.RESIGNED);
     assertOneEnd(contender);
   }
@@ -32,12 +32,12 @@ abstract class EndChecks extends DrainChecks {
         contender(
             "a",
             l -> {
-              throw new IllegalArgumentException("the work's own");
+              throw new IllegalArgumentException("thrown by the work");
             });
     Candidacy candidacy = campaign(client("one"), contender);
-    assertThatThrownBy(() -> answer("the candidacy", candidacy.finished()))
+    assertThatThrownBy(() -> await("the candidacy", candidacy.finished()))
         .isInstanceOf(IllegalArgumentException.class)
-        .hasMessage("the work's own");
+        .hasMessage("thrown by the work");
     assertOneEnd(contender);
   }
 
@@ -46,9 +46,9 @@ abstract class EndChecks extends DrainChecks {
     Contender contender = contender("a");
     Candidacy candidacy = campaign(client("one"), contender);
     awaitLead(contender, 1);
-    answer("the call to close()", begin(candidacy::close));
-    answer("the second call to close()", begin(candidacy::close));
-    assertThat(answer("the candidacy", candidacy.finished())).isPresent();
+    await("the call to close()", runAsync(candidacy::close));
+    await("the second call to close()", runAsync(candidacy::close));
+    assertThat(await("the candidacy", candidacy.finished())).isPresent();
     assertOneEnd(contender);
   }
 
@@ -59,13 +59,13 @@ abstract class EndChecks extends DrainChecks {
     Candidacy candidacy = campaign(client, contender);
     awaitLead(contender, 1);
     close(client);
-    assertThat(answer("the candidacy", candidacy.finished())).isPresent();
+    assertThat(await("the candidacy", candidacy.finished())).isPresent();
     assertOneEnd(contender);
   }
 
   @Test
   public final void c1_oneEndWhenTheLeadershipIsLost() throws Exception {
-    Coordinator client = hastyClient("cut off");
+    Coordinator client = shortLeaseClient("cut off");
     Contender contender = contender("a");
     campaign(client, contender, config -> config.finishAfterLoss());
     awaitLead(contender, 1);
@@ -74,6 +74,7 @@ abstract class EndChecks extends DrainChecks {
     assertThat(contender.ends().get(0).reason().clean()).isFalse();
   }
 
+  /** An {@code ended} callback that throws is not called again. */
   @Test
   public final void c1_throwingEndIsToldOnce() throws Exception {
     List<EndReason> ends = new CopyOnWriteArrayList<>();
@@ -85,34 +86,39 @@ abstract class EndChecks extends DrainChecks {
           @Override
           public void ended(Leadership leadership, EndReason reason) {
             ends.add(reason);
-            throw new IllegalArgumentException("the callback's own");
+            throw new IllegalArgumentException("thrown by the callback");
           }
         };
     Coordinator client = client("one");
     Contender next = contender("next");
     Candidacy candidacy = campaign(client, configOf("next"), task);
-    assertThat(answer("the candidacy", candidacy.finished())).contains(EndReason.RESIGNED);
+    assertThat(await("the candidacy", candidacy.finished())).contains(EndReason.RESIGNED);
     until("the ended() callback was called", () -> !ends.isEmpty());
     lead(client, next);
-    giveTheChance(() -> ends.size() > 1);
+    watchFor(() -> ends.size() > 1);
     assertThat(ends).containsExactly(EndReason.RESIGNED);
   }
 
-  /** Refused, and nothing ends; or taken, and passed over. */
+  /**
+   * A hand-over to an unknown candidate is either rejected, and the leadership continues, or
+   * accepted, and that candidate is skipped.
+   */
   @Test
   public final void c1_unknownSuccessorEndsTheLeadershipOnceOrNotAtAll() throws Exception {
     Contender contender = contender("a");
     Candidacy candidacy = campaign(client("one"), contender);
     Leadership held = awaitLead(contender, 1);
-    CandidateName nobody = new CandidateName("nobody of that name");
+    CandidateName unknown = new CandidateName("unknown candidate");
     try {
-      ask("a hand-over", () -> candidacy.handOver(nobody));
+      request("a hand-over", () -> candidacy.handOver(unknown));
       assertThat(awaitEnd(contender, 1).leadership().token()).isEqualTo(held.token());
       awaitLead(contender, 2);
     } catch (IncumbentException e) {
       assertThat(e.code().surelyNotApplied()).isTrue();
-      giveTheChance(() -> held.stopSignal().cause().isPresent());
-      assertThat(held.stopSignal().cause()).as("the signal after a refused hand-over").isEmpty();
+      watchFor(() -> held.stopSignal().cause().isPresent());
+      assertThat(held.stopSignal().cause())
+          .as("the stop signal after a rejected hand-over")
+          .isEmpty();
       held.requireValid();
     }
   }
@@ -121,11 +127,11 @@ abstract class EndChecks extends DrainChecks {
   public final void c1_historyHasOneEndForEachGrant() throws Exception {
     Coordinator client = client("one");
     Contender first = contender("first", Contender.NONE);
-    answer("a candidacy", campaign(client, first).finished());
+    await("a candidacy", campaign(client, first).finished());
     Contender second = contender("second");
     Candidacy candidacy = campaign(client, second);
     awaitLead(second, 1);
-    answer("the call to close()", begin(candidacy::close));
+    await("the call to close()", runAsync(candidacy::close));
     lead(client, contender("third"));
     List<FencingToken> ended =
         view(client).orElseThrow().history().stream().map(ElectionView.Past::token).toList();
@@ -137,7 +143,7 @@ abstract class EndChecks extends DrainChecks {
   private void assertOneEnd(Contender contender) {
     Contender.End end = awaitEnd(contender, 1);
     FencingToken token = contender.led().get(0).token();
-    giveTheChance(() -> contender.ends().size() > 1);
+    watchFor(() -> contender.ends().size() > 1);
     assertThat(end.leadership().token()).isEqualTo(token);
     assertJournal("a leads with " + token, "a returns with " + token, "a ended with " + token);
   }

@@ -12,56 +12,58 @@ import java.time.Duration;
 import java.util.concurrent.CompletionStage;
 import org.junit.jupiter.api.Test;
 
-/** L-4: hand-overs that are scheduled, or of nothing; lock delays. */
-abstract class HandOverChecks extends FitnessChecks {
+/** L-4: scheduled hand-overs, hand-overs without a leadership, and lock delays. */
+abstract class HandOverChecks extends CandidateOptionChecks {
   private static final Duration SOON = Duration.ofMillis(600);
   private static final Duration FAR = Duration.ofHours(1);
 
   @Test
   public final void l4_scheduledHandOverComesWhenItIsDue() throws Exception {
     Coordinator one = client("one");
-    Contender first = forerunner(one, "first");
+    Contender first = outgoingLeader(one, "first");
     Candidacy candidacy = campaign(one, first);
     Leadership held = awaitLead(first, 1);
     Contender named = contender("named");
-    queueUp(client("two"), named);
+    enqueue(client("two"), named);
     long from = now();
     CompletionStage<Void> handOver =
         call("a scheduled hand-over", () -> candidacy.handOverAfter(SOON, named.name()));
     until("the stop signal is set", () -> held.stopSignal().cause().isPresent());
     assertThat(since(from)).as("the time until the stop signal").isGreaterThanOrEqualTo(SOON);
-    answer("the hand-over", handOver);
+    await("the hand-over", handOver);
     awaitLead(named, 1);
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.HANDED_OVER);
   }
 
+  /** A scheduled hand-over fails if its leadership ends before it is due. */
   @Test
   public final void l4_scheduledHandOverEndsWithItsLeadership() throws Exception {
     Coordinator one = client("one");
-    Contender first = forerunner(one, "first");
+    Contender first = outgoingLeader(one, "first");
     Candidacy candidacy = campaign(one, first);
     Leadership held = awaitLead(first, 1);
     Contender named = contender("named");
     Coordinator other = client("two");
-    queueUp(other, named);
+    enqueue(other, named);
     CompletionStage<Void> handOver =
         call("a scheduled hand-over", () -> candidacy.handOverAfter(FAR, named.name()));
-    ask("a revocation", () -> other.elections().revoke(election(), held.token()));
+    request("a revocation", () -> other.elections().revoke(election(), held.token()));
     awaitLead(named, 1);
-    assertThatThrownBy(() -> answer("the hand-over", handOver))
+    assertThatThrownBy(() -> await("the hand-over", handOver))
         .isInstanceOf(IncumbentException.class);
   }
 
+  /** A hand-over by a candidate that does not lead fails, and changes nothing. */
   @Test
   public final void l4_nothingIsHandedOverByWhoDoesNotLead() throws Exception {
     Contender first = contender("first");
     Leadership held = lead(client("one"), first);
     Contender waiting = contender("waiting");
     Coordinator other = client("two");
-    Candidacy candidacy = queueUp(other, waiting);
+    Candidacy candidacy = enqueue(other, waiting);
     assertThatThrownBy(
             () ->
-                ask(
+                request(
                     "a hand-over by a candidate that does not lead",
                     () -> candidacy.handOver(first.name())))
         .isInstanceOf(IncumbentException.class);
@@ -69,16 +71,19 @@ abstract class HandOverChecks extends FitnessChecks {
     assertThat(held.stopSignal().cause()).isEmpty();
   }
 
-  /** It cannot have ended before the holder was cut off, as it was valid then. */
+  /**
+   * The lock delay keeps the successor waiting after a crash. It is measured from the
+   * disconnection: the leadership was still valid then, so it cannot have ended earlier.
+   */
   @Test
   public final void delay_keepsOthersWaitingAfterACrash() throws Exception {
-    Duration delay = under().lease().multipliedBy(2);
-    Coordinator crashing = hastyClient("crashing");
+    Duration delay = underTest().lease().multipliedBy(2);
+    Coordinator crashing = shortLeaseClient("crashing");
     Contender first = contender("crashing");
     campaign(crashing, first, config -> config.lockDelay(delay));
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
-    queueUp(client("two"), next);
+    enqueue(client("two"), next);
     long from = now();
     cut(crashing);
     assertThat(held.remaining()).isPositive();
@@ -92,8 +97,8 @@ abstract class HandOverChecks extends FitnessChecks {
     Candidacy candidacy = campaign(client("one"), first, config -> config.lockDelay(FAR));
     awaitLead(first, 1);
     Contender next = contender("next");
-    queueUp(client("two"), next);
-    answer("the call to close()", begin(candidacy::close));
+    enqueue(client("two"), next);
+    await("the call to close()", runAsync(candidacy::close));
     awaitLead(next, 1);
   }
 }

@@ -11,44 +11,52 @@ import org.junit.jupiter.api.Test;
 
 /** Jeopardy notifications while the coordinator is unresponsive, and what waits for them. */
 abstract class JeopardyChecks extends ElectionChecks {
+  /** A disconnected leader receives {@code onJeopardy}, and {@code onSafe} once it reconnects. */
   @Test
   public final void s7_tellsJeopardyAndTakesItBack() throws Exception {
-    Coordinator client = patientClient("cut off");
+    Coordinator client = mediumLeaseClient("cut off");
     Contender contender = contender("cut off");
     Leadership held = lead(client, contender);
     until("the leadership starts out of jeopardy", () -> !held.inJeopardy());
-    Step mend = cut(client);
+    Step reconnect = cut(client);
     until("inJeopardy() returns true", held::inJeopardy);
-    until("onJeopardy() is called", () -> contender.words().contains(Contender.Word.JEOPARDY));
+    until(
+        "onJeopardy() is called",
+        () -> contender.notifications().contains(Contender.Notification.JEOPARDY));
     assertThat(held.stopSignal().cause())
         .as("the stop signal of a leadership in jeopardy")
         .isEmpty();
     held.requireValid();
-    mend(mend);
-    until("onSafe() is called", () -> contender.words().contains(Contender.Word.SAFE));
+    heal(reconnect);
+    until(
+        "onSafe() is called",
+        () -> contender.notifications().contains(Contender.Notification.SAFE));
     until("inJeopardy() returns false", () -> !held.inJeopardy());
     held.requireValid();
-    assertThat(contender.words()).startsWith(Contender.Word.JEOPARDY, Contender.Word.SAFE);
+    assertThat(contender.notifications())
+        .startsWith(Contender.Notification.JEOPARDY, Contender.Notification.SAFE);
   }
 
+  /** The release waits for an {@code onJeopardy} callback that is still running. */
   @Test
   public final void s5_waitsForAWordOfJeopardyBeforeItReleases() throws Exception {
     WorkGate quiescing = gate();
-    Contender first = contender("first").inJeopardy(quiescing::passStubbornly);
-    Coordinator client = patientClient("cut off");
-    Candidacy candidacy = campaign(client, first, config -> config.drainBound(under().patience()));
+    Contender first = contender("first").inJeopardy(quiescing::passUninterruptibly);
+    Coordinator client = mediumLeaseClient("cut off");
+    Candidacy candidacy =
+        campaign(client, first, config -> config.drainBound(underTest().patience()));
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
-    queueUp(client("two"), next);
-    Step mend = cut(client);
+    enqueue(client("two"), next);
+    Step reconnect = cut(client);
     until("onJeopardy() is called", quiescing::isReached);
-    mend(mend);
+    heal(reconnect);
     until("the leadership is out of jeopardy again", () -> !held.inJeopardy());
-    CompletableFuture<Boolean> closing = begin(candidacy::close);
+    CompletableFuture<Boolean> closing = runAsync(candidacy::close);
     until("the work has returned", () -> !first.returned().isEmpty());
-    assertNobodyLeadsBeforeItReturns(held, next);
+    assertSuccessorWaitsForTheWork(held, next);
     quiescing.open();
-    answer("the call to close()", closing);
+    await("the call to close()", closing);
     awaitLead(next, 1);
   }
 }

@@ -12,21 +12,21 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.BooleanSupplier;
 import org.opentest4j.TestAbortedException;
 
-/** How the checks wait: for conditions, within bounds, on the clock of what is tested. */
+/** Bounded waits for the checks, measured on the clock of the backend under test. */
 abstract class KitWaits {
-  private static final long LOOK_EVERY_NANOS = 10_000_000;
+  private static final long POLL_INTERVAL_NANOS = 10_000_000;
 
-  /** How long something that must not happen gets to happen. */
-  private static final Duration CHANCE = Duration.ofMillis(300);
+  /** How long a check watches for an event that must not happen. */
+  private static final Duration WATCH_WINDOW = Duration.ofMillis(300);
 
-  /** What every contender of this check writes into. */
+  /** The event log that the contenders, fences and fencing actions of this check share. */
   final List<String> journal = new CopyOnWriteArrayList<>();
 
-  abstract CoordinatorUnderTest under();
+  abstract CoordinatorUnderTest underTest();
 
-  /** The clock on which leases and waits count. */
+  /** Returns the time, in nanoseconds, of the clock that measures leases and waits. */
   final long now() {
-    return under().nanos();
+    return underTest().nanos();
   }
 
   final Duration since(long nanos) {
@@ -34,61 +34,62 @@ abstract class KitWaits {
   }
 
   final void until(String what, BooleanSupplier condition) {
-    if (!comesTrue(under().patience(), condition)) {
+    if (!becomesTrue(underTest().patience(), condition)) {
       throw new AssertionError(
-          "condition not met within " + under().patience() + ": " + what + "; " + journal);
+          "condition not met within " + underTest().patience() + ": " + what + "; " + journal);
     }
   }
 
-  /** Gives something that must not happen the time to; what came of it is looked at later. */
-  final void giveTheChance(BooleanSupplier fault) {
-    giveTheChance(CHANCE, fault);
+  /** Gives a forbidden event time to happen. The caller asserts afterwards that it did not. */
+  final void watchFor(BooleanSupplier violation) {
+    watchFor(WATCH_WINDOW, violation);
   }
 
-  final void giveTheChance(Duration chance, BooleanSupplier fault) {
-    boolean unused = comesTrue(chance, fault);
+  final void watchFor(Duration window, BooleanSupplier violation) {
+    boolean unused = becomesTrue(window, violation);
   }
 
-  /** Whether it comes true in that time, or before the clock stands still. */
-  final boolean comesTrue(Duration within, BooleanSupplier condition) {
+  /** Returns whether the condition becomes true before the time is up or the clock stalls. */
+  final boolean becomesTrue(Duration within, BooleanSupplier condition) {
     return new Patience(within, this::now).sees(condition);
   }
 
-  /** Waits for it; rethrows what it failed with, unchecked. */
-  final <T> T answer(String what, CompletionStage<T> stage) {
-    return new Patience(under().patience(), this::now).answer(what, stage);
+  /** Waits for the stage's result, and rethrows its failure as an unchecked exception. */
+  final <T> T await(String what, CompletionStage<T> stage) {
+    return new Patience(underTest().patience(), this::now).answer(what, stage);
   }
 
-  /** Calls what must return soon, on a thread that nothing waits for if it does not. */
+  /** Makes a call that must return promptly, on a thread that is abandoned if it does not. */
   final <T> T call(String what, Callable<? extends T> api) {
-    return answer(what, Patience.begin(api));
+    return await(what, Patience.begin(api));
   }
 
   /**
-   * Calls, and waits for the answer; calls again while the coordinator is away, as on a machine
-   * that is too busy for its failover: the answer says that nothing took effect.
+   * Sends a request and waits for its result. Retries while the coordinator is unavailable, as
+   * during a failover on a busy machine. That is safe, because this failure means that nothing was
+   * applied.
    */
-  final <T> T ask(String what, Callable<? extends CompletionStage<T>> api) {
-    long end = now() + under().patience().toNanos();
+  final <T> T request(String what, Callable<? extends CompletionStage<T>> api) {
+    long end = now() + underTest().patience().toNanos();
     while (true) {
       try {
-        return askOnce(what, api);
+        return requestOnce(what, api);
       } catch (UnavailableException e) {
         if (end - now() < 0) {
           throw e;
         }
-        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     }
   }
 
-  /** Calls, and waits for the answer, whatever it is. */
-  final <T> T askOnce(String what, Callable<? extends CompletionStage<T>> api) {
-    return answer(what, call("the call of " + what, api));
+  /** Sends a request and waits for its result, without retrying. */
+  final <T> T requestOnce(String what, Callable<? extends CompletionStage<T>> api) {
+    return await(what, call("the call of " + what, api));
   }
 
-  /** Runs on a thread of its own, which is not waited for at the end. */
-  static CompletableFuture<Boolean> begin(CoordinatorUnderTest.Step step) {
+  /** Runs the step on a separate thread, which is not joined after the check. */
+  static CompletableFuture<Boolean> runAsync(CoordinatorUnderTest.Step step) {
     return Patience.begin(
         () -> {
           step.run();
@@ -96,9 +97,9 @@ abstract class KitWaits {
         });
   }
 
-  /** Skips the check, by name, for a backend to which that cannot be done. */
-  static <T> T required(Optional<T> ability, String without) {
-    return ability.orElseThrow(
+  /** Returns the capability, or skips the check with a reason if the backend lacks it. */
+  static <T> T required(Optional<T> capability, String without) {
+    return capability.orElseThrow(
         () -> new TestAbortedException("skipped for a coordinator " + without));
   }
 }

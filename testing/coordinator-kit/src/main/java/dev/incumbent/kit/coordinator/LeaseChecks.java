@@ -16,16 +16,16 @@ import java.util.List;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
-/** S-2, S-7 and L-1: for how long a leadership calls itself valid. */
+/** S-2, S-7 and L-1: how long a leadership reports itself as valid, and its replacement. */
 abstract class LeaseChecks extends TokenChecks {
   private static final int RACING = 6;
-  private static final Duration SHORT_CHANCE = Duration.ofMillis(50);
+  private static final Duration SHORT_WINDOW = Duration.ofMillis(50);
 
   @Test
   public final void s2_nextLeadershipBeginsWhenTheLastIsNoLongerValid() throws Exception {
     WorkGate gate = gate();
-    Coordinator crashing = hastyClient("crashing");
-    Leadership old = lead(crashing, contender("crashing", l -> gate.passStubbornly()));
+    Coordinator crashing = shortLeaseClient("crashing");
+    Leadership old = lead(crashing, contender("crashing", l -> gate.passUninterruptibly()));
     List<Boolean> oldWasValid = new ArrayList<>();
     campaign(
         client("next"),
@@ -45,48 +45,50 @@ abstract class LeaseChecks extends TokenChecks {
   @Test
   public final void s2_workOfTwoLeadersNeverOverlaps() throws Exception {
     AtomicInteger working = new AtomicInteger();
-    AtomicInteger most = new AtomicInteger();
+    AtomicInteger maxWorking = new AtomicInteger();
     Contender.Work work =
         l -> {
-          most.accumulateAndGet(working.incrementAndGet(), Math::max);
-          giveTheChance(SHORT_CHANCE, () -> working.get() > 1);
+          maxWorking.accumulateAndGet(working.incrementAndGet(), Math::max);
+          watchFor(SHORT_WINDOW, () -> working.get() > 1);
           working.decrementAndGet();
         };
-    WorkGate allThere = gate();
-    lead(client("client 0"), contender("first", l -> allThere.passStubbornly()));
+    WorkGate allQueued = gate();
+    lead(client("client 0"), contender("first", l -> allQueued.passUninterruptibly()));
     List<Candidacy> all = new ArrayList<>();
     for (int i = 1; i <= RACING; i++) {
-      all.add(queueUp(client("client " + i), contender("racing " + i, work)));
+      all.add(enqueue(client("client " + i), contender("racing " + i, work)));
     }
-    allThere.open();
+    allQueued.open();
     for (Candidacy candidacy : all) {
-      answer("a racing candidacy", candidacy.finished());
+      await("a racing candidacy", candidacy.finished());
     }
-    assertThat(most.get()).as("the number of concurrent leaders").isEqualTo(1);
+    assertThat(maxWorking.get()).as("the number of concurrent leaders").isEqualTo(1);
   }
 
+  /** A disconnected leadership expires although its work is blocked, and stays lost afterwards. */
   @Test
   public final void s7_expiresByItselfWhileTheWorkIsStuck() throws Exception {
     WorkGate gate = gate();
-    Coordinator client = hastyClient("cut off");
-    Leadership held = lead(client, contender("stuck", l -> gate.passStubbornly()));
+    Coordinator client = shortLeaseClient("cut off");
+    Leadership held = lead(client, contender("stuck", l -> gate.passUninterruptibly()));
     held.requireValid();
-    Step mend = cut(client);
+    Step reconnect = cut(client);
     until("the lease has expired", () -> held.remaining().isZero());
     assertLost(held);
-    mend(mend);
-    giveTheChance(() -> !held.remaining().isZero());
+    heal(reconnect);
+    watchFor(() -> !held.remaining().isZero());
     assertLost(held);
   }
 
+  /** When the lease expires, the work receives the stop signal with the cause {@code LOST}. */
   @Test
   public final void s7_tellsTheWorkThatItIsLost() throws Exception {
-    Coordinator client = hastyClient("cut off");
-    Contender told = contender("told");
-    campaign(client, told);
-    Leadership held = awaitLead(told, 1);
+    Coordinator client = shortLeaseClient("cut off");
+    Contender leader = contender("leader");
+    campaign(client, leader);
+    Leadership held = awaitLead(leader, 1);
     cut(client);
-    until("the work has received its stop signal and returned", () -> !told.returned().isEmpty());
+    until("the work has received its stop signal and returned", () -> !leader.returned().isEmpty());
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.LOST);
     assertThat(held.remaining()).isZero();
   }
@@ -95,50 +97,55 @@ abstract class LeaseChecks extends TokenChecks {
   public final void s7_isRenewedWhileTheWorkIsStuck() throws Exception {
     WorkGate gate = gate();
     Leadership held =
-        lead(hastyClient("one"), contender("stuck", leadership -> gate.passStubbornly()));
+        lead(shortLeaseClient("one"), contender("stuck", leadership -> gate.passUninterruptibly()));
     long from = now();
-    Duration two = under().lease().multipliedBy(2);
-    until("two leases have passed", () -> since(from).compareTo(two) > 0);
+    Duration twoLeases = underTest().lease().multipliedBy(2);
+    until("two leases have passed", () -> since(from).compareTo(twoLeases) > 0);
     held.requireValid();
-    assertThat(held.remaining()).isPositive().isLessThanOrEqualTo(under().lease());
+    assertThat(held.remaining()).isPositive().isLessThanOrEqualTo(underTest().lease());
   }
 
   @Test
   public final void l1_crashedLeaderIsReplaced() throws Exception {
-    Coordinator crashing = hastyClient("crashing");
+    Coordinator crashing = shortLeaseClient("crashing");
     lead(crashing, contender("crashing"));
     Contender next = contender("next");
     Coordinator other = client("next");
-    queueUp(other, next);
+    enqueue(other, next);
     cut(crashing);
     awaitLead(next, 1);
   }
 
-  /** Each caller is a new client that gives up as soon as it is refused, as cron's callers do. */
+  /**
+   * A crashed leader is replaced even if no candidate queues: each caller is a new client that
+   * gives up as soon as it is rejected, like a job started by cron.
+   */
   @Test
   public final void l1_crashedLeaderIsReplacedByCallersThatDoNotWait() throws Exception {
-    Coordinator crashing = hastyClient("crashing");
+    Coordinator crashing = shortLeaseClient("crashing");
     lead(crashing, contender("crashing"));
     cut(crashing);
     Contender caller = contender("caller", leadership -> {});
     long from = now();
     while (caller.led().isEmpty()) {
-      assertThat(since(from)).as("the time until a caller leads").isLessThan(under().patience());
-      Coordinator client = patientClient("caller");
-      answer("a call", campaign(client, caller, config -> config.onlyIfVacant()).finished());
+      assertThat(since(from))
+          .as("the time until a caller leads")
+          .isLessThan(underTest().patience());
+      Coordinator client = mediumLeaseClient("caller");
+      await("a call", campaign(client, caller, config -> config.onlyIfVacant()).finished());
       close(client);
-      giveTheChance(() -> !caller.led().isEmpty());
+      watchFor(() -> !caller.led().isEmpty());
     }
   }
 
   @Test
   public final void l1_revokedLeadershipOfACrashedLeaderEndsWithoutACandidate() throws Exception {
-    Coordinator crashing = hastyClient("crashing");
+    Coordinator crashing = shortLeaseClient("crashing");
     Leadership held = lead(crashing, contender("crashing"));
     Coordinator operator = client("operator");
     assertThat(view(operator)).isPresent();
     cut(crashing);
-    ask("a revocation", () -> operator.elections().revoke(election(), held.token()));
+    request("a revocation", () -> operator.elections().revoke(election(), held.token()));
     until("the election is vacant", () -> view(operator).flatMap(ElectionView::holder).isEmpty());
   }
 

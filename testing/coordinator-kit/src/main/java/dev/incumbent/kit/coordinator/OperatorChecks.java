@@ -19,7 +19,7 @@ import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
 /** Operator actions on an election; skipped for a coordinator that does not support them. */
-abstract class OperatorChecks extends ShowChecks {
+abstract class OperatorChecks extends ReadChecks {
   private static final long FAR_ABOVE = 1_000_000;
 
   @Test
@@ -29,14 +29,14 @@ abstract class OperatorChecks extends ShowChecks {
     Candidacy candidacy = campaign(client("one"), first);
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
-    queueUp(client("two"), next);
+    enqueue(client("two"), next);
     operate(operator, new OperatorAct.Pause());
     assertThat(view(operator).orElseThrow().conditions().paused()).isTrue();
-    assertThatThrownBy(() -> ask("a hand-over", () -> candidacy.handOver(next.name())))
+    assertThatThrownBy(() -> request("a hand-over", () -> candidacy.handOver(next.name())))
         .isInstanceOf(IncumbentException.class);
     assertThat(held.stopSignal().cause()).as("the leader's stop signal").isEmpty();
-    answer("the call to close()", begin(candidacy::close));
-    giveTheChance(() -> !next.led().isEmpty());
+    await("the call to close()", runAsync(candidacy::close));
+    watchFor(() -> !next.led().isEmpty());
     assertThat(next.led()).as("leaderships granted in a paused election").isEmpty();
     operate(operator, new OperatorAct.Resume());
     awaitLead(next, 1);
@@ -51,13 +51,16 @@ abstract class OperatorChecks extends ShowChecks {
     Duration interval = Duration.ofSeconds(1);
     campaign(client("two"), high, config -> config.priority(1).preferred(Duration.ZERO, interval));
     awaitQueued(operator, high);
-    giveTheChance(interval.multipliedBy(2), () -> held.stopSignal().cause().isPresent());
+    watchFor(interval.multipliedBy(2), () -> held.stopSignal().cause().isPresent());
     assertThat(held.stopSignal().cause()).as("the stop signal in a paused election").isEmpty();
     operate(operator, new OperatorAct.Resume());
     awaitLead(high, 1);
   }
 
-  /** The lease is far longer than the check. */
+  /**
+   * Confirming a leader's death ends its leadership. Expiry cannot explain that, because the lease
+   * is far longer than the check.
+   */
   @Test
   public final void operators_confirmADeathThatEndsTheLeadership() throws Exception {
     Coordinator operator = client("operator");
@@ -66,7 +69,7 @@ abstract class OperatorChecks extends ShowChecks {
     campaign(crashing, dead, config -> config.finishAfterLoss());
     Leadership held = awaitLead(dead, 1);
     Contender next = contender("next");
-    queueUp(client("next"), next);
+    enqueue(client("next"), next);
     cut(crashing);
     operate(operator, new OperatorAct.ConfirmDead(held.token()));
     awaitLead(next, 1);
@@ -84,12 +87,15 @@ abstract class OperatorChecks extends ShowChecks {
     operate(operator, new OperatorAct.RaiseFloor(above));
     held.requireValid();
     Contender next = contender("next");
-    queueUp(operator, next);
-    answer("the call to close()", begin(candidacy::close));
+    enqueue(operator, next);
+    await("the call to close()", runAsync(candidacy::close));
     assertThat(awaitLead(next, 1).token().value()).as("the next token").isGreaterThan(above);
   }
 
-  /** Nothing would ever be granted again, for a number that was mistyped. */
+  /**
+   * A floor near the largest token is rejected unless it is forced. Otherwise one mistyped number
+   * could prevent all further grants.
+   */
   @Test
   public final void operators_useUpTheTokensByForceOnly() throws Exception {
     Coordinator operator = client("operator");
@@ -99,11 +105,13 @@ abstract class OperatorChecks extends ShowChecks {
     operate(operator, new OperatorAct.RaiseFloor(held + 1));
     OperatorAct mistyped = new OperatorAct.RaiseFloor(FencingToken.MAX_VALUE - 1);
     assertThatThrownBy(
-            () -> ask("a mistyped floor", () -> operator.elections().operate(election(), mistyped)))
+            () ->
+                request(
+                    "a mistyped floor", () -> operator.elections().operate(election(), mistyped)))
         .isInstanceOf(RejectedException.class);
     Contender next = contender("next");
-    queueUp(operator, next);
-    answer("the call to close()", begin(candidacy::close));
+    enqueue(operator, next);
+    await("the call to close()", runAsync(candidacy::close));
     assertThat(awaitLead(next, 1).token().value())
         .as("the next token")
         .isLessThanOrEqualTo(FencingToken.highestFloor(held + 1));
@@ -114,7 +122,7 @@ abstract class OperatorChecks extends ShowChecks {
     Coordinator operator = client("operator");
     Contender unfenced = contender("unfenced");
     crashAFencedLeaderBefore(operator, unfenced);
-    operate(operator, new OperatorAct.RetireFence("of the crashed"));
+    operate(operator, new OperatorAct.RetireFence("crashed leader's fence"));
     awaitLead(unfenced, 1);
   }
 
@@ -127,6 +135,7 @@ abstract class OperatorChecks extends ShowChecks {
     awaitLead(unfenced, 1);
   }
 
+  /** Each operator action is recorded in the election's notes, with the client that made it. */
   @Test
   public final void operators_actsAreNoted() throws Exception {
     Coordinator operator = client("the operator");
@@ -140,7 +149,10 @@ abstract class OperatorChecks extends ShowChecks {
     assertThat(notes).extracting(Conditions.Note::what).doesNotHaveDuplicates();
   }
 
-  /** Skipped for a coordinator that keeps all its elections. */
+  /**
+   * Only an election without candidates can be removed, and its tokens keep increasing afterwards.
+   * Skipped for a coordinator that cannot remove elections.
+   */
   @Test
   public final void operators_removeAnElectionInWhichNobodyStands() throws Exception {
     Coordinator operator = client("operator");
@@ -150,7 +162,7 @@ abstract class OperatorChecks extends ShowChecks {
     assertThatThrownBy(() -> remove(operator))
         .as("the removal of an election that has a leader")
         .isInstanceOf(RejectedException.class);
-    answer("the call to close()", begin(candidacy::close));
+    await("the call to close()", runAsync(candidacy::close));
     try {
       remove(operator);
     } catch (RejectedException e) {
@@ -165,29 +177,29 @@ abstract class OperatorChecks extends ShowChecks {
   }
 
   private void remove(Coordinator operator) {
-    ask("a removal", () -> operator.elections().remove(election()));
+    request("a removal", () -> operator.elections().remove(election()));
   }
 
   final void operate(Coordinator operator, OperatorAct act) {
     try {
-      ask("an operator action", () -> operator.elections().operate(election(), act));
+      request("an operator action", () -> operator.elections().operate(election(), act));
     } catch (RejectedException e) {
       throw new TestAbortedException(
           "skipped for a coordinator that does not support operator actions", e);
     }
   }
 
-  /** Waits until the unfenced one, which comes next, has failed to be promoted. */
+  /** Crashes a fenced leader, and waits until its unfenced successor has failed to be promoted. */
   private Leadership crashAFencedLeaderBefore(Coordinator other, Contender unfenced)
       throws Exception {
-    RecordingFence fence = fence("of the crashed");
-    Coordinator crashing = hastyClient("crashing");
+    RecordingFence fence = fence("crashed leader's fence");
+    Coordinator crashing = shortLeaseClient("crashing");
     Contender crashed = contender("crashed");
     campaign(
         crashing, crashed, config -> config.fencedBy(fence).revocation(Revocation.AFTER_LEASE));
     Leadership old = awaitLead(crashed, 1);
     until("the promotion is recorded", () -> isPromoted(other, old));
-    queueUp(other, unfenced);
+    enqueue(other, unfenced);
     cut(crashing);
     until("a promotion failed", () -> hasEnded(other, unfenced, EndReason.PROMOTION_FAILED));
     assertThat(unfenced.led())

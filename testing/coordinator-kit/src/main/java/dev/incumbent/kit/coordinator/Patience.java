@@ -22,10 +22,10 @@ import java.util.function.LongSupplier;
  * <p>Threads: waits on the calling thread. Unpark that thread to make it check immediately.
  */
 public final class Patience {
-  private static final long FIRST_LOOK_NANOS = 1_000_000;
-  private static final long LOOK_EVERY_NANOS = 10_000_000;
+  private static final long FIRST_POLL_NANOS = 1_000_000;
+  private static final long POLL_INTERVAL_NANOS = 10_000_000;
 
-  /** As many threads as there are calls under way; one that never returns holds up no other. */
+  /** One thread per call in flight, so that a call that never returns blocks no other. */
   private static final Executor CALLS =
       new ThreadPoolExecutor(
           0, Integer.MAX_VALUE, 1, TimeUnit.SECONDS, new SynchronousQueue<>(), Patience::daemon);
@@ -51,18 +51,18 @@ public final class Patience {
   /** Returns whether the condition becomes true before the timeout expires or the clock stalls. */
   public boolean sees(BooleanSupplier condition) {
     long end = clock.getAsLong() + within.toNanos();
-    long turns = within.toNanos() / (2 * LOOK_EVERY_NANOS);
-    long pause = FIRST_LOOK_NANOS;
-    Standstill standstill = new Standstill();
+    long pollsLeft = within.toNanos() / (2 * POLL_INTERVAL_NANOS);
+    long pause = FIRST_POLL_NANOS;
+    StallDetector stall = new StallDetector();
     while (!condition.getAsBoolean()) {
       long now = clock.getAsLong();
-      boolean isOver = end - now < 0 || standstill.isSeen(now);
-      if (isOver && turns <= 0) {
+      boolean timedOut = end - now < 0 || stall.isStalled(now);
+      if (timedOut && pollsLeft <= 0) {
         return false;
       }
       LockSupport.parkNanos(pause);
-      pause = Math.min(2 * pause, LOOK_EVERY_NANOS);
-      turns--;
+      pause = Math.min(2 * pause, POLL_INTERVAL_NANOS);
+      pollsLeft--;
     }
     return true;
   }
@@ -109,17 +109,17 @@ public final class Patience {
     return thread;
   }
 
-  /** The clock has not moved while it was looked at so often: whatever would move it is stuck. */
-  private static final class Standstill {
-    private static final int LOOKS = 500;
+  /** Detects a clock that has not advanced for many polls, because whatever drives it is stuck. */
+  private static final class StallDetector {
+    private static final int MAX_POLLS = 500;
 
-    private long seen;
-    private int looks;
+    private long lastNanos;
+    private int polls;
 
-    boolean isSeen(long now) {
-      looks = now == seen ? looks + 1 : 0;
-      seen = now;
-      return looks > LOOKS;
+    boolean isStalled(long now) {
+      polls = now == lastNanos ? polls + 1 : 0;
+      lastNanos = now;
+      return polls > MAX_POLLS;
     }
   }
 }

@@ -62,7 +62,7 @@ abstract class PromotionChecks extends LeaseChecks {
             journal,
             claim -> {
               if (throwing.incrementAndGet() <= 2) {
-                throw new IllegalStateException("the storage is away");
+                throw new IllegalStateException("the store is unavailable");
               }
             });
     Contender contender = contender("fenced");
@@ -93,11 +93,14 @@ abstract class PromotionChecks extends LeaseChecks {
         .containsExactlyInAnyOrderElementsOf(fence.claims().stream().map(Claim::grant).toList());
   }
 
-  /** Somebody may still write through a fence that the next leader does not know. */
+  /**
+   * A successor that lacks a crashed predecessor's fence does not lead, because the predecessor may
+   * still write through that fence.
+   */
   @Test
   public final void s4_nobodyLeadsPastAPredecessorsFence() throws Exception {
-    RecordingFence fence = fence("of the crashed");
-    Coordinator crashing = hastyClient("crashing");
+    RecordingFence fence = fence("crashed leader's fence");
+    Coordinator crashing = shortLeaseClient("crashing");
     Contender crashed = contender("crashed");
     campaign(
         crashing, crashed, config -> config.fencedBy(fence).revocation(Revocation.AFTER_LEASE));
@@ -105,7 +108,7 @@ abstract class PromotionChecks extends LeaseChecks {
     Coordinator other = client("other");
     until("the promotion is recorded", () -> isPromoted(other, old));
     Contender unfenced = contender("unfenced");
-    queueUp(other, unfenced);
+    enqueue(other, unfenced);
     cut(crashing);
     until("a promotion failed", () -> hasEnded(other, unfenced, EndReason.PROMOTION_FAILED));
     assertThat(unfenced.led())

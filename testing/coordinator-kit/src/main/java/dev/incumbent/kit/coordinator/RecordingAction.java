@@ -13,9 +13,9 @@ final class RecordingAction implements FencingAction {
   private final List<FencingTarget> targets = new CopyOnWriteArrayList<>();
 
   /**
-   * Meets that effect each time.
+   * Creates an action that runs {@code effect} on each call.
    *
-   * @param effect throws if the action is to fail
+   * @param effect throws to make the action fail
    */
   RecordingAction(List<String> journal, Consumer<FencingTarget> effect) {
     this.journal = journal;
@@ -34,7 +34,7 @@ final class RecordingAction implements FencingAction {
     journal.add("fences " + target.predecessor().token());
   }
 
-  /** Whom it was to fence, each time. */
+  /** Returns the target of each call, including the calls that failed. */
   List<FencingTarget> targets() {
     return targets;
   }

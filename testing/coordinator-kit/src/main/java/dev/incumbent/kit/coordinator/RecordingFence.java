@@ -6,24 +6,24 @@ import dev.incumbent.fencing.GrantId;
 import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 
-/** A fence that accepts and records every claim. */
+/** A fence that records every claim and release. */
 final class RecordingFence implements Fence {
-  /** What a claim meets. */
+  /** Accepts a claim by returning, or rejects it by throwing. */
   @FunctionalInterface
-  interface Storage {
+  interface ClaimHandler {
     void claim(Claim claim) throws InterruptedException;
   }
 
   private final String name;
   private final List<String> journal;
-  private final Storage storage;
+  private final ClaimHandler handler;
   private final List<Claim> claims = new CopyOnWriteArrayList<>();
   private final List<GrantId> released = new CopyOnWriteArrayList<>();
 
-  RecordingFence(String name, List<String> journal, Storage storage) {
+  RecordingFence(String name, List<String> journal, ClaimHandler handler) {
     this.name = name;
     this.journal = journal;
-    this.storage = storage;
+    this.handler = handler;
   }
 
   @Override
@@ -34,11 +34,11 @@ final class RecordingFence implements Fence {
   @Override
   public void claim(Claim claim) throws InterruptedException {
     claims.add(claim);
-    storage.claim(claim);
+    handler.claim(claim);
     journal.add(name + " is claimed with " + claim.token());
   }
 
-  /** Every claim that was tried. */
+  /** Returns every claim that was attempted, including those that failed. */
   List<Claim> claims() {
     return claims;
   }
@@ -48,7 +48,7 @@ final class RecordingFence implements Fence {
     released.add(grant);
   }
 
-  /** The argument of every call of {@link #release}. */
+  /** Returns the argument of every call of {@link #release}. */
   List<GrantId> released() {
     return released;
   }

@@ -12,11 +12,12 @@ import java.util.function.Consumer;
 import org.junit.jupiter.api.Test;
 import org.opentest4j.TestAbortedException;
 
-/** L-1 and how its holder chose that a leadership can be revoked: what is fenced may end early. */
+/** L-1 with fast failover: a fenced leadership may end before its lease, unless it opts out. */
 abstract class RevocationChecks extends DegradedChecks {
-  /** A detector of silence learns for how long a client is silent when nothing is wrong. */
-  private static final Duration HEARD_FOR = Duration.ofSeconds(5);
+  /** The time that a failure detector needs to learn a healthy client's heartbeat intervals. */
+  private static final Duration DETECTOR_WARM_UP = Duration.ofSeconds(5);
 
+  /** A read shows the leader's revocation policy, which is {@code ON_SUSPICION} if it is fenced. */
   @Test
   public final void reads_showTheRevocation() throws Exception {
     campaign(client("one"), contender("fenced"), fenced());
@@ -25,39 +26,45 @@ abstract class RevocationChecks extends DegradedChecks {
     assertThat(holder(watching).revocation()).isEqualTo(Revocation.ON_SUSPICION);
   }
 
+  /** A fenced leadership ends without waiting for its lease when its connections close. */
   @Test
   @BackendUse.Alone
   public final void l1_closingEndsAFencedLeadershipAtOnce() throws Exception {
     Coordinator killed = client("killed");
     assumeThat(killed.capabilities().seesClosings(), "that does not detect closed connections");
     Coordinator watching = client("watching");
-    leadAndWait(killed, fenced(), watching);
+    leadWithSuccessorQueued(killed, fenced(), watching);
     kill(killed);
     until("the successor holds the election", () -> isHolder(watching, "next"));
     assertLastEnd(watching, EndReason.CRASHED);
   }
 
+  /** An {@code AFTER_LEASE} leadership does not end early when its connections close. */
   @Test
   public final void l1_closingEndsNoLeadershipThatKeepsItsLease() throws Exception {
     Coordinator killed = client("killed");
     Coordinator watching = client("watching");
-    leadAndWait(killed, fenced().andThen(c -> c.revocation(Revocation.AFTER_LEASE)), watching);
+    leadWithSuccessorQueued(
+        killed, fenced().andThen(c -> c.revocation(Revocation.AFTER_LEASE)), watching);
     kill(killed);
-    giveTheChance(() -> isHolder(watching, "next"));
+    watchFor(() -> isHolder(watching, "next"));
     assertThat(holder(watching).candidate()).hasToString("fenced");
   }
 
+  /**
+   * The failure detector ends a fenced leadership whose heartbeats stop, before its lease expires.
+   */
   @Test
   @BackendUse.Alone
   public final void l1_silenceEndsAFencedLeadershipBeforeItsLease() throws Exception {
     Coordinator silent = client("silent");
     assumeThat(silent.capabilities().suspects(), "that has no failure detector");
     Coordinator watching = client("watching");
-    leadAndWait(silent, fenced(), watching);
+    leadWithSuccessorQueued(silent, fenced(), watching);
     long from = now();
     until(
         "both clients have sent heartbeats for long enough",
-        () -> since(from).compareTo(HEARD_FOR) > 0);
+        () -> since(from).compareTo(DETECTOR_WARM_UP) > 0);
     cut(silent);
     until("the successor holds the election", () -> isHolder(watching, "next"));
     assertLastEnd(watching, EndReason.SILENT);
@@ -67,12 +74,12 @@ abstract class RevocationChecks extends DegradedChecks {
     return config -> config.fencedBy(new RecordingFence("the fence", journal, claim -> {}));
   }
 
-  /** One leads under a lease that does not end while the check runs, and "next" waits. */
-  private void leadAndWait(
-      Coordinator client, Consumer<CampaignConfig.Builder> how, Coordinator watching)
+  /** Elects "fenced" with a lease that outlasts the check, and queues "next" behind it. */
+  private void leadWithSuccessorQueued(
+      Coordinator client, Consumer<CampaignConfig.Builder> options, Coordinator watching)
       throws Exception {
     Contender first = contender("fenced");
-    campaign(client, first, how);
+    campaign(client, first, options);
     awaitLead(first, 1);
     Contender next = contender("next");
     campaign(client("next"), next, fenced());
@@ -95,8 +102,8 @@ abstract class RevocationChecks extends DegradedChecks {
     assertThat(view.history()).extracting(ElectionView.Past::reason).startsWith(reason);
   }
 
-  private static void assumeThat(boolean able, String without) {
-    if (!able) {
+  private static void assumeThat(boolean supported, String without) {
+    if (!supported) {
       throw new TestAbortedException("skipped for a coordinator " + without);
     }
   }

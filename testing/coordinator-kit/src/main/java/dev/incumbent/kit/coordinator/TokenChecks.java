@@ -13,8 +13,8 @@ import java.util.List;
 import java.util.concurrent.CopyOnWriteArrayList;
 import org.junit.jupiter.api.Test;
 
-/** S-1 and S-6: which tokens leaderships have. */
-abstract class TokenChecks extends CoordinatorScene {
+/** S-1 and S-6: tokens are unique, increase, and never change within a leadership. */
+abstract class TokenChecks extends CoordinatorFixture {
   private static final int RACING_CLIENTS = 3;
   private static final int RACING_CANDIDATES = 3;
 
@@ -24,39 +24,40 @@ abstract class TokenChecks extends CoordinatorScene {
     Coordinator one = client("one");
     Contender returning = contender("returning", Contender.NONE);
     Candidacy returned = campaign(one, returning);
-    answer("the end of work that returns", returned.finished());
+    await("the end of work that returns", returned.finished());
     grants.addAll(returning.led());
 
     Contender closing = contender("closing");
     Candidacy closed = campaign(one, closing);
     grants.add(awaitLead(closing, 1));
-    answer("closing a candidacy", begin(closed::close));
+    await("closing a candidacy", runAsync(closed::close));
 
     Coordinator two = client("two");
     grants.add(lead(two, contender("closing its client")));
     close(two);
 
     grants.add(lead(client("three"), contender("last")));
-    assertGrow(grants);
+    assertTokensIncrease(grants);
   }
 
   @Test
   public final void s1_tokensGrowThroughACrash() throws Exception {
-    Coordinator crashing = hastyClient("crashing");
+    Coordinator crashing = shortLeaseClient("crashing");
     Leadership before = lead(crashing, contender("crashing"));
     cut(crashing);
-    assertGrow(List.of(before, lead(client("next"), contender("next"))));
+    assertTokensIncrease(List.of(before, lead(client("next"), contender("next"))));
   }
 
   @Test
   @BackendUse.Alone
   public final void s1_tokensGrowThroughARestart() throws Exception {
-    Step restart = required(under().restart(), "that cannot be restarted while the check runs");
-    Coordinator client = hastyClient("one");
+    Step restart = required(underTest().restart(), "that cannot be restarted while the check runs");
+    Coordinator client = shortLeaseClient("one");
     Contender first = contender("first", Contender.NONE);
-    answer("the end of work that returns", campaign(client, first).finished());
+    await("the end of work that returns", campaign(client, first).finished());
     restart.run();
-    assertGrow(List.of(first.led().get(0), lead(hastyClient("two"), contender("second"))));
+    assertTokensIncrease(
+        List.of(first.led().get(0), lead(shortLeaseClient("two"), contender("second"))));
   }
 
   @Test
@@ -70,12 +71,13 @@ abstract class TokenChecks extends CoordinatorScene {
       }
     }
     for (Candidacy candidacy : all) {
-      answer("a racing candidacy", candidacy.finished());
+      await("a racing candidacy", candidacy.finished());
     }
     assertThat(grants).hasSize(RACING_CLIENTS * RACING_CANDIDATES);
-    assertGrow(grants);
+    assertTokensIncrease(grants);
   }
 
+  /** A leadership keeps its token and grant id, even after a successor is elected. */
   @Test
   public final void s6_tokenIsTheHoldersForGood() throws Exception {
     Coordinator client = client("one");
@@ -84,14 +86,14 @@ abstract class TokenChecks extends CoordinatorScene {
     Leadership old = awaitLead(first, 1);
     FencingToken token = old.token();
     GrantId grant = old.grant();
-    answer("closing a candidacy", begin(candidacy::close));
+    await("closing a candidacy", runAsync(candidacy::close));
     lead(client, contender("second"));
     assertThat(old.token()).as("the token of a leadership after another's grant").isEqualTo(token);
     assertThat(old.grant()).isEqualTo(grant);
     assertThat(awaitEnd(first, 1).leadership().token()).isEqualTo(token);
   }
 
-  private static void assertGrow(List<Leadership> grants) {
+  private static void assertTokensIncrease(List<Leadership> grants) {
     assertThat(grants)
         .extracting(Leadership::token)
         .as("tokens in the order of their grants")

@@ -12,15 +12,15 @@ final class WorkGate {
     open.await();
   }
 
-  /** Passes whatever interrupts. */
-  void passStubbornly() {
+  /** Blocks until the gate opens, ignoring interrupts. */
+  void passUninterruptibly() {
     boolean passed = false;
     while (!passed) {
       try {
         pass();
         passed = true;
       } catch (InterruptedException e) {
-        // C-4 is another check's.
+        // Interrupts violate C-4, which another check covers.
       }
     }
   }

@@ -14,7 +14,7 @@ public final class CuttableStores {
   private final MemoryRecords records;
   private final boolean pushes;
   private final BiFunction<LeaseStore, ClientConfig, Coordinator> coordinators;
-  private final Map<Coordinator, InMemoryLeaseStore> ways = new ConcurrentHashMap<>();
+  private final Map<Coordinator, InMemoryLeaseStore> stores = new ConcurrentHashMap<>();
 
   /**
    * Creates a set of clients of the given records.
@@ -33,13 +33,13 @@ public final class CuttableStores {
   public Coordinator connect(ClientConfig config) {
     InMemoryLeaseStore store = new InMemoryLeaseStore(records, pushes);
     Coordinator coordinator = coordinators.apply(store, config);
-    ways.put(coordinator, store);
+    stores.put(coordinator, store);
     return coordinator;
   }
 
   /** Cuts off the client, and returns the action that reconnects it. */
   public Step cut(Coordinator client) {
-    InMemoryLeaseStore store = Objects.requireNonNull(ways.get(client));
+    InMemoryLeaseStore store = Objects.requireNonNull(stores.get(client));
     store.cut();
     return store::mend;
   }

@@ -44,7 +44,7 @@ public final class InMemoryLeaseStore implements LeaseStore {
     UNAVAILABLE
   }
 
-  private static final Duration OWN_TIMEOUT = Duration.ofMillis(300);
+  private static final Duration CALL_TIMEOUT = Duration.ofMillis(300);
 
   private final MemoryRecords records;
   private final StoreCapabilities capabilities;
@@ -92,9 +92,9 @@ public final class InMemoryLeaseStore implements LeaseStore {
 
   /** Reconnects this client. */
   public void mend() {
-    Optional<CountDownLatch> wire = cut;
+    Optional<CountDownLatch> latch = cut;
     cut = Optional.empty();
-    wire.ifPresent(CountDownLatch::countDown);
+    latch.ifPresent(CountDownLatch::countDown);
   }
 
   @Override
@@ -119,7 +119,7 @@ public final class InMemoryLeaseStore implements LeaseStore {
   @Override
   public boolean compareAndSet(ElectionName election, long ifVersion, StoredRecord next) {
     Supplier<Boolean> write = () -> records.set(election, ifVersion, next);
-    return switch (nextOfWrite()) {
+    return switch (nextForWrite()) {
       case HONEST, STALE -> write.get();
       case LOST -> throw unknown(write.get());
       case DROPPED -> throw unknown(false);
@@ -134,17 +134,17 @@ public final class InMemoryLeaseStore implements LeaseStore {
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
-    reach();
+    simulateConnection();
     return records.list(prefix, after, limit);
   }
 
   @Override
-  public void onChange(Consumer<ElectionName> hears) {
+  public void onChange(Consumer<ElectionName> listener) {
     if (capabilities.pushes()) {
       Consumer<ElectionName> watcher =
           election -> {
             if (cut.isEmpty()) {
-              hears.accept(election);
+              listener.accept(election);
             }
           };
       records.unwatch(changed);
@@ -160,13 +160,13 @@ public final class InMemoryLeaseStore implements LeaseStore {
   }
 
   private Reply next() {
-    reach();
+    simulateConnection();
     return take();
   }
 
-  private Reply nextOfWrite() {
+  private Reply nextForWrite() {
     try {
-      reach();
+      simulateConnection();
     } catch (UnavailableException e) {
       if (cut.isPresent()) {
         throw unknown(false);
@@ -185,11 +185,11 @@ public final class InMemoryLeaseStore implements LeaseStore {
     late.add(() -> unknown(write.get()));
   }
 
-  private void reach() {
+  private void simulateConnection() {
     pause(delay);
     runLate();
-    Optional<CountDownLatch> wire = cut;
-    if (wire.isPresent() && !isMended(wire.get())) {
+    Optional<CountDownLatch> latch = cut;
+    if (latch.isPresent() && !opensInTime(latch.get())) {
       throw unavailable();
     }
     if (records.refuses()) {
@@ -213,17 +213,17 @@ public final class InMemoryLeaseStore implements LeaseStore {
 
   private static void pause(Duration time) {
     if (!time.isZero()) {
-      isMended(new CountDownLatch(1), time);
+      opensInTime(new CountDownLatch(1), time);
     }
   }
 
-  private static boolean isMended(CountDownLatch wire) {
-    return isMended(wire, OWN_TIMEOUT);
+  private static boolean opensInTime(CountDownLatch latch) {
+    return opensInTime(latch, CALL_TIMEOUT);
   }
 
-  private static boolean isMended(CountDownLatch wire, Duration time) {
+  private static boolean opensInTime(CountDownLatch latch, Duration time) {
     try {
-      return wire.await(time.toNanos(), TimeUnit.NANOSECONDS);
+      return latch.await(time.toNanos(), TimeUnit.NANOSECONDS);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return false;
@@ -235,10 +235,11 @@ public final class InMemoryLeaseStore implements LeaseStore {
         Failure.of(FailureCode.UNAVAILABLE, "the records are unreachable"));
   }
 
-  /** Whatever became of it. */
-  private static OutcomeUnknownException unknown(boolean done) {
+  /** Reports an unknown outcome, whether or not the write was applied. */
+  private static OutcomeUnknownException unknown(boolean applied) {
     return new OutcomeUnknownException(
         Failure.of(
-            FailureCode.OUTCOME_UNKNOWN, "the response to the write was lost; applied: " + done));
+            FailureCode.OUTCOME_UNKNOWN,
+            "the response to the write was lost; applied: " + applied));
   }
 }

@@ -11,7 +11,7 @@ import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.UnavailableException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.kit.coordinator.Patience;
-import dev.incumbent.kit.store.StoreClient.Kept;
+import dev.incumbent.kit.store.StoreClient.Contents;
 import dev.incumbent.store.LeaseStore;
 import dev.incumbent.store.StoredRecord;
 import java.nio.file.Files;
@@ -51,10 +51,10 @@ public abstract class LeaseStoreKit {
   private static final int WRITES = 15;
   private static final int PAGE = 5;
 
-  /** More than any client needs for one write. */
-  private static final int MOST_REPLIES = 30;
+  /** More replies than any client needs for one write. */
+  private static final int MAX_REPLIES = 30;
 
-  /** Such as a path, a URL, a pattern, a statement or a file system would take for another. */
+  /** Names that a path, URL, pattern, SQL statement or file system could confuse with another. */
   private static final List<String> NAMES =
       List.of(
           "A",
@@ -95,10 +95,11 @@ public abstract class LeaseStoreKit {
     return new StoredRecord(version, 1, "holder " + version, Bytes.utf8(body));
   }
 
-  private static Optional<Kept> kept(long version, String body) {
-    return Optional.of(new Kept(version, Bytes.utf8(body)));
+  private static Optional<Contents> contents(long version, String body) {
+    return Optional.of(new Contents(version, Bytes.utf8(body)));
   }
 
+  /** A write succeeds only if the record has the expected version, where 0 means no record. */
   @Test
   public final void changesARecordOnlyIfItHasThatVersion() throws Exception {
     try (StoreClient store = store().open()) {
@@ -108,13 +109,16 @@ public abstract class LeaseStoreKit {
       assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
       assertThat(store.set(ORDERS, 0, record(2, "again"))).isFalse();
       assertThat(store.set(ORDERS, 2, record(3, "wrong"))).isFalse();
-      assertThat(store.read(ORDERS)).isEqualTo(kept(1, "first"));
+      assertThat(store.read(ORDERS)).isEqualTo(contents(1, "first"));
       assertThat(store.set(ORDERS, 1, record(-2, "second"))).isTrue();
-      assertThat(store.read(ORDERS)).isEqualTo(kept(-2, "second"));
+      assertThat(store.read(ORDERS)).isEqualTo(contents(-2, "second"));
     }
   }
 
-  /** Versions are any numbers of 64 bits but 0; the nearest ones are no doubles. */
+  /**
+   * Every 64-bit version except 0 is stored exactly, including those that a double cannot
+   * distinguish from their neighbours.
+   */
   @Test
   public final void keepsEveryVersionApart() throws Exception {
     try (StoreClient store = store().open()) {
@@ -128,7 +132,7 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** Each client's next write depends on the other's last. */
+  /** Two clients write in turn, each on the version that the other has just written. */
   @Test
   public final void readsWhatOthersHaveWritten() throws Exception {
     StoreUnderTest store = store();
@@ -149,15 +153,16 @@ public abstract class LeaseStoreKit {
     }
   }
 
+  /** Concurrent clients lose no update, and agree on the store's id. */
   @Test
   public final void losesNoWriteOfSeveralClientsAtOnce() throws Exception {
     StoreUnderTest underTest = store();
-    List<CompletableFuture<String>> counting = new ArrayList<>();
+    List<CompletableFuture<String>> writers = new ArrayList<>();
     for (int i = 0; i < CLIENTS; i++) {
-      counting.add(Patience.begin(() -> count(underTest)));
+      writers.add(Patience.begin(() -> incrementRepeatedly(underTest)));
     }
     List<String> ids = new ArrayList<>();
-    for (CompletableFuture<String> one : counting) {
+    for (CompletableFuture<String> one : writers) {
       ids.add(new Patience(underTest.patience()).answer("the writes of one client", one));
     }
     assertThat(ids.stream().distinct())
@@ -168,8 +173,8 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** Raises the version so many times; returns the store's id. */
-  private static String count(StoreUnderTest underTest) throws Exception {
+  /** Increments the version {@link #WRITES} times, and returns the store's id. */
+  private static String incrementRepeatedly(StoreUnderTest underTest) throws Exception {
     try (StoreClient store = underTest.open()) {
       int written = 0;
       while (written < WRITES) {
@@ -177,21 +182,22 @@ public abstract class LeaseStoreKit {
           long version = store.version(ORDERS);
           written += store.set(ORDERS, version, record(version + 1, "x")) ? 1 : 0;
         } catch (UnavailableException e) {
-          // Surely nothing was written.
+          // The write was certainly not applied, so it is safe to retry.
         }
       }
       return store.id();
     }
   }
 
+  /** An empty body and a body of {@code largestBodyBytes} are both stored exactly. */
   @Test
   public final void keepsBodiesOfEverySizeThatItStates() throws Exception {
     try (StoreClient store = store().open()) {
-      byte[] most = new byte[store.store().capabilities().largestBodyBytes()];
-      new Random(1).nextBytes(most);
-      Bytes all = Bytes.copyOf(most);
+      byte[] largest = new byte[store.store().capabilities().largestBodyBytes()];
+      new Random(1).nextBytes(largest);
+      Bytes all = Bytes.copyOf(largest);
       assertThat(store.set(ORDERS, 0, new StoredRecord(1, 0, "", Bytes.EMPTY))).isTrue();
-      assertThat(store.read(ORDERS)).contains(new Kept(1, Bytes.EMPTY));
+      assertThat(store.read(ORDERS)).contains(new Contents(1, Bytes.EMPTY));
       StoredRecord large = new StoredRecord(2, FencingToken.MAX_VALUE, "größter", all);
       assertThat(store.set(ORDERS, 1, large)).isTrue();
       assertThat(store.read(ORDERS).map(it -> it.body().equals(all))).contains(true);
@@ -215,7 +221,10 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** The candidate that is shown as the holder can have any of these names, too. */
+  /**
+   * Similar names do not collide. Each also serves as the holder, because a candidate can have the
+   * same names.
+   */
   @Test
   public final void keepsEveryNameApart() throws Exception {
     try (StoreClient store = store().open()) {
@@ -224,7 +233,7 @@ public abstract class LeaseStoreKit {
         assertThat(store.set(new ElectionName(name), 0, named)).as(name).isTrue();
       }
       for (String name : NAMES) {
-        assertThat(store.read(new ElectionName(name))).as(name).isEqualTo(kept(1, name));
+        assertThat(store.read(new ElectionName(name))).as(name).isEqualTo(contents(1, name));
       }
       List<String> listed = new ArrayList<>();
       List<String> page = store.names("", "", PAGE);
@@ -264,7 +273,10 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** A storage that goes back, or whose leader changes, is known by the server that answers. */
+  /**
+   * A write that names a server is rejected by any other. The protocol relies on the server's
+   * identity to detect a rollback or a failover of the store.
+   */
   @Test
   public final void writesOnlyAtTheServerThatIsNamed() throws Exception {
     try (StoreClient store = store().open()) {
@@ -274,12 +286,15 @@ public abstract class LeaseStoreKit {
         throw new TestAbortedException("skipped for a store that does not identify its servers");
       }
       assertThat(store.set(ORDERS, 1, record(2, "elsewhere"), Optional.of("another"))).isFalse();
-      assertThat(store.read(ORDERS)).isEqualTo(kept(1, "first"));
+      assertThat(store.read(ORDERS)).isEqualTo(contents(1, "first"));
       assertThat(store.set(ORDERS, 1, record(2, "there"), server)).isTrue();
     }
   }
 
-  /** The storage's own revisions may begin anew with the record, or repeat. */
+  /**
+   * A record that was deleted and created again is not mistaken for the old one, although the
+   * store's own revisions may restart or repeat.
+   */
   @Test
   public final void takesNoRecordMadeAnewForTheOldOne() throws Exception {
     StoreUnderTest store = store();
@@ -287,11 +302,11 @@ public abstract class LeaseStoreKit {
     try (StoreClient one = store.open();
         StoreClient two = store.open()) {
       assertThat(one.set(ORDERS, 0, record(1, "old"))).isTrue();
-      assertThat(one.read(ORDERS)).isEqualTo(kept(1, "old"));
+      assertThat(one.read(ORDERS)).isEqualTo(contents(1, "old"));
       deletion.delete(ORDERS);
-      assertThat(two.set(ORDERS, 0, record(2, "anew"))).isTrue();
+      assertThat(two.set(ORDERS, 0, record(2, "recreated"))).isTrue();
       assertThat(one.set(ORDERS, 1, record(3, "on the old one"))).isFalse();
-      assertThat(one.read(ORDERS)).isEqualTo(kept(2, "anew"));
+      assertThat(one.read(ORDERS)).isEqualTo(contents(2, "recreated"));
       deletion.delete(ORDERS);
       assertThat(one.set(ORDERS, 2, record(3, "on nothing"))).isFalse();
       assertThat(one.read(ORDERS)).isEmpty();
@@ -299,7 +314,10 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** Once it is told anything it is told of each change, also of one that comes right after. */
+  /**
+   * After its first notification, a client is notified of every change, including one that follows
+   * immediately.
+   */
   @Test
   public final void tellsWhatOthersChanged() throws Exception {
     StoreUnderTest store = store();
@@ -309,20 +327,20 @@ public abstract class LeaseStoreKit {
       if (!one.store().capabilities().pushes()) {
         throw new TestAbortedException("skipped for a store that is polled");
       }
-      Queue<ElectionName> told = new ConcurrentLinkedQueue<>();
-      one.store().onChange(told::add);
+      Queue<ElectionName> notified = new ConcurrentLinkedQueue<>();
+      one.store().onChange(notified::add);
       two.until(
           "a change is reported",
           () -> {
             change(two, election);
-            return told.contains(election);
+            return notified.contains(election);
           });
       for (int i = 0; i < WRITES; i++) {
-        told.clear();
+        notified.clear();
         change(two, election);
-        two.until("the next change is also reported", () -> told.contains(election));
+        two.until("the next change is also reported", () -> notified.contains(election));
       }
-      assertThat(told).containsOnly(election);
+      assertThat(notified).containsOnly(election);
     }
   }
 
@@ -332,30 +350,30 @@ public abstract class LeaseStoreKit {
   }
 
   /**
-   * One reply more is heard each time, until the write's own is: some clients read before they
-   * write.
+   * A write whose reply is lost has an unknown outcome. Some clients read before they write, so
+   * each attempt forwards one more reply, until the write's own reply is the one that is dropped.
    */
   @Test
   public final void doesNotKnowAWriteWhoseReplyWasLost() throws Exception {
     StoreUnderTest underTest = store();
-    try (TcpProxy proxy = underTest.wire();
+    try (TcpProxy proxy = underTest.newProxy();
         StoreClient direct = underTest.open();
         StoreClient store = underTest.open(proxy, SHORT_CALL)) {
-      // The first write also connects and prepares the place: too much for a short call.
+      // The first write also connects and sets up the store, which can exceed a short timeout.
       assertThat(direct.set(ORDERS, 0, record(1, "first"))).isTrue();
       long version = 1;
-      boolean isUnheard = false;
-      int heard = 0;
-      for (int i = 0; !isUnheard && i < MOST_REPLIES; i++) {
+      boolean appliedWithoutReply = false;
+      int forwardedReplies = 0;
+      for (int i = 0; !appliedWithoutReply && i < MAX_REPLIES; i++) {
         store.until("a read succeeds", () -> store.version(ORDERS) == direct.version(ORDERS));
-        proxy.swallowRepliesAfter(heard);
-        boolean told = isToldOf(store, direct, version);
-        isUnheard = !told && direct.version(ORDERS) > version;
+        proxy.swallowRepliesAfter(forwardedReplies);
+        boolean acknowledged = incrementIsAcknowledged(store, direct, version);
+        appliedWithoutReply = !acknowledged && direct.version(ORDERS) > version;
         version = direct.version(ORDERS);
-        heard = told ? 0 : heard + 1;
+        forwardedReplies = acknowledged ? 0 : forwardedReplies + 1;
         proxy.mend();
       }
-      assertThat(isUnheard).as("a write took effect whose reply was lost").isTrue();
+      assertThat(appliedWithoutReply).as("a write took effect whose reply was lost").isTrue();
       long last = version;
       store.until(
           "a write with an old version is rejected",
@@ -364,8 +382,9 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** Raises the version; whether the store tells that it did. */
-  private static boolean isToldOf(StoreClient store, StoreClient direct, long version) {
+  /** Increments the version, and returns whether the store acknowledged the write. */
+  private static boolean incrementIsAcknowledged(
+      StoreClient store, StoreClient direct, long version) {
     try {
       assertThat(store.set(ORDERS, version, record(version + 1, "x")))
           .as("the result of a write with the current version")
@@ -377,22 +396,23 @@ public abstract class LeaseStoreKit {
           .isEqualTo(version);
       return false;
     } catch (OutcomeUnknownException e) {
-      // On a busy machine it may take effect only after it was given up.
+      // On a busy machine, the write may be applied after the call has timed out.
       boolean unused = new Patience(SHORT_CALL).sees(() -> direct.version(ORDERS) > version);
       return false;
     }
   }
 
+  /** A call times out while all traffic is dropped, and the store recovers afterwards. */
   @Test
   public final void failsInTimeWhileTheWireIsSilent() throws Exception {
     StoreUnderTest underTest = store();
-    try (TcpProxy proxy = underTest.wire();
+    try (TcpProxy proxy = underTest.newProxy();
         StoreClient store = underTest.open(proxy, SHORT_CALL)) {
       store.until("a read succeeds", () -> store.read(ORDERS).isEmpty());
       proxy.fallSilent();
-      long begunNanos = System.nanoTime();
+      long startNanos = System.nanoTime();
       assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
-      assertThat(Duration.ofNanos(System.nanoTime() - begunNanos))
+      assertThat(Duration.ofNanos(System.nanoTime() - startNanos))
           .as("the duration of a call that gets no response")
           .isLessThan(SHORT_CALL.multipliedBy(5));
       proxy.mend();
@@ -400,11 +420,11 @@ public abstract class LeaseStoreKit {
     }
   }
 
-  /** An application starts before its database does. */
+  /** The store opens while its server is unreachable, because an application may start first. */
   @Test
   public final void opensWhileNobodyAnswers() throws Exception {
     StoreUnderTest underTest = store();
-    try (TcpProxy proxy = underTest.wire()) {
+    try (TcpProxy proxy = underTest.newProxy()) {
       proxy.cut();
       try (StoreClient store = underTest.open(proxy, SHORT_CALL)) {
         assertThatThrownBy(() -> store.read(ORDERS)).isInstanceOf(UnavailableException.class);
@@ -415,10 +435,11 @@ public abstract class LeaseStoreKit {
     }
   }
 
+  /** The store reconnects after its connections are reset. */
   @Test
   public final void goesOnAfterItsConnectionsWereReset() throws Exception {
     StoreUnderTest underTest = store();
-    try (TcpProxy proxy = underTest.wire();
+    try (TcpProxy proxy = underTest.newProxy();
         StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
       assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();
       proxy.reset();
@@ -436,11 +457,14 @@ public abstract class LeaseStoreKit {
         });
   }
 
-  /** Fast failover ends the leadership of a client whose lock is free (L-1). */
+  /**
+   * The liveness lock is held exactly as long as its connection, because fast failover ends the
+   * leadership of a client whose lock is free (L-1).
+   */
   @Test
   public final void holdsItsLivenessLockAsLongAsItsConnection() throws Exception {
     StoreUnderTest underTest = store();
-    try (TcpProxy proxy = underTest.wire();
+    try (TcpProxy proxy = underTest.newProxy();
         StoreClient standby = underTest.open()) {
       long key;
       try (StoreClient leader = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
@@ -496,7 +520,7 @@ public abstract class LeaseStoreKit {
   public final void leavesNoConnectionOpen() throws Exception {
     StoreUnderTest underTest = store();
     underTest.requireClosing();
-    try (TcpProxy proxy = underTest.wire()) {
+    try (TcpProxy proxy = underTest.newProxy()) {
       try (StoreClient store = underTest.open(proxy, StoreUnderTest.LONG_CALL)) {
         store.store().onChange(election -> {});
         assertThat(store.set(ORDERS, 0, record(1, "first"))).isTrue();

@@ -18,11 +18,11 @@ import java.util.function.Consumer;
  * <p>Threads: thread-safe.
  */
 public final class MemoryRecords {
-  private static final long PATIENCE_NANOS = 10_000_000_000L;
+  private static final long REFUSAL_TIMEOUT_NANOS = 10_000_000_000L;
 
   private final String clusterId;
   private final TreeMap<ElectionName, StoredRecord> records = new TreeMap<>();
-  private final TreeMap<ElectionName, StoredRecord> before = new TreeMap<>();
+  private final TreeMap<ElectionName, StoredRecord> previous = new TreeMap<>();
   private final List<Consumer<ElectionName>> watchers = new CopyOnWriteArrayList<>();
   private boolean away;
   private boolean refused;
@@ -49,7 +49,7 @@ public final class MemoryRecords {
 
   /** Returns the record as it was before its last write. */
   public synchronized Optional<StoredRecord> readStale(ElectionName election) {
-    return Optional.ofNullable(before.get(election));
+    return Optional.ofNullable(previous.get(election));
   }
 
   /** Replaces the record if it has the given version. Version 0 means that it must not exist. */
@@ -69,7 +69,7 @@ public final class MemoryRecords {
   public synchronized void put(ElectionName election, Optional<StoredRecord> record) {
     StoredRecord now = records.get(election);
     if (now != null) {
-      before.put(election, now);
+      previous.put(election, now);
     }
     record.ifPresentOrElse(it -> records.put(election, it), () -> records.remove(election));
   }
@@ -92,7 +92,7 @@ public final class MemoryRecords {
     refused = false;
   }
 
-  /** Whether a call finds them away. */
+  /** Returns whether the records are unavailable, and if so notes that a call was refused. */
   synchronized boolean refuses() {
     if (away) {
       refused = true;
@@ -101,9 +101,9 @@ public final class MemoryRecords {
     return away;
   }
 
-  /** Waits until a call has found that they are away; at most 10 s. */
+  /** Waits up to 10 s until a call has been refused because the records are unavailable. */
   synchronized void awaitRefusal() throws InterruptedException {
-    long end = System.nanoTime() + PATIENCE_NANOS;
+    long end = System.nanoTime() + REFUSAL_TIMEOUT_NANOS;
     while (!refused) {
       long left = end - System.nanoTime();
       if (left <= 0) {

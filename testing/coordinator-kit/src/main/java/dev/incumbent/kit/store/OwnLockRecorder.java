@@ -5,7 +5,7 @@ import dev.incumbent.store.LivenessLocks;
 import java.util.OptionalLong;
 import org.opentest4j.TestAbortedException;
 
-/** What a store has last reported of its client's liveness lock. */
+/** Records what a store last reported about its client's liveness lock. */
 final class OwnLockRecorder implements LivenessLocks.Owner {
   private volatile OptionalLong held = OptionalLong.empty();
   private volatile String unavailable = "";
@@ -26,7 +26,10 @@ final class OwnLockRecorder implements LivenessLocks.Owner {
     return recorder;
   }
 
-  /** Skips the check if the store will never hold a lock, as behind a pooler. */
+  /**
+   * Returns the held lock's key. Skips the check if the store can never hold a lock, as behind a
+   * connection pooler.
+   */
   OptionalLong held() {
     if (!unavailable.isEmpty()) {
       throw new TestAbortedException("skipped for a store without a lock: " + unavailable);

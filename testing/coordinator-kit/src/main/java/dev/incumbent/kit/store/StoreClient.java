@@ -18,16 +18,16 @@ import java.util.concurrent.CompletionStage;
 import java.util.function.BooleanSupplier;
 
 /**
- * One client of a store, asked as the protocol asks it (which may be answered later), and on a
- * thread of its own, so that a store that never answers fails a check and does not hang it.
+ * One client of a store. It uses the asynchronous methods, as the protocol does, and makes each
+ * call on a separate thread, so that an unresponsive store fails a check instead of hanging it.
  *
  * <p>Threads: thread-safe.
  */
 final class StoreClient implements AutoCloseable {
-  /** Only these two mean something to the protocol. */
-  record Kept(long version, Bytes body) {
-    static Kept of(StoredRecord record) {
-      return new Kept(record.version(), record.body());
+  /** The two fields of a record that the protocol depends on. */
+  record Contents(long version, Bytes body) {
+    static Contents of(StoredRecord record) {
+      return new Contents(record.version(), record.body());
     }
   }
 
@@ -39,22 +39,22 @@ final class StoreClient implements AutoCloseable {
     this.within = within;
   }
 
-  /** The store itself, for what blocks nobody. */
+  /** Returns the underlying store, for calls that do not block. */
   LeaseStore store() {
     return store;
   }
 
   Sighting sight(ElectionName election) {
-    return ask("a read", () -> store.sightLater(election));
+    return request("a read", () -> store.sightLater(election));
   }
 
-  Optional<Kept> read(ElectionName election) {
-    return sight(election).stored().map(Kept::of);
+  Optional<Contents> read(ElectionName election) {
+    return sight(election).stored().map(Contents::of);
   }
 
-  /** The version that it has; 0 if there is no record. */
+  /** Returns the record's version, or 0 if there is no record. */
   long version(ElectionName election) {
-    return read(election).map(Kept::version).orElse(0L);
+    return read(election).map(Contents::version).orElse(0L);
   }
 
   boolean set(ElectionName election, long ifVersion, StoredRecord next) {
@@ -62,7 +62,7 @@ final class StoreClient implements AutoCloseable {
   }
 
   boolean set(ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
-    return ask("a write", () -> store.compareAndSetLater(election, ifVersion, next, server));
+    return request("a write", () -> store.compareAndSetLater(election, ifVersion, next, server));
   }
 
   String id() {
@@ -75,12 +75,12 @@ final class StoreClient implements AutoCloseable {
         .toList();
   }
 
-  /** Those of these liveness locks that are held. */
+  /** Returns the keys whose liveness locks are held. */
   Set<Long> probe(Set<Long> keys) {
     return call("a probe", () -> store.livenessLocks().orElseThrow().probe(keys)).held();
   }
 
-  private <T> T ask(String what, Callable<? extends CompletionStage<T>> call) {
+  private <T> T request(String what, Callable<? extends CompletionStage<T>> call) {
     return new Patience(within).answer(what, call(what, call));
   }
 
@@ -88,23 +88,24 @@ final class StoreClient implements AutoCloseable {
     return new Patience(within).answer(what, Patience.begin(call));
   }
 
-  /** Waits until it holds; a call that fails meanwhile is tried again. */
-  void until(String what, BooleanSupplier holds) {
-    Queue<IncumbentException> last = new ArrayDeque<>();
-    BooleanSupplier tried =
+  /** Waits until the condition holds, retrying if a call to the store fails. */
+  void until(String what, BooleanSupplier condition) {
+    Queue<IncumbentException> lastFailure = new ArrayDeque<>();
+    BooleanSupplier attempt =
         () -> {
           try {
-            return holds.getAsBoolean();
+            return condition.getAsBoolean();
           } catch (IncumbentException e) {
-            last.clear();
-            last.add(e);
+            lastFailure.clear();
+            lastFailure.add(e);
             return false;
           }
         };
-    if (!new Patience(within).sees(tried)) {
-      AssertionError never = new AssertionError("condition not met within " + within + ": " + what);
-      last.forEach(never::initCause);
-      throw never;
+    if (!new Patience(within).sees(attempt)) {
+      AssertionError timeout =
+          new AssertionError("condition not met within " + within + ": " + what);
+      lastFailure.forEach(timeout::initCause);
+      throw timeout;
     }
   }
 

@@ -44,31 +44,31 @@ import org.opentest4j.TestAbortedException;
  */
 @ResourceLock(providers = BackendUse.class)
 public abstract class StoreFaultsKit {
-  /** More of them would only measure the machine: each is three clients in a hurry. */
-  private static final Semaphore AT_ONCE = new Semaphore(3);
+  /** Limits the load: each check runs three busy clients, and more would only test the machine. */
+  private static final Semaphore CONCURRENT_CHECKS = new Semaphore(3);
 
   private Optional<StoreUnderFaults> store = Optional.empty();
-  private Optional<KitContest> contest = Optional.empty();
+  private Optional<KitElection> current = Optional.empty();
 
   /** Returns the server to test. Called once per check; all checks may share one server. */
   protected abstract StoreUnderFaults store() throws Exception;
 
   @BeforeEach
   public final void openContest() throws Exception {
-    AT_ONCE.acquire();
+    CONCURRENT_CHECKS.acquire();
     StoreUnderFaults opened = store();
     store = Optional.of(opened);
-    KitContest opening = new KitContest(opened);
-    contest = Optional.of(opening);
-    opening.begin();
+    KitElection opening = new KitElection(opened);
+    current = Optional.of(opening);
+    opening.start();
   }
 
   @AfterEach
   public final void closeContest() throws Exception {
     try {
-      contest.ifPresent(KitContest::close);
+      current.ifPresent(KitElection::close);
     } finally {
-      AT_ONCE.release();
+      CONCURRENT_CHECKS.release();
       if (store.isPresent()) {
         store.get().close();
       }
@@ -77,142 +77,145 @@ public abstract class StoreFaultsKit {
 
   @Test
   public final void electsWhileEveryCallIsSlow() {
-    KitContest held = contest.orElseThrow();
-    held.awaitLeader();
-    Duration each = under().lease().dividedBy(40);
-    held.wires().forEach(proxy -> proxy.delayBy(each));
-    held.changeLeader();
-    held.changeLeader();
-    held.wires().forEach(TcpProxy::mend);
-    held.changeLeader();
-    held.judge();
+    KitElection election = current.orElseThrow();
+    election.awaitLeader();
+    Duration delay = underTest().lease().dividedBy(40);
+    election.proxies().forEach(proxy -> proxy.delayBy(delay));
+    election.changeLeader();
+    election.changeLeader();
+    election.proxies().forEach(TcpProxy::mend);
+    election.changeLeader();
+    election.assertNoViolations();
   }
 
-  /** Each call is given up, and does what it was to do all the same. */
+  /** At most one candidate leads although calls time out and are applied anyway. */
   @Test
   public final void electsOneAtATimeThoughAnswersComeTooLate() {
-    Duration each = under().lease().dividedBy(3);
-    disturb(proxy -> proxy.delayBy(each));
+    Duration delay = underTest().lease().dividedBy(3);
+    disruptConnections(proxy -> proxy.delayBy(delay));
   }
 
   @Test
   public final void electsOneAtATimeThoughRepliesAreLost() {
-    disturb(TcpProxy::swallowReplies);
+    disruptConnections(TcpProxy::swallowReplies);
   }
 
   @Test
   public final void replacesALeaderWhoseConnectionsAreCut() {
-    cutOff(TcpProxy::cut);
-    disturb(TcpProxy::cut);
+    isolateLeader(TcpProxy::cut);
+    disruptConnections(TcpProxy::cut);
   }
 
+  /** A leader is replaced when all its traffic is dropped without an error. */
   @Test
   public final void replacesALeaderWhoseWireIsSilent() {
-    cutOff(TcpProxy::fallSilent);
-    disturb(TcpProxy::fallSilent);
+    isolateLeader(TcpProxy::fallSilent);
+    disruptConnections(TcpProxy::fallSilent);
   }
 
-  /** First with a leader that goes on, then while each gives up at once. */
+  /** The server restarts twice: under a stable leader, and while leaders resign continuously. */
   @Test
   @Alone
   public final void electsOneAtATimeThroughARestartOfTheServer() throws Exception {
-    KitContest held = contest.orElseThrow();
-    held.awaitLeader();
-    befall(under().server()::restart);
-    held.hurry(true);
-    befall(under().server()::restart);
-    held.judge();
+    KitElection election = current.orElseThrow();
+    election.awaitLeader();
+    injectAndRecover(underTest().server()::restart);
+    election.setChurning(true);
+    injectAndRecover(underTest().server()::restart);
+    election.assertNoViolations();
   }
 
   @Test
   @Alone
   public final void electsOneAtATimeThroughAFailoverOfTheServer() throws Exception {
-    Step failover = required(under().failover(), "whose server cannot fail over");
-    KitContest held = contest.orElseThrow();
-    held.awaitLeader();
-    held.hurry(true);
-    held.changeLeader();
-    befall(failover);
-    held.judge();
+    Step failover = required(underTest().failover(), "whose server cannot fail over");
+    KitElection election = current.orElseThrow();
+    election.awaitLeader();
+    election.setChurning(true);
+    election.changeLeader();
+    injectAndRecover(failover);
+    election.assertNoViolations();
   }
 
   @Test
   public final void grantsNoOldTokenWhenItsRecordWasDeleted() throws Exception {
     StoreUnderFaults.Deletion deletion =
-        required(under().deletion(), "whose records cannot be deleted");
-    KitContest held = contest.orElseThrow();
-    held.awaitLeader();
-    held.awaitKnown(held.changeLeader());
-    held.expectOldTokens();
-    befall(() -> deletion.delete(held.election()));
-    held.judge();
+        required(underTest().deletion(), "whose records cannot be deleted");
+    KitElection election = current.orElseThrow();
+    election.awaitLeader();
+    election.awaitObservedByAll(election.changeLeader());
+    election.expectOldTokens();
+    injectAndRecover(() -> deletion.delete(election.name()));
+    election.assertNoViolations();
   }
 
+  /** Tokens keep increasing after the store is restored from an older backup. */
   @Test
   @Alone
   public final void grantsNoOldTokenWhenAnOlderBackupWasPutBack() throws Exception {
     StoreUnderFaults.Backup backup =
-        required(under().backup(), "that cannot be restored from a backup");
-    KitContest held = contest.orElseThrow();
-    held.awaitLeader();
-    Step restore = backup.take(held.election());
-    held.changeLeader();
-    held.awaitKnown(held.changeLeader());
-    held.expectOldTokens();
-    befall(restore);
-    held.judge();
+        required(underTest().backup(), "that cannot be restored from a backup");
+    KitElection election = current.orElseThrow();
+    election.awaitLeader();
+    Step restore = backup.take(election.name());
+    election.changeLeader();
+    election.awaitObservedByAll(election.changeLeader());
+    election.expectOldTokens();
+    injectAndRecover(restore);
+    election.assertNoViolations();
   }
 
-  /** Nothing of the leader's gets through until another leads. */
-  private void cutOff(Consumer<TcpProxy> fault) {
-    KitContest held = contest.orElseThrow();
-    WitnessedLeadership leader = held.awaitLeader();
-    TcpProxy proxy = held.wireOf(leader);
+  /** Applies the fault to the leader's connections until a successor leads. */
+  private void isolateLeader(Consumer<TcpProxy> fault) {
+    KitElection election = current.orElseThrow();
+    SampledLeadership leader = election.awaitLeader();
+    TcpProxy proxy = election.proxyOf(leader);
     fault.accept(proxy);
-    held.awaitSuccessor(leader);
-    held.pass(0.2);
+    election.awaitSuccessor(leader);
+    election.runForLeases(0.2);
     proxy.mend();
-    held.changeLeader();
-    held.judge();
-  }
-
-  /** First the leader alone, which goes on; then everybody, and the leader gives up meanwhile. */
-  private void disturb(Consumer<TcpProxy> fault) {
-    KitContest held = contest.orElseThrow();
-    TcpProxy proxy = held.wireOf(held.awaitLeader());
-    fault.accept(proxy);
-    held.pass(1.5);
-    proxy.mend();
-    held.changeLeader();
-    held.wires().forEach(fault);
-    held.pass(0.3);
-    held.hurry(true);
-    held.pass(0.9);
-    held.wires().forEach(TcpProxy::mend);
-    held.hurry(false);
-    held.changeLeader();
-    held.judge();
+    election.changeLeader();
+    election.assertNoViolations();
   }
 
   /**
-   * Does it to the storage, waits until somebody leads anew, and has the leader change once more.
+   * Applies the fault first to the leader alone, which does not resign, and then to all candidates
+   * while leaders resign.
    */
-  private void befall(Step step) throws Exception {
-    KitContest held = contest.orElseThrow();
-    step.run();
-    held.followTheServer();
-    held.pass(0.5);
-    held.changeLeader();
-    held.hurry(false);
-    held.changeLeader();
+  private void disruptConnections(Consumer<TcpProxy> fault) {
+    KitElection election = current.orElseThrow();
+    TcpProxy proxy = election.proxyOf(election.awaitLeader());
+    fault.accept(proxy);
+    election.runForLeases(1.5);
+    proxy.mend();
+    election.changeLeader();
+    election.proxies().forEach(fault);
+    election.runForLeases(0.3);
+    election.setChurning(true);
+    election.runForLeases(0.9);
+    election.proxies().forEach(TcpProxy::mend);
+    election.setChurning(false);
+    election.changeLeader();
+    election.assertNoViolations();
   }
 
-  private StoreUnderFaults under() {
+  /** Injects a fault into the store, waits for a new leader, and changes the leader once more. */
+  private void injectAndRecover(Step step) throws Exception {
+    KitElection election = current.orElseThrow();
+    step.run();
+    election.retargetProxies();
+    election.runForLeases(0.5);
+    election.changeLeader();
+    election.setChurning(false);
+    election.changeLeader();
+  }
+
+  private StoreUnderFaults underTest() {
     return store.orElseThrow();
   }
 
-  /** Skips the check, by name, for a storage to which that cannot be done. */
-  private static <T> T required(Optional<T> ability, String without) {
-    return ability.orElseThrow(() -> new TestAbortedException("skipped for a store " + without));
+  /** Returns the capability, or skips the check with a reason if the store lacks it. */
+  private static <T> T required(Optional<T> capability, String without) {
+    return capability.orElseThrow(() -> new TestAbortedException("skipped for a store " + without));
   }
 }

@@ -40,7 +40,7 @@ public interface StoreServer {
       try (ServerSocket socket = new ServerSocket(port, 1, InetAddress.getLoopbackAddress())) {
         return socket.getLocalPort();
       } catch (BindException e) {
-        // Somebody listens there: another one, then.
+        // The port is in use; try another.
       }
     }
   }

@@ -31,7 +31,7 @@ public final class StoreUnderTest {
     String next() throws Exception;
   }
 
-  /** Patient: the machine may be busy. */
+  /** A call timeout that is long enough for a busy machine. */
   static final Duration LONG_CALL = Duration.ofSeconds(5);
 
   private static final Duration PATIENCE = Duration.ofSeconds(60);
@@ -110,7 +110,7 @@ public final class StoreUnderTest {
     return patience;
   }
 
-  /** Skips the check for a storage to which that cannot be done. */
+  /** Returns how to delete a record, or skips the check if the store cannot. */
   Deletion deletion() {
     return deletion.orElseThrow(
         () -> new TestAbortedException("skipped for a store whose records cannot be deleted"));
@@ -121,8 +121,8 @@ public final class StoreUnderTest {
         () -> new TestAbortedException("skipped for a store without a secret file"));
   }
 
-  /** A way to the server; skips the check for a store that has none. */
-  TcpProxy wire() throws IOException {
+  /** Starts a proxy to the server, or skips the check if the store has no server. */
+  TcpProxy newProxy() throws IOException {
     return new TcpProxy(
         port.orElseThrow(
             () -> new TestAbortedException("skipped for a store without a network connection")));

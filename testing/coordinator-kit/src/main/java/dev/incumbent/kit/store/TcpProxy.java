@@ -28,7 +28,7 @@ public final class TcpProxy implements AutoCloseable {
   private volatile int target;
   private volatile boolean silent;
   private volatile Optional<String> swallowedFor = Optional.empty();
-  private final AtomicInteger heardReplies = new AtomicInteger();
+  private final AtomicInteger repliesToForward = new AtomicInteger();
   private volatile boolean swallows;
   private volatile boolean cut;
   private volatile Duration delay = Duration.ZERO;
@@ -59,9 +59,9 @@ public final class TcpProxy implements AutoCloseable {
     swallowRepliesAfter(0);
   }
 
-  /** The same, once so many more pieces of replies have gone through. */
-  void swallowRepliesAfter(int pieces) {
-    heardReplies.set(pieces);
+  /** Like {@link #swallowReplies}, but first forwards the given number of reply chunks. */
+  void swallowRepliesAfter(int chunks) {
+    repliesToForward.set(chunks);
     swallows = true;
   }
 
@@ -104,9 +104,11 @@ public final class TcpProxy implements AutoCloseable {
     }
   }
 
-  /** How many connections clients have open: theirs to close, whatever the server does. */
+  /**
+   * Counts the connections that clients have not closed, regardless of what the server has done.
+   */
   long connections() {
-    return links.stream().filter(link -> !link.left).count();
+    return links.stream().filter(link -> !link.closedByClient).count();
   }
 
   private void accept() {
@@ -115,7 +117,7 @@ public final class TcpProxy implements AutoCloseable {
         connect(listener.accept());
       }
     } catch (IOException e) {
-      // Closed.
+      // The listener was closed.
     }
   }
 
@@ -129,25 +131,25 @@ public final class TcpProxy implements AutoCloseable {
       links.add(link);
       link.begin();
     } catch (IOException e) {
-      // Nobody listens there yet.
+      // The server is not listening yet.
       client.close();
     }
   }
 
-  private boolean isHeard(byte[] buffer, int length, boolean replies) {
+  private boolean shouldForward(byte[] buffer, int length, boolean replies) {
     if (!replies && swallowedFor.isPresent()) {
-      String said = new String(buffer, 0, length, StandardCharsets.ISO_8859_1);
-      swallows = swallows || swallowedFor.filter(said::contains).isPresent();
+      String request = new String(buffer, 0, length, StandardCharsets.ISO_8859_1);
+      swallows = swallows || swallowedFor.filter(request::contains).isPresent();
     }
-    return !silent && !(replies && swallows && heardReplies.getAndDecrement() <= 0);
+    return !silent && !(replies && swallows && repliesToForward.getAndDecrement() <= 0);
   }
 
-  /** A client's connection and its continuation to the server. */
+  /** A client's connection, and the matching connection to the server. */
   private final class Link {
     private final Socket client;
     private final Socket server;
     private final AtomicInteger ended = new AtomicInteger();
-    private volatile boolean left;
+    private volatile boolean closedByClient;
     private volatile boolean stranded;
 
     Link(Socket client, Socket server) throws IOException {
@@ -161,22 +163,22 @@ public final class TcpProxy implements AutoCloseable {
       start(
           () -> {
             forward(client, server, false);
-            left = true;
+            closedByClient = true;
           });
       start(() -> forward(server, client, true));
     }
 
     private void forward(Socket from, Socket to, boolean replies) {
       byte[] buffer = new byte[65_536];
-      // Once a part is lost, what follows it would be nonsense.
-      boolean torn = false;
+      // After one chunk is dropped, the rest of the stream would be corrupt, so drop it too.
+      boolean dropping = false;
       try {
         InputStream in = from.getInputStream();
         OutputStream out = to.getOutputStream();
         for (int read = in.read(buffer); read >= 0; read = in.read(buffer)) {
           TimeUnit.NANOSECONDS.sleep(delay.toNanos());
-          torn = torn || stranded || !isHeard(buffer, read, replies);
-          if (!torn) {
+          dropping = dropping || stranded || !shouldForward(buffer, read, replies);
+          if (!dropping) {
             out.write(buffer, 0, read);
           }
         }
@@ -188,7 +190,7 @@ public final class TcpProxy implements AutoCloseable {
       }
     }
 
-    /** One side has said all; while the wire is silent, the other does not get to know. */
+    /** Forwards the end of one side's stream, unless traffic is being dropped. */
     private void end(Socket to) throws IOException {
       if (!silent && !stranded) {
         to.shutdownOutput();
@@ -203,7 +205,7 @@ public final class TcpProxy implements AutoCloseable {
         client.setSoLinger(true, 0);
         server.setSoLinger(true, 0);
       } catch (IOException e) {
-        // Closed already.
+        // The sockets are already closed.
       }
       close();
     }
@@ -219,7 +221,7 @@ public final class TcpProxy implements AutoCloseable {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is gone all the same.
+      // The socket is unusable either way.
     }
   }
 
@@ -235,7 +237,7 @@ public final class TcpProxy implements AutoCloseable {
     try {
       listener.close();
     } catch (IOException e) {
-      // Nobody is let in any more.
+      // No further connection is accepted either way.
     }
     links.forEach(Link::close);
   }

@@ -14,7 +14,7 @@ import java.util.concurrent.ConcurrentHashMap;
 /** Clients of one server, each connected through its own proxy so that it can be cut off. */
 public final class WiredClients {
   private final StoreServer server;
-  private final Map<Coordinator, TcpProxy> wires = new ConcurrentHashMap<>();
+  private final Map<Coordinator, TcpProxy> proxies = new ConcurrentHashMap<>();
 
   WiredClients(StoreServer server) {
     this.server = server;
@@ -42,7 +42,7 @@ public final class WiredClients {
     TcpProxy proxy = new TcpProxy(server.port());
     try {
       Coordinator client = Coordinators.connect(server.url(proxy.port()), config);
-      wires.put(client, proxy);
+      proxies.put(client, proxy);
       return client;
     } catch (RuntimeException e) {
       proxy.close();
@@ -50,17 +50,17 @@ public final class WiredClients {
     }
   }
 
-  TcpProxy wireOf(Coordinator client) {
-    return Objects.requireNonNull(wires.get(client));
+  TcpProxy proxyOf(Coordinator client) {
+    return Objects.requireNonNull(proxies.get(client));
   }
 
   private Step cut(Coordinator client) {
-    TcpProxy proxy = wireOf(client);
+    TcpProxy proxy = proxyOf(client);
     proxy.fallSilent();
     return proxy::mend;
   }
 
   void close() {
-    wires.values().forEach(TcpProxy::close);
+    proxies.values().forEach(TcpProxy::close);
   }
 }

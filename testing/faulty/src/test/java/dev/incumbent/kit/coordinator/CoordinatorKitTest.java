@@ -2,23 +2,23 @@ package dev.incumbent.kit.coordinator;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.kit.KitTrial;
+import dev.incumbent.kit.KitVerification;
 import java.util.EnumSet;
 import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** The kit for coordinators, on trial. */
+/** Tests that the coordinator kit detects each {@link CoordinatorDefect}. */
 @Tag("kits")
-class CoordinatorKitTest extends KitTrial {
-  private static final int AT_ONCE = 8;
+class CoordinatorKitTest extends KitVerification {
+  private static final int CONCURRENT_RUNS = 8;
 
   CoordinatorKitTest() {
     super(
         SeededCoordinator.class,
-        Lie.NONE,
-        List.copyOf(EnumSet.complementOf(EnumSet.of(Lie.NONE))),
-        AT_ONCE);
+        CoordinatorDefect.NONE,
+        List.copyOf(EnumSet.complementOf(EnumSet.of(CoordinatorDefect.NONE))),
+        CONCURRENT_RUNS);
   }
 
   @Test

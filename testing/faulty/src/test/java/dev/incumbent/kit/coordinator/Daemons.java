@@ -7,9 +7,9 @@ import java.util.concurrent.ThreadFactory;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 
-/** Threads that end with the process, and soon after their work. */
+/** Daemon threads that exit soon after they become idle. */
 final class Daemons {
-  /** As many as there is work for, of all coordinators. */
+  /** An unbounded pool that all coordinators share. */
   static final Executor POOL =
       new ThreadPoolExecutor(
           0,
@@ -29,7 +29,7 @@ final class Daemons {
     };
   }
 
-  /** One thread, on which everything queues. */
+  /** Returns an executor that queues all tasks on one thread. */
   static Executor single(String name) {
     return new ThreadPoolExecutor(
         0, 1, 1, TimeUnit.SECONDS, new LinkedBlockingQueue<>(), named(name));

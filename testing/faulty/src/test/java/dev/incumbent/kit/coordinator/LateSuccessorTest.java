@@ -16,7 +16,7 @@ import org.junit.jupiter.api.function.ThrowingConsumer;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The kit convicts no polled store for passing over who is late for its turn (L-4). */
+/** The kit does not fail a polled store for skipping a successor that misses its turn (L-4). */
 @Tag("kits")
 final class LateSuccessorTest {
   /** Each call of the second client takes longer than its turn of 100 ms. */
@@ -47,7 +47,7 @@ final class LateSuccessorTest {
 
   @ParameterizedTest
   @MethodSource("checks")
-  void l4_isBorneByTheCheckOf(ThrowingConsumer<CoordinatorKit> check) throws Exception {
+  void l4_toleratesALateSuccessor(ThrowingConsumer<CoordinatorKit> check) throws Exception {
     CoordinatorKit kit = new SlowSecondClient();
     kit.openBackend();
     try {

@@ -11,9 +11,9 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
-import dev.incumbent.kit.coordinator.Contest.Held;
-import dev.incumbent.kit.coordinator.Contest.Standing;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
+import dev.incumbent.kit.coordinator.ElectionState.QueueEntry;
 import dev.incumbent.session.SessionId;
 import java.util.HashMap;
 import java.util.List;
@@ -24,42 +24,42 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * An honest backend in this process, unless it was given a lie to tell: sessions with leases over
- * one {@link Elector}, in a {@link World} of their own.
+ * An in-process backend that is correct unless it is given a defect. It has sessions with leases,
+ * one {@link Elector}, and its own {@link VirtualScheduler}.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class MemoryBackend implements AutoCloseable {
-  /** What a session holds and waits for, and how leaderships ended. */
+  /** A session's grants and queued candidacies, and the reasons why leaderships ended. */
   record Synced(Map<String, Held> held, Set<String> queued, Map<FencingToken, EndReason> ends) {}
 
-  final Lie lie;
+  final CoordinatorDefect defect;
   private final Elector elector;
-  private final OperatorDesk operators;
+  private final MemoryOperatorActions operators;
   private final MemorySessions sessions;
   final MemoryValues values = new MemoryValues(this);
-  final World world = new World();
+  final VirtualScheduler scheduler = new VirtualScheduler();
   private boolean down;
 
-  MemoryBackend(Lie lie) {
-    this.lie = lie;
-    this.elector = new Elector(lie, world::nanos);
-    this.operators = new OperatorDesk(elector, lie);
-    this.sessions = new MemorySessions(lie);
-    world.enter(this::expire);
+  MemoryBackend(CoordinatorDefect defect) {
+    this.defect = defect;
+    this.elector = new Elector(defect, scheduler::nanos);
+    this.operators = new MemoryOperatorActions(elector, defect);
+    this.sessions = new MemorySessions(defect);
+    scheduler.enter(this::expire);
   }
 
   @Override
   public void close() {
-    world.end();
+    scheduler.end();
   }
 
   synchronized void restart() {
     elector.restart();
-    sessions.giveAllTheirTtl(world.nanos());
+    sessions.restartLeases(scheduler.nanos());
   }
 
-  /** Returns what brings it back. */
+  /** Starts an outage, and returns the action that ends it. */
   synchronized Step loseQuorum() {
     down = true;
     return this::regainQuorum;
@@ -67,60 +67,60 @@ final class MemoryBackend implements AutoCloseable {
 
   private synchronized void regainQuorum() {
     down = false;
-    sessions.giveAllTheirTtl(world.nanos());
+    sessions.restartLeases(scheduler.nanos());
   }
 
-  static String place(ElectionName election, CandidateName candidate) {
+  static String candidacyKey(ElectionName election, CandidateName candidate) {
     return election + "\n" + candidate;
   }
 
   /** Opens the session, or renews it. */
   synchronized Synced sync(SessionId id, long ttlNanos, boolean renews) {
-    if (lie != Lie.RENEWS_WITHOUT_A_QUORUM) {
-      requireQuorumUnless(Lie.GRANTS_WITHOUT_A_QUORUM);
+    if (defect != CoordinatorDefect.RENEWS_WITHOUT_A_QUORUM) {
+      requireQuorumUnless(CoordinatorDefect.GRANTS_WITHOUT_A_QUORUM);
     }
-    sessions.hear(id, ttlNanos, renews, world.nanos());
+    sessions.openOrRenew(id, ttlNanos, renews, scheduler.nanos());
     Map<String, Held> held = new TreeMap<>();
     Set<String> queued = new TreeSet<>();
-    for (Contest contest : elector.contests.values()) {
-      contest
+    for (ElectionState state : elector.elections.values()) {
+      state
           .holder
           .filter(h -> h.by().session().equals(id))
-          .ifPresent(h -> held.put(place(contest.name, h.by().candidate()), h));
-      contest.queue.stream()
+          .ifPresent(h -> held.put(candidacyKey(state.name, h.by().candidate()), h));
+      state.queue.stream()
           .filter(s -> s.session().equals(id))
-          .forEach(s -> queued.add(place(contest.name, s.candidate())));
+          .forEach(s -> queued.add(candidacyKey(state.name, s.candidate())));
     }
     return new Synced(held, queued, new HashMap<>(elector.ends));
   }
 
-  /** Whether the candidate stands now. */
-  synchronized boolean campaign(ElectionName election, Standing standing, boolean onlyIfVacant) {
-    requireQuorumUnless(Lie.GRANTS_WITHOUT_A_QUORUM);
-    Contest contest = elector.contests.computeIfAbsent(election, Contest::new);
-    boolean vacant = contest.holder.isEmpty() && contest.queue.isEmpty();
-    if (onlyIfVacant && !vacant && lie != Lie.WAITS_ALTHOUGH_ONLY_IF_VACANT) {
+  /** Returns whether the candidate has joined the election. */
+  synchronized boolean campaign(ElectionName election, QueueEntry entry, boolean onlyIfVacant) {
+    requireQuorumUnless(CoordinatorDefect.GRANTS_WITHOUT_A_QUORUM);
+    ElectionState state = elector.elections.computeIfAbsent(election, ElectionState::new);
+    boolean vacant = state.holder.isEmpty() && state.queue.isEmpty();
+    if (onlyIfVacant && !vacant && defect != CoordinatorDefect.WAITS_ALTHOUGH_ONLY_IF_VACANT) {
       return false;
     }
-    elector.join(contest, standing);
+    elector.join(state, entry);
     return true;
   }
 
   synchronized void leave(ElectionName election, SessionId session, CandidateName candidate) {
     requireQuorum();
-    if (lie != Lie.KEEPS_WHO_LEFT_THE_QUEUE) {
+    if (defect != CoordinatorDefect.KEEPS_DEPARTED_CANDIDATES) {
       elector.require(election).queue.removeIf(s -> s.is(session, candidate));
     }
   }
 
   synchronized void promoted(ElectionName election, FencingToken token) {
-    requireQuorumUnless(Lie.GRANTS_WITHOUT_A_QUORUM);
+    requireQuorumUnless(CoordinatorDefect.GRANTS_WITHOUT_A_QUORUM);
     elector
         .current(election, token)
         .ifPresent(held -> elector.promoted(elector.require(election), held));
   }
 
-  /** Ends that leadership, and no other. */
+  /** Ends the leadership with this token, if it is still the current one. */
   synchronized void release(
       ElectionName election,
       FencingToken token,
@@ -137,48 +137,50 @@ final class MemoryBackend implements AutoCloseable {
     Optional<Held> held = elector.current(election, token);
     if (held.isPresent() && held.get().withdrawn().isEmpty()) {
       elector.require(election).holder =
-          held.map(h -> h.withdrawn(EndReason.ABANDONED, world.nanos()));
+          held.map(h -> h.withdrawn(EndReason.ABANDONED, scheduler.nanos()));
     }
   }
 
   synchronized void revoke(ElectionName election, FencingToken token) {
     requireQuorum();
-    Contest contest = elector.require(election);
+    ElectionState state = elector.require(election);
     Optional<Held> held =
-        contest.holder.filter(
-            h -> h.token().equals(token) || lie == Lie.REVOKES_WHATEVER_THE_TOKEN);
-    if (held.isPresent() && lie == Lie.REVOKES_WITHOUT_WAITING) {
-      elector.end(contest, EndReason.REVOKED, Optional.empty());
+        state.holder.filter(
+            h -> h.token().equals(token) || defect == CoordinatorDefect.REVOKES_WHATEVER_THE_TOKEN);
+    if (held.isPresent() && defect == CoordinatorDefect.REVOKES_WITHOUT_WAITING) {
+      elector.end(state, EndReason.REVOKED, Optional.empty());
     } else if (held.isPresent()) {
-      contest.holder = held.map(h -> h.withdrawn(EndReason.REVOKED, world.nanos()));
+      state.holder = held.map(h -> h.withdrawn(EndReason.REVOKED, scheduler.nanos()));
     }
   }
 
   synchronized FencingToken requestHandOver(ElectionName election, CandidateName to) {
     requireQuorum();
-    Contest contest = elector.require(election);
-    if (contest.holder.isEmpty() && lie == Lie.ANSWERS_FOR_UNKNOWN_ELECTIONS) {
+    ElectionState state = elector.require(election);
+    if (state.holder.isEmpty() && defect == CoordinatorDefect.ANSWERS_FOR_UNKNOWN_ELECTIONS) {
       return elector.newestToken();
     }
     Held held =
-        contest.holder.orElseThrow(
-            () -> Failure.of(FailureCode.NOT_FOUND, "nobody leads " + election).toException());
+        state.holder.orElseThrow(
+            () ->
+                Failure.of(FailureCode.NOT_FOUND, "there is no leader in " + election)
+                    .toException());
     requireSuccessor(election, to);
-    if (lie != Lie.FORGETS_REQUESTED_HAND_OVERS) {
-      contest.holder = Optional.of(held.asked(to));
+    if (defect != CoordinatorDefect.FORGETS_REQUESTED_HAND_OVERS) {
+      state.holder = Optional.of(held.withHandOverTo(to));
     }
     return held.token();
   }
 
-  /** Refuses a hand-over to nobody, and one of a paused election. */
+  /** Rejects a hand-over to a candidate that is not queued, or in a paused election. */
   synchronized void requireSuccessor(ElectionName election, CandidateName to) {
     requireQuorum();
-    Contest contest = elector.require(election);
-    if (contest.paused && lie != Lie.HANDS_OVER_WHILE_PAUSED) {
+    ElectionState state = elector.require(election);
+    if (state.paused && defect != CoordinatorDefect.HANDS_OVER_WHILE_PAUSED) {
       throw Failure.rejected("hand-over", election.value(), "one that is not paused").toException();
     }
-    if (contest.queue.stream().noneMatch(s -> s.candidate().equals(to))) {
-      throw Failure.of(FailureCode.NOT_FOUND, "nobody of that name waits: " + to).toException();
+    if (state.queue.stream().noneMatch(s -> s.candidate().equals(to))) {
+      throw Failure.of(FailureCode.NOT_FOUND, "no such candidate is queued: " + to).toException();
     }
   }
 
@@ -195,17 +197,17 @@ final class MemoryBackend implements AutoCloseable {
 
   synchronized void remove(ElectionName election) {
     requireQuorum();
-    Contest contest = elector.require(election);
-    boolean isFree = contest.holder.isEmpty() && contest.queue.isEmpty();
-    if (!isFree && lie != Lie.REMOVES_WHAT_IS_LED) {
-      throw Failure.rejected("removal", election.value(), "once nobody stands in it").toException();
+    ElectionState state = elector.require(election);
+    boolean isFree = state.holder.isEmpty() && state.queue.isEmpty();
+    if (!isFree && defect != CoordinatorDefect.ACCEPTS_REMOVAL_OF_AN_ACTIVE_ELECTION) {
+      throw Failure.rejected("removal", election.value(), "one without candidates").toException();
     }
-    if (isFree && lie != Lie.SHOWS_WHAT_WAS_REMOVED) {
-      elector.contests.remove(election);
+    if (isFree && defect != CoordinatorDefect.KEEPS_REMOVED_ELECTIONS) {
+      elector.elections.remove(election);
     }
   }
 
-  /** Only for the current leadership. */
+  /** Raises the floor, but only if the token is the current leadership's. */
   synchronized void raiseFloor(ElectionName election, FencingToken token, long above) {
     requireQuorum();
     elector
@@ -213,23 +215,23 @@ final class MemoryBackend implements AutoCloseable {
         .ifPresent(held -> elector.raiseFor(elector.require(election), held, above));
   }
 
-  /** A client's connections were closed, and not its session. */
+  /** Handles a client whose connections closed while its session was still open. */
   synchronized void lost(SessionId id) {
-    if (!down && lie != Lie.OVERLOOKS_CLOSINGS) {
+    if (!down && defect != CoordinatorDefect.IGNORES_CLOSED_CONNECTIONS) {
       revoke(id, EndReason.CRASHED);
     }
   }
 
   private void revoke(SessionId id, EndReason reason) {
-    for (Contest contest : elector.contests.values()) {
-      contest
+    for (ElectionState state : elector.elections.values()) {
+      state
           .holder
           .filter(held -> held.by().session().equals(id))
           .filter(
               held ->
                   held.by().revocation() == Revocation.ON_SUSPICION
-                      || lie == Lie.ENDS_EVERYTHING_AT_A_CLOSING)
-          .ifPresent(held -> elector.end(contest, reason, Optional.empty()));
+                      || defect == CoordinatorDefect.IGNORES_THE_REVOCATION_POLICY)
+          .ifPresent(held -> elector.end(state, reason, Optional.empty()));
     }
   }
 
@@ -239,15 +241,15 @@ final class MemoryBackend implements AutoCloseable {
   }
 
   synchronized Optional<ElectionView> view(ElectionName election) {
-    return Optional.ofNullable(elector.contests.get(election)).map(contest -> contest.view(lie));
+    return Optional.ofNullable(elector.elections.get(election)).map(state -> state.view(defect));
   }
 
   synchronized List<ElectionView> views() {
-    return elector.contests.values().stream().map(c -> c.view(lie)).toList();
+    return elector.elections.values().stream().map(c -> c.view(defect)).toList();
   }
 
   synchronized Optional<Held> holder(ElectionName election) {
-    return Optional.ofNullable(elector.contests.get(election)).flatMap(c -> c.holder);
+    return Optional.ofNullable(elector.elections.get(election)).flatMap(c -> c.holder);
   }
 
   synchronized FencingToken newestToken() {
@@ -272,35 +274,35 @@ final class MemoryBackend implements AutoCloseable {
     }
   }
 
-  private void requireQuorumUnless(Lie tolerated) {
-    if (lie != tolerated) {
+  private void requireQuorumUnless(CoordinatorDefect tolerated) {
+    if (defect != tolerated) {
       requireQuorum();
     }
   }
 
   private synchronized void expire() {
     boolean unwatched =
-        lie == Lie.ENDS_LEASES_ONLY_FOR_A_WAITER
-            && elector.contests.values().stream().allMatch(it -> it.queue.isEmpty());
+        defect == CoordinatorDefect.ENDS_LEASES_ONLY_FOR_A_WAITER
+            && elector.elections.values().stream().allMatch(it -> it.queue.isEmpty());
     if (down || unwatched) {
       return;
     }
-    long now = world.nanos();
-    sessions.silent(now).forEach(id -> endSession(id, EndReason.EXPIRED));
-    if (lie != Lie.SUSPECTS_NOBODY) {
+    long now = scheduler.nanos();
+    sessions.expired(now).forEach(id -> endSession(id, EndReason.EXPIRED));
+    if (defect != CoordinatorDefect.HAS_NO_FAILURE_DETECTOR) {
       sessions.suspicious(now).forEach(id -> revoke(id, EndReason.SILENT));
     }
-    for (Contest contest : elector.contests.values()) {
-      contest
+    for (ElectionState state : elector.elections.values()) {
+      state
           .holder
-          .filter(held -> isOver(held, now))
+          .filter(held -> hasWithdrawalExpired(held, now))
           .flatMap(Held::withdrawn)
-          .ifPresent(reason -> elector.end(contest, reason, Optional.empty()));
+          .ifPresent(reason -> elector.end(state, reason, Optional.empty()));
     }
     elector.grantDue();
   }
 
-  private boolean isOver(Held held, long now) {
+  private boolean hasWithdrawalExpired(Held held, long now) {
     return held.withdrawn().isPresent()
         && sessions
             .ttlNanos(held.by().session())
@@ -310,10 +312,10 @@ final class MemoryBackend implements AutoCloseable {
 
   private void endSession(SessionId id, EndReason reason) {
     sessions.end(id);
-    for (Contest contest : elector.contests.values()) {
-      contest.queue.removeIf(s -> s.session().equals(id));
-      if (contest.holder.filter(h -> h.by().session().equals(id)).isPresent()) {
-        elector.end(contest, reason, Optional.empty());
+    for (ElectionState state : elector.elections.values()) {
+      state.queue.removeIf(s -> s.session().equals(id));
+      if (state.holder.filter(h -> h.by().session().equals(id)).isPresent()) {
+        elector.end(state, reason, Optional.empty());
       }
     }
   }

@@ -12,7 +12,7 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.kit.coordinator.Contest.Held;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
 import dev.incumbent.kit.coordinator.MemoryBackend.Synced;
 import java.time.Duration;
 import java.util.HashSet;
@@ -25,8 +25,8 @@ import java.util.concurrent.CountDownLatch;
 /**
  * One candidate in one election.
  *
- * <p>Threads: {@link #step} and what it calls on the world's thread, which runs no user code; the
- * user's methods by any thread.
+ * <p>Threads: {@link #step} and its callees run on the scheduler's thread, which runs no user code.
+ * Any thread may call the public methods.
  */
 final class MemoryCandidacy implements Candidacy {
   final CampaignConfig config;
@@ -34,9 +34,9 @@ final class MemoryCandidacy implements Candidacy {
   private final LeaderTask task;
   private final CompletableFuture<Optional<EndReason>> finished = new CompletableFuture<>();
   private final CountDownLatch done = new CountDownLatch(1);
-  private volatile Optional<MemoryTerm> term = Optional.empty();
+  private volatile Optional<MemoryLeadershipRunner> runner = Optional.empty();
   private final MemoryHandOver handOver;
-  private final MemoryStanding standing;
+  private final MemoryQueueing queueing;
   private volatile boolean closing;
   private volatile boolean abandoned;
   private Optional<EndReason> lastEnd = Optional.empty();
@@ -48,178 +48,181 @@ final class MemoryCandidacy implements Candidacy {
     this.config = config;
     this.task = task;
     handOver = new MemoryHandOver(client, config.election());
-    standing = new MemoryStanding(client, config);
+    queueing = new MemoryQueueing(client, config);
   }
 
-  /** One turn of what it sees by itself. */
-  void look() {
-    standing.look();
-    term.ifPresent(MemoryTerm::look);
+  /** Polls the local state: health and jeopardy. */
+  void poll() {
+    queueing.poll();
+    runner.ifPresent(MemoryLeadershipRunner::poll);
   }
 
   boolean isBeingChecked() {
-    return standing.isBeingChecked();
+    return queueing.isBeingChecked();
   }
 
   boolean isFinished() {
     return done.getCount() == 0;
   }
 
-  /** One turn with what the backend says. */
+  /** Advances the candidacy with the state that the backend returned. */
   void step(Synced synced) {
-    String place = MemoryBackend.place(config.election(), config.candidate());
-    Optional<Held> held = Optional.ofNullable(synced.held().get(place));
-    boolean queued = synced.queued().contains(place);
-    if (term.isPresent()) {
-      stepTerm(term.get(), held, synced);
+    String candidacyKey = MemoryBackend.candidacyKey(config.election(), config.candidate());
+    Optional<Held> held = Optional.ofNullable(synced.held().get(candidacyKey));
+    boolean queued = synced.queued().contains(candidacyKey);
+    if (runner.isPresent()) {
+      stepLeadership(runner.get(), held, synced);
     } else if (held.filter(h -> closing || !grants.add(h.grant())).isPresent()) {
       release(held.get().token(), EndReason.LOST);
     } else if (closing) {
       leave(queued);
-    } else if (!standing.mayStand()) {
-      standAside(held, queued);
+    } else if (!queueing.mayCampaign()) {
+      withdraw(held, queued);
     } else if (held.isPresent()) {
-      begin(held.get());
+      startLeadership(held.get());
     } else if (!queued) {
-      stand();
+      join();
     } else {
-      standing.takeBack();
+      queueing.requestLeadershipIfPreferred();
     }
   }
 
-  private void standAside(Optional<Held> held, boolean queued) {
+  private void withdraw(Optional<Held> held, boolean queued) {
     held.ifPresent(h -> release(h.token(), EndReason.RESIGNED));
     if (queued) {
-      standing.leave();
+      queueing.leave();
     }
   }
 
-  /** One turn without the backend. */
-  void stepAlone() {
-    term.ifPresent(
-        t -> {
-          if (t.leadership.remainingNanos() == 0) {
-            t.leadership.stop(Cause.LOST);
-            if (t.state() == MemoryTerm.State.RETURNED) {
-              over(t, EndReason.LOST);
+  /** Advances the candidacy while the backend is unreachable. */
+  void stepDisconnected() {
+    runner.ifPresent(
+        active -> {
+          if (active.leadership.remainingNanos() == 0) {
+            active.leadership.stop(Cause.LOST);
+            if (active.state() == MemoryLeadershipRunner.State.RETURNED) {
+              endLeadership(active, EndReason.LOST);
             }
           }
         });
   }
 
-  private void begin(Held held) {
+  private void startLeadership(Held held) {
     MemoryLeadership leadership =
         new MemoryLeadership(client, config.election(), held, client.lease());
-    MemoryTerm begun = new MemoryTerm(client, config, task, held, leadership);
-    term = Optional.of(begun);
-    client.run(begun);
+    MemoryLeadershipRunner started =
+        new MemoryLeadershipRunner(client, config, task, held, leadership);
+    runner = Optional.of(started);
+    client.run(started);
   }
 
-  private void stand() {
-    if (!standing.enter()) {
+  private void join() {
+    if (!queueing.enter()) {
       finish();
     }
   }
 
   private void leave(boolean queued) {
     if (queued) {
-      standing.leave();
+      queueing.leave();
     }
     finish();
   }
 
-  private void stepTerm(MemoryTerm t, Optional<Held> known, Synced synced) {
-    Optional<Held> held = known.filter(h -> h.grant().equals(t.held.grant()));
-    boolean lost = (held.isEmpty() && !released) || t.leadership.remainingNanos() == 0;
+  private void stepLeadership(MemoryLeadershipRunner active, Optional<Held> known, Synced synced) {
+    Optional<Held> held = known.filter(h -> h.grant().equals(active.held.grant()));
+    boolean lost = (held.isEmpty() && !released) || active.leadership.remainingNanos() == 0;
     if (lost) {
-      t.leadership.stop(Cause.LOST);
+      active.leadership.stop(Cause.LOST);
     }
-    held.ifPresent(h -> heed(t, h));
-    if (t.state() == MemoryTerm.State.FAILED) {
-      giveUp(t);
-    } else if (t.state() == MemoryTerm.State.RETURNED) {
-      returned(t, held, synced);
-    } else if (client.lie().releasesEarly(closing, abandoned)) {
-      release(t.held.token(), EndReason.RESIGNED);
+    held.ifPresent(h -> applyStopConditions(active, h));
+    if (active.state() == MemoryLeadershipRunner.State.FAILED) {
+      failPromotion(active);
+    } else if (active.state() == MemoryLeadershipRunner.State.RETURNED) {
+      returned(active, held, synced);
+    } else if (client.defect().releasesEarly(closing, abandoned)) {
+      release(active.held.token(), EndReason.RESIGNED);
       released = true;
-    } else if (lost && client.lie() == Lie.CAMPAIGNS_AGAIN_AT_ONCE) {
-      over(t, EndReason.LOST);
+    } else if (lost && client.defect() == CoordinatorDefect.CAMPAIGNS_BEFORE_THE_WORK_RETURNS) {
+      endLeadership(active, EndReason.LOST);
     }
     if (abandoned && held.isPresent()) {
-      t.leadership.freeze();
-      client.backend().abandon(config.election(), t.held.token());
+      active.leadership.freeze();
+      client.backend().abandon(config.election(), active.held.token());
     }
   }
 
-  private void giveUp(MemoryTerm t) {
-    FencingToken token = t.held.token();
-    if (t.refused().isPresent()) {
-      client.backend().raiseFloor(config.election(), token, t.refused().getAsLong());
+  private void failPromotion(MemoryLeadershipRunner active) {
+    FencingToken token = active.held.token();
+    if (active.refused().isPresent()) {
+      client.backend().raiseFloor(config.election(), token, active.refused().getAsLong());
     } else {
       release(token, EndReason.PROMOTION_FAILED);
     }
-    over(t, EndReason.PROMOTION_FAILED);
+    endLeadership(active, EndReason.PROMOTION_FAILED);
   }
 
   private void release(FencingToken token, EndReason reason) {
     client.backend().release(config.election(), token, reason, Optional.empty());
   }
 
-  private void heed(MemoryTerm t, Held held) {
+  private void applyStopConditions(MemoryLeadershipRunner active, Held held) {
     if (held.withdrawn().isPresent()) {
-      t.leadership.freeze();
-      t.leadership.stop(Cause.WITHDRAWN);
+      active.leadership.freeze();
+      active.leadership.stop(Cause.WITHDRAWN);
     }
-    boolean leads = t.state() == MemoryTerm.State.LEADING;
-    if (!standing.isFit() && client.lie() != Lie.KEEPS_AN_UNHEALTHY_LEADER) {
-      t.leadership.stop(Cause.UNHEALTHY);
+    boolean leads = active.state() == MemoryLeadershipRunner.State.LEADING;
+    if (!queueing.isHealthy() && client.defect() != CoordinatorDefect.KEEPS_AN_UNHEALTHY_LEADER) {
+      active.leadership.stop(Cause.UNHEALTHY);
     }
     if (leads
-        && config.maxTenure().filter(t::hasLedFor).isPresent()
-        && client.lie() != Lie.IGNORES_TENURES) {
-      t.leadership.stop(Cause.HANDOVER);
+        && config.maxTenure().filter(active::hasLedFor).isPresent()
+        && client.defect() != CoordinatorDefect.IGNORES_TENURES) {
+      active.leadership.stop(Cause.HANDOVER);
     }
     if (leads && handOver.isDue(held)) {
-      t.leadership.stop(Cause.HANDOVER);
+      active.leadership.stop(Cause.HANDOVER);
     }
   }
 
-  private void returned(MemoryTerm t, Optional<Held> held, Synced synced) {
+  private void returned(MemoryLeadershipRunner active, Optional<Held> held, Synced synced) {
     if (handOver.waitsForATimer()) {
       return;
     }
-    EndReason reason = reason(t, held, synced);
-    client.backend().release(config.election(), t.held.token(), reason, handOver.successor());
-    over(t, reason);
+    EndReason reason = reason(active, held, synced);
+    client.backend().release(config.election(), active.held.token(), reason, handOver.successor());
+    endLeadership(active, reason);
   }
 
-  private EndReason reason(MemoryTerm t, Optional<Held> held, Synced synced) {
+  private EndReason reason(MemoryLeadershipRunner active, Optional<Held> held, Synced synced) {
     if (held.isEmpty()) {
-      return synced.ends().getOrDefault(t.held.token(), EndReason.LOST);
+      return synced.ends().getOrDefault(active.held.token(), EndReason.LOST);
     }
     if (held.get().withdrawn().isPresent()) {
       return held.get().withdrawn().get();
     }
-    if (t.leadership.remainingNanos() == 0) {
+    if (active.leadership.remainingNanos() == 0) {
       return EndReason.LOST;
     }
-    if (t.leadership.wasStoppedFor(Cause.UNHEALTHY)) {
+    if (active.leadership.wasStoppedFor(Cause.UNHEALTHY)) {
       return EndReason.UNHEALTHY;
     }
     return handOver.successor().isPresent() ? EndReason.HANDED_OVER : EndReason.RESIGNED;
   }
 
-  private void over(MemoryTerm t, EndReason reason) {
-    boolean byItself = !t.leadership.wasStopped() && reason != EndReason.PROMOTION_FAILED;
+  private void endLeadership(MemoryLeadershipRunner active, EndReason reason) {
+    boolean byItself = !active.leadership.wasStopped() && reason != EndReason.PROMOTION_FAILED;
     boolean lost = !reason.clean() && reason != EndReason.PROMOTION_FAILED;
     lastEnd = Optional.of(reason);
-    t.end(reason, closing);
-    term = Optional.empty();
+    active.end(reason, closing);
+    runner = Optional.empty();
     released = false;
     handOver.end(reason.clean());
-    if (t.thrown().isPresent()) {
+    if (active.thrown().isPresent()) {
       done.countDown();
-      client.callbacks().execute(() -> finished.completeExceptionally(t.thrown().orElseThrow()));
+      client
+          .callbacks()
+          .execute(() -> finished.completeExceptionally(active.thrown().orElseThrow()));
     } else if (byItself || closing || (lost && !config.campaignAgainAfterLoss())) {
       finish();
     }
@@ -234,7 +237,10 @@ final class MemoryCandidacy implements Candidacy {
   @Override
   public Optional<Leadership> findLeadership() {
     return client.locked(
-        () -> term.filter(t -> t.state() == MemoryTerm.State.LEADING).map(t -> t.leadership));
+        () ->
+            runner
+                .filter(active -> active.state() == MemoryLeadershipRunner.State.LEADING)
+                .map(active -> active.leadership));
   }
 
   @Override
@@ -244,11 +250,11 @@ final class MemoryCandidacy implements Candidacy {
 
   @Override
   public CompletionStage<Void> handOverAfter(Duration delay, CandidateName to) {
-    boolean leads = term.isPresent();
+    boolean leads = runner.isPresent();
     if (leads) {
-      return handOver.wish(to, delay);
+      return handOver.schedule(to, delay);
     }
-    return client.lie() == Lie.HANDS_OVER_NOTHING
+    return client.defect() == CoordinatorDefect.ACCEPTS_A_HAND_OVER_FROM_A_STANDBY
         ? CompletableFuture.runAsync(() -> {}, client.callbacks())
         : CompletableFuture.failedFuture(
             Failure.of(FailureCode.LEADERSHIP_LOST, "it does not lead").toException());
@@ -256,7 +262,7 @@ final class MemoryCandidacy implements Candidacy {
 
   @Override
   public CompletionStage<Void> updateMetadata(Bytes other) {
-    return standing.update(other);
+    return queueing.update(other);
   }
 
   @Override
@@ -267,10 +273,10 @@ final class MemoryCandidacy implements Candidacy {
   @Override
   public void close() {
     closing = true;
-    Optional<MemoryTerm> current = term;
-    current.ifPresent(t -> t.leadership.stop(Cause.CLOSING));
-    if (current.filter(MemoryTerm::isOwnThread).isPresent()
-        && client.lie() != Lie.WAITS_FOR_ITSELF) {
+    Optional<MemoryLeadershipRunner> current = runner;
+    current.ifPresent(active -> active.leadership.stop(Cause.CLOSING));
+    if (current.filter(MemoryLeadershipRunner::isOwnThread).isPresent()
+        && client.defect() != CoordinatorDefect.WAITS_FOR_ITSELF) {
       return;
     }
     long bound =
@@ -278,11 +284,14 @@ final class MemoryCandidacy implements Candidacy {
             .drainBound()
             .map(d -> d.toNanos())
             .orElseGet(
-                () -> current.map(t -> t.leadership.remainingNanos()).orElse(client.ttlNanos()));
-    if (!client.backend().world.comesTrue(bound, this::isFinished)) {
+                () ->
+                    current
+                        .map(active -> active.leadership.remainingNanos())
+                        .orElse(client.ttlNanos()));
+    if (!client.backend().scheduler.becomesTrue(bound, this::isFinished)) {
       abandoned = true;
-      if (client.lie() == Lie.INTERRUPTS) {
-        current.ifPresent(MemoryTerm::interrupt);
+      if (client.defect() == CoordinatorDefect.INTERRUPTS) {
+        current.ifPresent(MemoryLeadershipRunner::interrupt);
       }
     }
   }

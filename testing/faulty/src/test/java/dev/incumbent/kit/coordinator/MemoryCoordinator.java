@@ -29,11 +29,11 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** An honest client of {@link MemoryBackend}, unless that has a lie to tell. */
+/** A client of {@link MemoryBackend}, correct unless the backend has a defect. */
 final class MemoryCoordinator implements Coordinator {
   private static final AtomicLong SESSIONS = new AtomicLong();
 
-  final Wire wire = new Wire();
+  final MemoryConnection connection = new MemoryConnection();
   private final MemoryBackend backend;
   private final ClientConfig config;
   private final List<MemoryCandidacy> candidacies = new CopyOnWriteArrayList<>();
@@ -52,19 +52,23 @@ final class MemoryCoordinator implements Coordinator {
   MemoryCoordinator(MemoryBackend backend, ClientConfig config) {
     this.backend = backend;
     this.config = config;
-    this.lease = newLease(backend.world.nanos());
+    this.lease = newLease(backend.scheduler.nanos());
     this.callbacks =
-        lie() == Lie.SIGNALS_BEHIND_CALLBACKS ? Daemons.single("memory-callback") : Daemons.POOL;
+        defect() == CoordinatorDefect.SIGNALS_BEHIND_CALLBACKS
+            ? Daemons.single("memory-callback")
+            : Daemons.POOL;
     this.works =
-        lie() == Lie.RUNS_ALL_WORK_ON_ONE_THREAD ? Daemons.single("memory-work") : Daemons.POOL;
+        defect() == CoordinatorDefect.RUNS_ALL_WORK_ON_ONE_THREAD
+            ? Daemons.single("memory-work")
+            : Daemons.POOL;
     this.store = new MemoryStore(this);
-    this.reachability = new MemoryReachability(backend.world, backend.lie);
-    this.fencing = new MemoryFencing(backend.world);
-    backend.world.enter(this::turn);
+    this.reachability = new MemoryReachability(backend.scheduler, backend.defect);
+    this.fencing = new MemoryFencing(backend.scheduler);
+    backend.scheduler.enter(this::tick);
   }
 
-  Lie lie() {
-    return backend.lie;
+  CoordinatorDefect defect() {
+    return backend.defect;
   }
 
   MemoryBackend backend() {
@@ -95,17 +99,17 @@ final class MemoryCoordinator implements Coordinator {
     return config.timings().ttl().toNanos();
   }
 
-  void run(Runnable term) {
-    works.execute(term);
+  void run(Runnable runner) {
+    works.execute(runner);
   }
 
   void fail() {
     failed = true;
   }
 
-  /** User code runs under no lock, except where a lie has it so. */
-  void locked(Lie under, Runnable userCode) {
-    if (lie() == under) {
+  /** Runs user code without a lock, unless the given defect is active. */
+  void locked(CoordinatorDefect lockingDefect, Runnable userCode) {
+    if (defect() == lockingDefect) {
       synchronized (api) {
         userCode.run();
       }
@@ -115,7 +119,7 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   void lockedClaim(Fence fence, Claim claim) throws InterruptedException {
-    if (lie() == Lie.LOCKS_THE_CLAIM) {
+    if (defect() == CoordinatorDefect.LOCKS_THE_CLAIM) {
       synchronized (api) {
         fence.claim(claim);
       }
@@ -124,18 +128,18 @@ final class MemoryCoordinator implements Coordinator {
     }
   }
 
-  /** What the API does under its lock, without user code. */
+  /** Runs the client's own code, never user code, under the API lock. */
   <T> T locked(Supplier<T> own) {
     synchronized (api) {
       return own.get();
     }
   }
 
-  /** Calls the backend as soon as it can be reached, at most until the lease is over. */
-  void whenReached(Runnable call) {
+  /** Calls the backend as soon as it is reachable, retrying until the lease expires. */
+  void callWhenReachable(Runnable call) {
     while (lease.remainingNanos() > 0) {
       try {
-        wire.run(call);
+        connection.run(call);
         return;
       } catch (IncumbentException e) {
         LockSupport.parkNanos(1_000_000);
@@ -143,40 +147,42 @@ final class MemoryCoordinator implements Coordinator {
     }
   }
 
-  /** Whether a lie keeps the end to itself. */
-  boolean hides(MemoryTerm term, EndReason reason) {
-    return switch (lie()) {
-      case TELLS_NO_END_AFTER_A_RETURN -> !term.leadership.wasStopped() && term.thrown().isEmpty();
-      case TELLS_NO_END_AFTER_A_THROW -> term.thrown().isPresent();
-      case TELLS_NO_END_WHEN_THE_CLIENT_CLOSES -> closed;
-      case TELLS_NO_END_OF_A_LOSS -> reason == EndReason.LOST;
+  /** Returns whether the defect suppresses this call of {@code ended}. */
+  boolean omitsEnded(MemoryLeadershipRunner runner, EndReason reason) {
+    return switch (defect()) {
+      case OMITS_ENDED_AFTER_A_RETURN ->
+          !runner.leadership.wasStopped() && runner.thrown().isEmpty();
+      case OMITS_ENDED_AFTER_A_THROW -> runner.thrown().isPresent();
+      case OMITS_ENDED_WHEN_THE_CLIENT_CLOSES -> closed;
+      case OMITS_ENDED_AFTER_A_LOSS -> reason == EndReason.LOST;
       default -> false;
     };
   }
 
-  /** Its process looks dead; returns what mends it. */
+  /** Simulates the death of the process, and returns the action that reconnects it. */
   Step kill() {
-    Step mend = wire.cut();
+    Step reconnect = connection.cut();
     backend.lost(session);
-    return mend;
+    return reconnect;
   }
 
-  private void turn() {
-    long sentAt = backend.world.nanos();
+  private void tick() {
+    long sentAt = backend.scheduler.nanos();
     try {
       if (failed || left) {
         return;
       }
-      candidacies.forEach(MemoryCandidacy::look);
-      lookForTheBackend();
+      candidacies.forEach(MemoryCandidacy::poll);
+      updateReachability();
       boolean renews = !isTooBusyToRenew();
-      MemoryBackend.Synced synced = wire.call(() -> backend.sync(session, ttlNanos(), renews));
+      MemoryBackend.Synced synced =
+          connection.call(() -> backend.sync(session, ttlNanos(), renews));
       if (renews) {
         renewed(sentAt);
       }
       candidacies.stream().filter(c -> !c.isFinished()).forEach(c -> c.step(synced));
     } catch (IncumbentException e) {
-      candidacies.forEach(MemoryCandidacy::stepAlone);
+      candidacies.forEach(MemoryCandidacy::stepDisconnected);
     }
   }
 
@@ -185,40 +191,41 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   private void renewed(long sentAt) {
-    if (lease.remainingNanos() == 0 && lie() != Lie.REVIVES) {
-      candidacies.forEach(MemoryCandidacy::stepAlone);
+    if (lease.remainingNanos() == 0 && defect() != CoordinatorDefect.REVIVES) {
+      candidacies.forEach(MemoryCandidacy::stepDisconnected);
       lease = newLease(sentAt);
     } else {
       lease.extend(sentAt);
     }
   }
 
-  private void lookForTheBackend() {
-    if (wire.isCut()) {
+  private void updateReachability() {
+    if (connection.isCut()) {
       reachability.set(State.UNREACHABLE);
     } else {
       reachability.set(backend.hasQuorum() ? State.AVAILABLE : State.DEGRADED);
     }
   }
 
-  /** A liar's. */
+  /** Returns true only for the defects that skip renewals. */
   private boolean isTooBusyToRenew() {
-    return switch (lie()) {
-      case RENEWS_BETWEEN_WORKS ->
+    return switch (defect()) {
+      case DOES_NOT_RENEW_DURING_WORK ->
           candidacies.stream().anyMatch(c -> c.findLeadership().isPresent());
-      case RENEWS_BETWEEN_CHECKS -> candidacies.stream().anyMatch(MemoryCandidacy::isBeingChecked);
+      case DOES_NOT_RENEW_DURING_HEALTH_CHECKS ->
+          candidacies.stream().anyMatch(MemoryCandidacy::isBeingChecked);
       default -> false;
     };
   }
 
-  /** What the election is called here that is meant by that name. */
-  ElectionName named(ElectionName election) {
-    return lie() == Lie.TELLS_FORMS_OF_A_NAME_APART ? election : election.composed();
+  /** Returns the normalized name under which the backend stores the election. */
+  ElectionName normalized(ElectionName election) {
+    return defect() == CoordinatorDefect.DOES_NOT_NORMALIZE_NAMES ? election : election.composed();
   }
 
-  private CampaignConfig named(CampaignConfig it) {
+  private CampaignConfig normalized(CampaignConfig it) {
     return new CampaignConfig(
-        named(it.election()),
+        normalized(it.election()),
         it.candidate(),
         it.priority(),
         it.revocation(),
@@ -235,8 +242,8 @@ final class MemoryCoordinator implements Coordinator {
   }
 
   @Override
-  public Candidacy campaign(CampaignConfig asked, LeaderTask task) {
-    CampaignConfig campaign = named(asked);
+  public Candidacy campaign(CampaignConfig requested, LeaderTask task) {
+    CampaignConfig campaign = normalized(requested);
     return locked(
         () -> {
           MemoryCandidacy candidacy = new MemoryCandidacy(this, campaign, task);
@@ -247,7 +254,7 @@ final class MemoryCoordinator implements Coordinator {
                           !c.isFinished()
                               && c.config.election().equals(campaign.election())
                               && c.config.candidate().equals(campaign.candidate()));
-          if (twice && lie() != Lie.LETS_ONE_STAND_TWICE) {
+          if (twice && defect() != CoordinatorDefect.ACCEPTS_A_DUPLICATE_CANDIDACY) {
             throw Failure.rejected("candidate", campaign.candidate().value(), "once a client")
                 .toException();
           }
@@ -292,9 +299,9 @@ final class MemoryCoordinator implements Coordinator {
     candidacies.forEach(MemoryCandidacy::close);
     left = true;
     try {
-      wire.run(() -> backend.closeSession(session));
+      connection.run(() -> backend.closeSession(session));
     } catch (IncumbentException e) {
-      // Its lease runs out.
+      // The session expires with its lease instead.
     }
     reachability.set(State.CLOSED);
   }

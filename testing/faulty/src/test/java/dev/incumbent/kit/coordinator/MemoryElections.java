@@ -23,10 +23,10 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 
-/** Reads and wishes of one client. */
+/** One client's reads, observations and operator requests. */
 final class MemoryElections implements Elections {
   private static final int MAX_LIMIT = 1_000;
-  private static final long LOOK_EVERY_NANOS = 5_000_000;
+  private static final long POLL_INTERVAL_NANOS = 5_000_000;
 
   private final MemoryCoordinator client;
 
@@ -37,20 +37,21 @@ final class MemoryElections implements Elections {
   @Override
   public CompletableFuture<Read<Optional<Listed>>> find(
       ElectionName election, Freshness freshness) {
-    return ask(
+    return query(
         freshness,
-        () -> client.backend().view(client.named(election)).map(view -> new Listed(view, -1)));
+        () -> client.backend().view(client.normalized(election)).map(view -> new Listed(view, -1)));
   }
 
   @Override
   public CompletableFuture<Read<Page>> list(
       String prefix, String after, int limit, Freshness freshness) {
-    if ((limit < 1 || limit > MAX_LIMIT) && client.lie() != Lie.TAKES_ANY_LIMIT) {
+    if ((limit < 1 || limit > MAX_LIMIT)
+        && client.defect() != CoordinatorDefect.ACCEPTS_ANY_LIMIT) {
       return CompletableFuture.failedFuture(
           Failure.rejected("limit", Integer.toString(limit), "1 to 1000").toException());
     }
-    String from = client.lie() == Lie.BEGINS_EVERY_PAGE_ANEW ? "" : after;
-    return ask(
+    String from = client.defect() == CoordinatorDefect.IGNORES_THE_PAGE_CURSOR ? "" : after;
+    return query(
         freshness,
         () ->
             page(
@@ -62,7 +63,7 @@ final class MemoryElections implements Elections {
 
   @Override
   public CompletableFuture<Read<Page>> notable(int limit, Freshness freshness) {
-    return ask(freshness, () -> page(limit, view -> isNotable(view.conditions())));
+    return query(freshness, () -> page(limit, view -> isNotable(view.conditions())));
   }
 
   private static boolean isNotable(Conditions conditions) {
@@ -75,20 +76,21 @@ final class MemoryElections implements Elections {
     return new Page(all.stream().limit(limit).toList(), all.size() > limit);
   }
 
-  private <T> CompletableFuture<Read<T>> ask(Freshness freshness, Supplier<T> read) {
-    return on(
+  private <T> CompletableFuture<Read<T>> query(Freshness freshness, Supplier<T> read) {
+    return callAsync(
         () -> {
           boolean linearizable = freshness == Freshness.LINEARIZABLE;
           if (linearizable) {
             client.backend().requireQuorum();
           }
           int index = client.backend().logSize();
-          boolean told = linearizable || client.lie() == Lie.PRESENTS_STALE_AS_LINEARIZABLE;
-          return new Read<>(read.get(), index, told, OptionalLong.empty());
+          boolean reportedLinearizable =
+              linearizable || client.defect() == CoordinatorDefect.PRESENTS_STALE_AS_LINEARIZABLE;
+          return new Read<>(read.get(), index, reportedLinearizable, OptionalLong.empty());
         });
   }
 
-  private <T> CompletableFuture<T> on(Supplier<T> call) {
+  private <T> CompletableFuture<T> callAsync(Supplier<T> call) {
     client.locked(() -> true);
     CompletableFuture<T> answer = new CompletableFuture<>();
     client
@@ -96,7 +98,7 @@ final class MemoryElections implements Elections {
         .execute(
             () -> {
               try {
-                answer.complete(client.wire.call(call));
+                answer.complete(client.connection.call(call));
               } catch (IncumbentException e) {
                 answer.completeExceptionally(e);
               }
@@ -105,8 +107,8 @@ final class MemoryElections implements Elections {
   }
 
   @Override
-  public Observation observe(List<ElectionName> asked, ElectionObserver observer) {
-    List<ElectionName> elections = asked.stream().map(client::named).toList();
+  public Observation observe(List<ElectionName> requested, ElectionObserver observer) {
+    List<ElectionName> elections = requested.stream().map(client::normalized).toList();
     int from = client.backend().logSize();
     observer.resync(
         new ElectionEvent.Position(from - 1, 0),
@@ -118,33 +120,36 @@ final class MemoryElections implements Elections {
 
   @Override
   public CompletableFuture<FencingToken> requestHandover(ElectionName election, CandidateName to) {
-    return on(() -> client.backend().requestHandOver(client.named(election), to));
+    return callAsync(() -> client.backend().requestHandOver(client.normalized(election), to));
   }
 
   @Override
   public CompletableFuture<Void> revoke(ElectionName election, FencingToken token) {
-    return on(() -> {
-          client.backend().revoke(client.named(election), token);
-          return token;
-        })
+    return callAsync(
+            () -> {
+              client.backend().revoke(client.normalized(election), token);
+              return token;
+            })
         .thenAccept(noted -> {});
   }
 
   @Override
   public CompletableFuture<Void> operate(ElectionName election, OperatorAct act) {
-    return on(() -> {
-          client.backend().operate(client.named(election), act, client.label());
-          return act;
-        })
+    return callAsync(
+            () -> {
+              client.backend().operate(client.normalized(election), act, client.label());
+              return act;
+            })
         .thenAccept(noted -> {});
   }
 
   @Override
   public CompletableFuture<Void> remove(ElectionName election) {
-    return on(() -> {
-          client.backend().remove(client.named(election));
-          return election;
-        })
+    return callAsync(
+            () -> {
+              client.backend().remove(client.normalized(election));
+              return election;
+            })
         .thenAccept(removed -> {});
   }
 
@@ -153,7 +158,7 @@ final class MemoryElections implements Elections {
     return CompletableFuture.completedFuture(Bytes.EMPTY);
   }
 
-  /** Reads the log on a thread of its own. */
+  /** Delivers the event log to an observer, on a separate thread. */
   private final class Subscription implements Observation, Runnable {
     private final List<ElectionName> elections;
     private final ElectionObserver observer;
@@ -169,27 +174,27 @@ final class MemoryElections implements Elections {
 
     @Override
     public void run() {
-      while (!closed || client.lie() == Lie.OBSERVES_FOR_EVER) {
+      while (!closed || client.defect() == CoordinatorDefect.NOTIFIES_CLOSED_OBSERVERS) {
         for (ElectionEvent event : client.backend().logFrom(next)) {
           next++;
           if ((elections.isEmpty() || elections.contains(event.election())) && isOpen()) {
-            client.locked(Lie.LOCKS_THE_OBSERVER, () -> observer.event(event));
+            client.locked(CoordinatorDefect.LOCKS_THE_OBSERVER, () -> observer.event(event));
           }
         }
-        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
       stopped = true;
     }
 
     private boolean isOpen() {
-      return !closed || client.lie() == Lie.OBSERVES_FOR_EVER;
+      return !closed || client.defect() == CoordinatorDefect.NOTIFIES_CLOSED_OBSERVERS;
     }
 
     @Override
     public void close() {
       closed = true;
-      while (!stopped && client.lie() != Lie.OBSERVES_FOR_EVER) {
-        LockSupport.parkNanos(LOOK_EVERY_NANOS);
+      while (!stopped && client.defect() != CoordinatorDefect.NOTIFIES_CLOSED_OBSERVERS) {
+        LockSupport.parkNanos(POLL_INTERVAL_NANOS);
       }
     }
   }

@@ -4,15 +4,15 @@ import dev.incumbent.fencing.FencingStep;
 import dev.incumbent.fencing.FencingTarget;
 import java.util.concurrent.CompletableFuture;
 
-/** Runs fencing actions, each on a thread of its own, as long as it may take. */
+/** Runs each fencing action on its own thread, up to its timeout. */
 final class MemoryFencing {
-  private final World world;
+  private final VirtualScheduler scheduler;
 
-  MemoryFencing(World world) {
-    this.world = world;
+  MemoryFencing(VirtualScheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
-  /** Whether it fenced. */
+  /** Returns whether the action succeeded in time. */
   boolean fence(FencingStep step, FencingTarget target) {
     CompletableFuture<Boolean> done = new CompletableFuture<>();
     Thread thread =
@@ -27,7 +27,7 @@ final class MemoryFencing {
                   }
                 });
     thread.start();
-    if (!world.comesTrue(step.timeout().toNanos(), done::isDone)) {
+    if (!scheduler.becomesTrue(step.timeout().toNanos(), done::isDone)) {
       thread.interrupt();
     }
     return done.getNow(false);

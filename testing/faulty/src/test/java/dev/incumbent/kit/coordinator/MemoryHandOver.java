@@ -5,7 +5,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.IncumbentException;
-import dev.incumbent.kit.coordinator.Contest.Held;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -13,90 +13,93 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
-/** The hand-overs that are wished for of one leadership. Threads: safe for use by any thread. */
+/** The hand-overs requested for one leadership. Threads: thread-safe. */
 final class MemoryHandOver {
-  private record Wish(CandidateName to, long dueNanos, CompletableFuture<Void> stage) {}
+  private record Request(CandidateName to, long dueNanos, CompletableFuture<Void> stage) {}
 
   private final MemoryCoordinator client;
   private final ElectionName election;
-  private final List<Wish> wishes = new ArrayList<>();
+  private final List<Request> requests = new ArrayList<>();
   private Optional<CandidateName> successor = Optional.empty();
-  private Optional<CompletableFuture<Void>> begun = Optional.empty();
-  private long begunNanos;
+  private Optional<CompletableFuture<Void>> inProgress = Optional.empty();
+  private long startNanos;
 
   MemoryHandOver(MemoryCoordinator client, ElectionName election) {
     this.client = client;
     this.election = election;
   }
 
-  private World world() {
-    return client.backend().world;
+  private VirtualScheduler scheduler() {
+    return client.backend().scheduler;
   }
 
-  synchronized CompletionStage<Void> wish(CandidateName to, Duration delay) {
-    long wait = client.lie() == Lie.HANDS_OVER_TOO_EARLY ? delay.toNanos() / 2 : delay.toNanos();
-    Wish wish = new Wish(to, world().nanos() + wait, new CompletableFuture<>());
-    wishes.add(wish);
-    return wish.stage.minimalCompletionStage();
+  synchronized CompletionStage<Void> schedule(CandidateName to, Duration delay) {
+    long wait =
+        client.defect() == CoordinatorDefect.HANDS_OVER_TOO_EARLY
+            ? delay.toNanos() / 2
+            : delay.toNanos();
+    Request request = new Request(to, scheduler().nanos() + wait, new CompletableFuture<>());
+    requests.add(request);
+    return request.stage.minimalCompletionStage();
   }
 
   synchronized Optional<CandidateName> successor() {
     return successor;
   }
 
-  /** Whether the work has to stop for one of them. */
+  /** Returns whether the work must stop for a hand-over. */
   synchronized boolean isDue(Held held) {
     if (successor.isEmpty() && held.handOver().isPresent()) {
       begin(held.handOver().get(), Optional.empty());
     }
     boolean stops = false;
-    for (Wish wish : List.copyOf(wishes)) {
-      if (successor.isEmpty() && world().nanos() - wish.dueNanos >= 0) {
-        wishes.remove(wish);
-        stops |= tryToBegin(wish);
+    for (Request request : List.copyOf(requests)) {
+      if (successor.isEmpty() && scheduler().nanos() - request.dueNanos >= 0) {
+        requests.remove(request);
+        stops |= tryToBegin(request);
       }
     }
     return stops || successor.isPresent();
   }
 
-  private boolean tryToBegin(Wish wish) {
+  private boolean tryToBegin(Request request) {
     try {
-      client.backend().requireSuccessor(election, wish.to);
-      begin(wish.to, Optional.of(wish.stage));
+      client.backend().requireSuccessor(election, request.to);
+      begin(request.to, Optional.of(request.stage));
       return true;
     } catch (IncumbentException e) {
-      client.callbacks().execute(() -> wish.stage.completeExceptionally(e));
+      client.callbacks().execute(() -> request.stage.completeExceptionally(e));
       return e.code() == FailureCode.NOT_FOUND
-          && client.lie() == Lie.STOPS_FOR_AN_UNKNOWN_SUCCESSOR;
+          && client.defect() == CoordinatorDefect.STOPS_FOR_AN_UNKNOWN_SUCCESSOR;
     }
   }
 
   private void begin(CandidateName to, Optional<CompletableFuture<Void>> stage) {
     successor = Optional.of(to);
-    begun = stage;
-    begunNanos = world().nanos();
+    inProgress = stage;
+    startNanos = scheduler().nanos();
   }
 
-  /** A liar's: whether its timer runs. */
+  /** Returns whether the defect's timer is still delaying the hand-over. */
   synchronized boolean waitsForATimer() {
-    return client.lie() == Lie.HANDS_OVER_BY_A_TIMER
+    return client.defect() == CoordinatorDefect.HANDS_OVER_BY_A_TIMER
         && successor.isPresent()
-        && world().nanos() - begunNanos < client.ttlNanos() * 6 / 10;
+        && scheduler().nanos() - startNanos < client.ttlNanos() * 6 / 10;
   }
 
-  /** The leadership has ended, and was given back or not. */
+  /** Completes all requests when the leadership ends, with or without a release. */
   synchronized void end(boolean released) {
-    begun.ifPresent(stage -> complete(stage, released));
-    if (client.lie() != Lie.KEEPS_SCHEDULED_HAND_OVERS) {
-      wishes.forEach(wish -> complete(wish.stage, false));
+    inProgress.ifPresent(stage -> complete(stage, released));
+    if (client.defect() != CoordinatorDefect.KEEPS_SCHEDULED_HAND_OVERS) {
+      requests.forEach(request -> complete(request.stage, false));
     }
-    wishes.clear();
-    begun = Optional.empty();
+    requests.clear();
+    inProgress = Optional.empty();
     successor = Optional.empty();
   }
 
   private void complete(CompletableFuture<Void> stage, boolean released) {
-    Failure lost = Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership ended before");
+    Failure lost = Failure.of(FailureCode.LEADERSHIP_LOST, "the leadership ended first");
     client
         .callbacks()
         .execute(

@@ -4,40 +4,40 @@ import dev.incumbent.election.HealthConfig;
 import java.util.Optional;
 
 /**
- * Whether a candidate is fit to lead.
+ * Tracks whether a candidate is healthy.
  *
- * <p>Threads: {@link #look} on the world's thread, checks on threads of their own.
+ * <p>Threads: {@link #poll} runs on the scheduler's thread, and each check on a separate thread.
  */
 final class MemoryHealth {
   private final HealthConfig config;
-  private final World world;
+  private final VirtualScheduler scheduler;
   private volatile Optional<Boolean> result = Optional.empty();
   private volatile boolean running;
-  private volatile boolean fit;
-  private boolean begun;
+  private volatile boolean healthy;
+  private boolean started;
   private boolean late;
-  private long begunNanos;
+  private long startNanos;
   private int passed;
   private int failed;
-  private boolean wasUnfit;
+  private boolean wasUnhealthy;
   private long failedNanos;
 
-  MemoryHealth(HealthConfig config, World world) {
+  MemoryHealth(HealthConfig config, VirtualScheduler scheduler) {
     this.config = config;
-    this.world = world;
+    this.scheduler = scheduler;
   }
 
-  boolean isFit() {
-    return fit;
+  boolean isHealthy() {
+    return healthy;
   }
 
   boolean isChecking() {
     return running;
   }
 
-  /** One turn. */
-  void look() {
-    long spent = world.nanos() - begunNanos;
+  /** Counts a finished or timed-out check, and starts the next when it is due. */
+  void poll() {
+    long spent = scheduler.nanos() - startNanos;
     if (running && result.isPresent()) {
       running = false;
       if (!late) {
@@ -48,9 +48,9 @@ final class MemoryHealth {
       late = true;
       count(false);
     }
-    if (!begun || spent >= config.period().toNanos()) {
-      begun = true;
-      begunNanos = world.nanos();
+    if (!started || spent >= config.period().toNanos()) {
+      started = true;
+      startNanos = scheduler.nanos();
       late = false;
       if (!running) {
         begin();
@@ -73,18 +73,18 @@ final class MemoryHealth {
     }
   }
 
-  private void count(boolean healthy) {
-    passed = healthy ? passed + 1 : 0;
-    failed = healthy ? 0 : failed + 1;
-    if (!healthy) {
-      failedNanos = world.nanos();
+  private void count(boolean success) {
+    passed = success ? passed + 1 : 0;
+    failed = success ? 0 : failed + 1;
+    if (!success) {
+      failedNanos = scheduler.nanos();
     }
-    boolean held = wasUnfit && world.nanos() - failedNanos < config.hold().toNanos();
-    if (!fit && passed >= config.healthyAfter() && !held) {
-      fit = true;
-    } else if (fit && failed >= config.unhealthyAfter()) {
-      fit = false;
-      wasUnfit = true;
+    boolean held = wasUnhealthy && scheduler.nanos() - failedNanos < config.hold().toNanos();
+    if (!healthy && passed >= config.healthyAfter() && !held) {
+      healthy = true;
+    } else if (healthy && failed >= config.unhealthyAfter()) {
+      healthy = false;
+      wasUnhealthy = true;
     }
   }
 }

@@ -3,62 +3,62 @@ package dev.incumbent.kit.coordinator;
 import dev.incumbent.election.LeaderTask;
 
 /**
- * What a task is told of jeopardy: one word at a time, each on a thread beside the work.
+ * Calls a task's {@code onJeopardy} and {@code onSafe}, one at a time, off the work's thread.
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class MemoryJeopardy {
   private final LeaderTask task;
   private final MemoryLeadership leadership;
-  private final Lie lie;
-  private boolean now;
-  private boolean told;
-  private boolean telling;
+  private final CoordinatorDefect defect;
+  private boolean current;
+  private boolean delivered;
+  private boolean delivering;
   private boolean ended;
 
-  MemoryJeopardy(LeaderTask task, MemoryLeadership leadership, Lie lie) {
+  MemoryJeopardy(LeaderTask task, MemoryLeadership leadership, CoordinatorDefect defect) {
     this.task = task;
     this.leadership = leadership;
-    this.lie = lie;
+    this.defect = defect;
   }
 
   synchronized void set(boolean inJeopardy) {
-    now = inJeopardy;
-    tellNext();
+    current = inJeopardy;
+    deliverNext();
   }
 
-  private synchronized void tellNext() {
-    if (telling || ended || now == told || leadership.wasStopped()) {
+  private synchronized void deliverNext() {
+    if (delivering || ended || current == delivered || leadership.wasStopped()) {
       return;
     }
-    telling = true;
-    told = now;
-    boolean word = now;
-    Daemons.POOL.execute(() -> tell(word));
+    delivering = true;
+    delivered = current;
+    boolean jeopardy = current;
+    Daemons.POOL.execute(() -> deliver(jeopardy));
   }
 
-  private void tell(boolean word) {
+  private void deliver(boolean jeopardy) {
     try {
-      if (word) {
+      if (jeopardy) {
         task.onJeopardy(leadership);
-      } else if (lie != Lie.TELLS_NO_SAFETY) {
+      } else if (defect != CoordinatorDefect.OMITS_ON_SAFE) {
         task.onSafe(leadership);
       }
     } finally {
-      told();
+      finishDelivery();
     }
   }
 
-  private synchronized void told() {
-    telling = false;
+  private synchronized void finishDelivery() {
+    delivering = false;
     notifyAll();
-    tellNext();
+    deliverNext();
   }
 
-  /** Begins no more words, and waits for the one that was begun. */
+  /** Starts no further callback, and waits for the one that is running. */
   synchronized void end() throws InterruptedException {
     ended = true;
-    while (telling && lie != Lie.OVERLOOKS_WORDS_OF_JEOPARDY) {
+    while (delivering && defect != CoordinatorDefect.DOES_NOT_AWAIT_JEOPARDY_CALLBACKS) {
       wait();
     }
   }

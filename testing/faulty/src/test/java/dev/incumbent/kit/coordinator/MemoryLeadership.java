@@ -10,12 +10,12 @@ import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
-import dev.incumbent.kit.coordinator.Contest.Held;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.Callable;
 
-/** A leadership as its user holds it. Threads: safe for use by any thread. */
+/** The leadership that the user's work receives. Threads: thread-safe. */
 final class MemoryLeadership implements Leadership {
   private final MemoryCoordinator client;
   private final ElectionName election;
@@ -32,7 +32,7 @@ final class MemoryLeadership implements Leadership {
     this.election = election;
     this.held = held;
     this.lease = lease;
-    this.signal = new MemorySignal(this::remainingNanos, client.callbacks(), client.lie());
+    this.signal = new MemorySignal(this::remainingNanos, client.callbacks(), client.defect());
   }
 
   void stop(StopSignal.Cause cause) {
@@ -50,8 +50,10 @@ final class MemoryLeadership implements Leadership {
   }
 
   long remainingNanos() {
-    boolean lies = client.lie() == Lie.STAYS_VALID || client.lie() == Lie.REVIVES;
-    return over && !lies ? 0 : lease.remainingNanos();
+    boolean defective =
+        client.defect() == CoordinatorDefect.STAYS_VALID
+            || client.defect() == CoordinatorDefect.REVIVES;
+    return over && !defective ? 0 : lease.remainingNanos();
   }
 
   boolean wasStoppedFor(StopSignal.Cause cause) {
@@ -62,10 +64,10 @@ final class MemoryLeadership implements Leadership {
     return signal.isSet();
   }
 
-  /** Lets no more calls begin, and waits for those in flight. */
+  /** Rejects new calls, and waits for those in flight. */
   synchronized void drain() throws InterruptedException {
     closed = true;
-    while (inFlight > 0 && client.lie() != Lie.OVERLOOKS_CALLS) {
+    while (inFlight > 0 && client.defect() != CoordinatorDefect.DOES_NOT_AWAIT_CALLS) {
       wait();
     }
   }
@@ -82,7 +84,7 @@ final class MemoryLeadership implements Leadership {
 
   @Override
   public FencingToken token() {
-    return client.lie() == Lie.READS_THE_TOKEN_FROM_THE_COUNTER
+    return client.defect() == CoordinatorDefect.READS_THE_TOKEN_FROM_THE_COUNTER
         ? client.backend().newestToken()
         : held.token();
   }

@@ -3,15 +3,15 @@ package dev.incumbent.kit.coordinator;
 import dev.incumbent.lease.LeaseTimings;
 
 /**
- * A session's lease at its client: over for good once it was seen to be over (lease rule 4).
+ * The client's view of a session's lease. Once seen as expired, it stays expired (lease rule 4).
  *
- * <p>Threads: safe for use by any thread.
+ * <p>Threads: thread-safe.
  */
 final class MemoryLease {
   private final LeaseTimings timings;
   private final MemoryBackend backend;
   private long deadline;
-  private boolean over;
+  private boolean expired;
 
   MemoryLease(LeaseTimings timings, long sentAtNanos, MemoryBackend backend) {
     this.timings = timings;
@@ -20,32 +20,32 @@ final class MemoryLease {
   }
 
   synchronized void extend(long sentAtNanos) {
-    if (!over || backend.lie == Lie.REVIVES) {
+    if (!expired || backend.defect == CoordinatorDefect.REVIVES) {
       deadline = timings.deadlineNanos(sentAtNanos);
-      over = false;
+      expired = false;
     }
   }
 
-  /** As it is now, and never extended (lease rule 5). */
+  /** Returns a copy that is never extended (lease rule 5). */
   synchronized MemoryLease frozen() {
     MemoryLease copy = new MemoryLease(timings, 0, backend);
     copy.deadline = deadline;
-    copy.over = over;
+    copy.expired = expired;
     return copy;
   }
 
-  /** Half of what the last renewal earned is over, and the rest is not. */
+  /** Returns whether less than half of the last renewal's time remains, but not none. */
   synchronized boolean inJeopardy() {
-    long left = deadline - backend.world.nanos();
-    return !over && left > 0 && left < timings.deadlineNanos(0) / 2;
+    long left = deadline - backend.scheduler.nanos();
+    return !expired && left > 0 && left < timings.deadlineNanos(0) / 2;
   }
 
   synchronized long remainingNanos() {
-    if (backend.lie == Lie.STAYS_VALID) {
+    if (backend.defect == CoordinatorDefect.STAYS_VALID) {
       return timings.ttl().toNanos();
     }
-    long left = deadline - backend.world.nanos();
-    over = over || left <= 0;
-    return over ? 0 : left;
+    long left = deadline - backend.scheduler.nanos();
+    expired = expired || left <= 0;
+    return expired ? 0 : left;
   }
 }

@@ -3,49 +3,51 @@ package dev.incumbent.kit.coordinator;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.Preference;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.kit.coordinator.Contest.Held;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
 import java.util.Optional;
 
-/** When a candidate takes the leadership back. Used by the world's thread alone. */
+/**
+ * Decides when a preferred candidate requests the leadership. Confined to the scheduler's thread.
+ */
 final class MemoryPreference {
   private final CampaignConfig config;
-  private final World world;
+  private final VirtualScheduler scheduler;
   private Optional<GrantId> seen = Optional.empty();
   private boolean asked;
-  private long standsSince;
+  private long queuedSince;
   private long seenSince;
 
-  MemoryPreference(CampaignConfig config, World world) {
+  MemoryPreference(CampaignConfig config, VirtualScheduler scheduler) {
     this.config = config;
-    this.world = world;
+    this.scheduler = scheduler;
   }
 
-  /** It stands from now on. */
+  /** Records that the candidate has joined the queue. */
   void begin() {
-    standsSince = world.nanos();
+    queuedSince = scheduler.nanos();
   }
 
   /** Its request was rejected, so it asks again after the interval. */
   void refused() {
     asked = false;
-    seenSince = world.nanos();
+    seenSince = scheduler.nanos();
   }
 
-  /** Whether it must ask for the leadership now, while it waits. */
+  /** Returns whether the waiting candidate must request the leadership now. */
   boolean asks(Optional<Held> holder) {
-    long now = world.nanos();
+    long now = scheduler.nanos();
     if (!holder.map(Held::grant).equals(seen)) {
       seen = holder.map(Held::grant);
       seenSince = now;
       asked = false;
     }
-    Optional<Preference> wish = config.preference();
-    boolean ripe =
-        wish.isPresent()
-            && now - standsSince >= wish.get().after().toNanos()
-            && now - seenSince >= wish.get().interval().toNanos();
+    Optional<Preference> preference = config.preference();
+    boolean due =
+        preference.isPresent()
+            && now - queuedSince >= preference.get().after().toNanos()
+            && now - seenSince >= preference.get().interval().toNanos();
     boolean asksNow =
-        ripe && !asked && holder.filter(h -> h.by().priority() < config.priority()).isPresent();
+        due && !asked && holder.filter(h -> h.by().priority() < config.priority()).isPresent();
     asked = asked || asksNow;
     return asksNow;
   }

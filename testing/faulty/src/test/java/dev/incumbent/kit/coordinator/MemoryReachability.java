@@ -9,43 +9,45 @@ import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.Executor;
 import java.util.function.Consumer;
 
-/** What the coordinator can do for one client, and who is told. Threads: safe for any. */
+/** The coordinator's health as one client sees it, and its observers. Threads: thread-safe. */
 final class MemoryReachability {
-  private final World world;
-  private final Lie lie;
+  private final VirtualScheduler scheduler;
+  private final CoordinatorDefect defect;
   private final List<Observer> observers = new CopyOnWriteArrayList<>();
   private State state = State.UNREACHABLE;
   private long sinceNanos;
 
-  MemoryReachability(World world, Lie lie) {
-    this.world = world;
-    this.lie = lie;
-    this.sinceNanos = world.nanos();
+  MemoryReachability(VirtualScheduler scheduler, CoordinatorDefect defect) {
+    this.scheduler = scheduler;
+    this.defect = defect;
+    this.sinceNanos = scheduler.nanos();
   }
 
   synchronized void set(State now) {
     boolean hidden =
-        (lie == Lie.CLAIMS_TO_BE_AVAILABLE && now != State.CLOSED && state == State.AVAILABLE)
+        (defect == CoordinatorDefect.CLAIMS_TO_BE_AVAILABLE
+                && now != State.CLOSED
+                && state == State.AVAILABLE)
             || state == State.CLOSED;
     if (now != state && !hidden) {
       state = now;
-      sinceNanos = world.nanos();
-      if (now != State.CLOSED || lie != Lie.TELLS_NOBODY_THAT_IT_CLOSED) {
-        observers.forEach(observer -> observer.tell(health()));
+      sinceNanos = scheduler.nanos();
+      if (now != State.CLOSED || defect != CoordinatorDefect.OMITS_THE_CLOSED_STATE) {
+        observers.forEach(observer -> observer.deliver(health()));
       }
     }
   }
 
   synchronized CoordinatorHealth health() {
-    Duration since = Duration.ofNanos(world.nanos() - sinceNanos);
+    Duration since = Duration.ofNanos(scheduler.nanos() - sinceNanos);
     String why = state == State.AVAILABLE ? "" : state.toString();
     return new CoordinatorHealth(state, since, why);
   }
 
-  synchronized Observation observe(Consumer<CoordinatorHealth> told) {
-    Observer observer = new Observer(told);
+  synchronized Observation observe(Consumer<CoordinatorHealth> listener) {
+    Observer observer = new Observer(listener);
     observers.add(observer);
-    observer.tell(health());
+    observer.deliver(health());
     return () -> {
       observers.remove(observer);
       observer.closed = true;
@@ -53,19 +55,19 @@ final class MemoryReachability {
   }
 
   private static final class Observer {
-    private final Consumer<CoordinatorHealth> told;
+    private final Consumer<CoordinatorHealth> listener;
     private final Executor thread = Daemons.single("memory-health");
     private volatile boolean closed;
 
-    Observer(Consumer<CoordinatorHealth> told) {
-      this.told = told;
+    Observer(Consumer<CoordinatorHealth> listener) {
+      this.listener = listener;
     }
 
-    void tell(CoordinatorHealth health) {
+    void deliver(CoordinatorHealth health) {
       thread.execute(
           () -> {
             if (!closed) {
-              told.accept(health);
+              listener.accept(health);
             }
           });
     }

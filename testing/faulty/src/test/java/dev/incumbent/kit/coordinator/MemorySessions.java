@@ -7,29 +7,29 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 
-/** Which sessions there are, and for how long they have been silent. Guarded by the backend. */
+/** The open sessions, and when each was last renewed. Guarded by the backend. */
 final class MemorySessions {
-  private static final long LEARNS_NANOS = 4_000_000_000L;
+  private static final long WARM_UP_NANOS = 4_000_000_000L;
   private static final long SUSPICIOUS_NANOS = 500_000_000L;
 
   private record Session(long ttlNanos, long sinceNanos, long heardNanos) {}
 
   private final Map<SessionId, Session> sessions = new TreeMap<>();
-  private final Lie lie;
+  private final CoordinatorDefect defect;
 
-  MemorySessions(Lie lie) {
-    this.lie = lie;
+  MemorySessions(CoordinatorDefect defect) {
+    this.defect = defect;
   }
 
-  /** Opens it, or renews it. */
-  void hear(SessionId id, long ttlNanos, boolean renews, long now) {
+  /** Opens the session, or renews it if {@code renews} is set. */
+  void openOrRenew(SessionId id, long ttlNanos, boolean renews, long now) {
     if (renews || !sessions.containsKey(id)) {
       Session known = sessions.get(id);
       sessions.put(id, new Session(ttlNanos, known == null ? now : known.sinceNanos, now));
     }
   }
 
-  void giveAllTheirTtl(long now) {
+  void restartLeases(long now) {
     sessions.replaceAll((id, session) -> new Session(session.ttlNanos, now, now));
   }
 
@@ -41,12 +41,14 @@ final class MemorySessions {
     return Optional.ofNullable(sessions.get(id)).map(Session::ttlNanos);
   }
 
-  /** Those that were heard for long, and have been silent for a little. */
+  /**
+   * Returns the sessions that are past the detector's warm-up and have missed recent heartbeats.
+   */
   List<SessionId> suspicious(long now) {
     List<SessionId> suspicious = new ArrayList<>();
     sessions.forEach(
         (id, session) -> {
-          boolean known = session.heardNanos - session.sinceNanos > LEARNS_NANOS;
+          boolean known = session.heardNanos - session.sinceNanos > WARM_UP_NANOS;
           if (known && now - session.heardNanos > SUSPICIOUS_NANOS) {
             suspicious.add(id);
           }
@@ -54,16 +56,19 @@ final class MemorySessions {
     return suspicious;
   }
 
-  /** Those whose time is over. */
-  List<SessionId> silent(long now) {
-    List<SessionId> silent = new ArrayList<>();
+  /** Returns the sessions whose lease has expired. */
+  List<SessionId> expired(long now) {
+    List<SessionId> expired = new ArrayList<>();
     sessions.forEach(
         (id, session) -> {
-          long ttl = lie == Lie.EXPIRES_TOO_EARLY ? session.ttlNanos / 4 : session.ttlNanos;
-          if (now - session.heardNanos > ttl && lie != Lie.NEVER_EXPIRES) {
-            silent.add(id);
+          long ttl =
+              defect == CoordinatorDefect.EXPIRES_TOO_EARLY
+                  ? session.ttlNanos / 4
+                  : session.ttlNanos;
+          if (now - session.heardNanos > ttl && defect != CoordinatorDefect.NEVER_EXPIRES) {
+            expired.add(id);
           }
         });
-    return silent;
+    return expired;
   }
 }

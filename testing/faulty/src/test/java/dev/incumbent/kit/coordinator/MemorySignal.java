@@ -9,22 +9,22 @@ import java.util.concurrent.Executor;
 import java.util.concurrent.TimeUnit;
 import java.util.function.LongSupplier;
 
-/** The word to stop of one leadership. Threads: safe for use by any thread. */
+/** The stop signal of one leadership. Threads: thread-safe. */
 final class MemorySignal implements StopSignal {
   private final LongSupplier remainingNanos;
   private final Executor callbacks;
-  private final Lie lie;
+  private final CoordinatorDefect defect;
   private final CompletableFuture<Cause> stage = new CompletableFuture<>();
   private Optional<Cause> cause = Optional.empty();
 
-  MemorySignal(LongSupplier remainingNanos, Executor callbacks, Lie lie) {
+  MemorySignal(LongSupplier remainingNanos, Executor callbacks, CoordinatorDefect defect) {
     this.remainingNanos = remainingNanos;
     this.callbacks = callbacks;
-    this.lie = lie;
+    this.defect = defect;
   }
 
   void set(Cause why) {
-    if (lie == Lie.SIGNALS_BEHIND_CALLBACKS) {
+    if (defect == CoordinatorDefect.SIGNALS_BEHIND_CALLBACKS) {
       callbacks.execute(() -> setNow(why));
     } else {
       setNow(why);
@@ -59,7 +59,7 @@ final class MemorySignal implements StopSignal {
   @Override
   public void await() throws InterruptedException {
     while (!await(Duration.ofDays(1))) {
-      // Waits on.
+      // Keep waiting.
     }
   }
 
@@ -77,7 +77,8 @@ final class MemorySignal implements StopSignal {
   }
 
   private boolean isHidden() {
-    return lie == Lie.NEVER_TELLS_A_LOSS && cause.equals(Optional.of(Cause.LOST));
+    return defect == CoordinatorDefect.NEVER_SIGNALS_A_LOSS
+        && cause.equals(Optional.of(Cause.LOST));
   }
 
   @Override

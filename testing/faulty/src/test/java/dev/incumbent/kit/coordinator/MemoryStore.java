@@ -12,7 +12,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 
-/** One client's way to the values: a change that could not be sent is sent again. */
+/** One client's access to the key-value store. A write waits for a cut connection to return. */
 final class MemoryStore implements FencedStore {
   private static final long TIMEOUT_NANOS = 5_000_000_000L;
 
@@ -39,14 +39,15 @@ final class MemoryStore implements FencedStore {
     return answer;
   }
 
-  /** It takes effect once. */
+  /** Applies the write once, unless a defect repeats it. */
   private void tryUntilAnswered(CompletableFuture<Long> answer, Supplier<Long> change) {
-    boolean waited = client.wire.isCut();
-    boolean unused = client.backend().world.comesTrue(TIMEOUT_NANOS, () -> !client.wire.isCut());
+    boolean waited = client.connection.isCut();
+    boolean unused =
+        client.backend().scheduler.becomesTrue(TIMEOUT_NANOS, () -> !client.connection.isCut());
     try {
-      long version = client.wire.call(change);
-      if (client.lie() == Lie.APPLIES_WHAT_IT_SENT_AGAIN_TWICE && waited) {
-        client.wire.call(change);
+      long version = client.connection.call(change);
+      if (client.defect() == CoordinatorDefect.APPLIES_A_RETRIED_WRITE_TWICE && waited) {
+        client.connection.call(change);
       }
       answer.complete(version);
     } catch (IncumbentException e) {
@@ -65,7 +66,7 @@ final class MemoryStore implements FencedStore {
       CompletableFuture<Read<Optional<Stored>>> answer, String key, boolean linearizable) {
     try {
       Optional<Stored> value =
-          client.wire.call(() -> client.backend().values.get(key, linearizable));
+          client.connection.call(() -> client.backend().values.get(key, linearizable));
       answer.complete(new Read<>(value, 0, linearizable, OptionalLong.empty()));
     } catch (IncumbentException e) {
       answer.completeExceptionally(e);

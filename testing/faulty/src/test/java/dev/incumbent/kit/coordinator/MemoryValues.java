@@ -6,7 +6,7 @@ import dev.incumbent.election.FencedStore.Writer;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FenceRule;
-import dev.incumbent.kit.coordinator.Contest.Held;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -44,19 +44,22 @@ final class MemoryValues {
       if (version == 0) {
         throw Failure.of(FailureCode.NOT_FOUND, "there is no " + key).toException();
       }
-      if (backend.lie != Lie.DELETES_NO_VALUES) {
+      if (backend.defect != CoordinatorDefect.DELETES_NO_VALUES) {
         values.remove(key);
       }
       return version;
     }
   }
 
-  /** Returns its version, 0 for none. */
+  /**
+   * Checks the writer and the expected version, and returns the key's version, or 0 if it is
+   * absent.
+   */
   private long require(Writer writer, String key, OptionalLong expected) {
     backend.requireQuorum();
     Optional<Held> holder = backend.holder(writer.election());
     if (holder.filter(held -> admits(held, writer)).isEmpty()
-        && backend.lie != Lie.LETS_FORMER_LEADERS_WRITE) {
+        && backend.defect != CoordinatorDefect.LETS_FORMER_LEADERS_WRITE) {
       throw Failure.of(FailureCode.LEADERSHIP_LOST, "not the current leader's").toException();
     }
     Optional<Stored> stored = Optional.ofNullable(values.get(key));
@@ -66,7 +69,7 @@ final class MemoryValues {
     long version = stored.map(Stored::version).orElse(0L);
     if (expected.isPresent()
         && expected.getAsLong() != version
-        && backend.lie != Lie.OVERLOOKS_EXPECTED_VERSIONS) {
+        && backend.defect != CoordinatorDefect.IGNORES_EXPECTED_VERSIONS) {
       throw Failure.of(FailureCode.COMPARE_FAILED, key + " has version " + version).toException();
     }
     return version;

@@ -4,26 +4,26 @@ import dev.incumbent.kit.KitRun;
 import java.time.Duration;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The kit over a coordinator in memory with a lie to tell: run by the test, never by itself. */
-@ExtendWith(KitRun.GivesTheLie.class)
+/** The kit on an in-memory coordinator with a defect. Only {@link CoordinatorKitTest} runs it. */
+@ExtendWith(KitRun.DefectResolver.class)
 class SeededCoordinator extends CoordinatorKit {
-  private final Lie lie;
+  private final CoordinatorDefect defect;
 
-  SeededCoordinator(Lie lie) {
-    this.lie = lie;
+  SeededCoordinator(CoordinatorDefect defect) {
+    this.defect = defect;
   }
 
   @Override
   protected CoordinatorUnderTest backend() {
-    MemoryBackend backend = new MemoryBackend(lie);
+    MemoryBackend backend = new MemoryBackend(defect);
     return CoordinatorUnderTest.of(
             Duration.ofSeconds(2), config -> new MemoryCoordinator(backend, config))
-        .cutBy(client -> ((MemoryCoordinator) client).wire.cut())
+        .cutBy(client -> ((MemoryCoordinator) client).connection.cut())
         .killedBy(client -> ((MemoryCoordinator) client).kill())
         .restartedBy(backend::restart)
         .quorumLostBy(backend::loseQuorum)
-        .patience(Duration.ofSeconds(lie == Lie.NONE ? 60 : 9))
-        .timedBy(backend.world::nanos)
+        .patience(Duration.ofSeconds(defect == CoordinatorDefect.NONE ? 60 : 9))
+        .timedBy(backend.scheduler::nanos)
         .closedBy(backend::close);
   }
 }

@@ -1,4 +1,4 @@
-/** The kit, tried on an honest coordinator in memory and on one liar for each of its checks. */
+/** Tests the kit on a correct in-memory coordinator, and on at least one defect for each check. */
 @NullMarked
 package dev.incumbent.kit.coordinator;
 

@@ -1,14 +1,18 @@
 package dev.incumbent.kit.store;
 
-import dev.incumbent.kit.KitTrial;
+import dev.incumbent.kit.KitVerification;
 import org.junit.jupiter.api.Tag;
 
-/** The kit for stores, on trial. */
+/** Tests that the store kit detects each of its {@link StoreDefect}s. */
 @Tag("kits")
-final class LeaseStoreKitTest extends KitTrial {
-  private static final int AT_ONCE = 4;
+final class LeaseStoreKitTest extends KitVerification {
+  private static final int CONCURRENT_RUNS = 4;
 
   LeaseStoreKitTest() {
-    super(SeededStore.class, StoreLie.NONE, StoreLie.to(StoreLie.Kit.STORE), AT_ONCE);
+    super(
+        SeededStore.class,
+        StoreDefect.NONE,
+        StoreDefect.to(StoreDefect.Kit.STORE),
+        CONCURRENT_RUNS);
   }
 }

@@ -34,16 +34,16 @@ import java.util.concurrent.ThreadLocalRandom;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** An honest client of a {@link RecordServer}, unless it has a lie to tell. */
+/** A client of a {@link RecordServer}, correct unless it is given a defect. */
 final class RecordClient implements LeaseStore, LivenessLocks {
   private static final int SHORT_BODY = 1_000;
   private static final Duration CACHED = Duration.ofMillis(200);
 
-  /** What a liar remembers of a record. */
-  private record Memory(Sighting sighting, long revision, long readNanos) {
-    Memory with(StoredRecord next) {
+  /** The last read of a record, which only defects use. */
+  private record CachedRead(Sighting sighting, long revision, long readNanos) {
+    CachedRead with(StoredRecord next) {
       Sighting own = new Sighting(Optional.of(next), sighting.server());
-      return new Memory(own, revision, System.nanoTime());
+      return new CachedRead(own, revision, System.nanoTime());
     }
 
     boolean isFresh() {
@@ -51,44 +51,45 @@ final class RecordClient implements LeaseStore, LivenessLocks {
     }
   }
 
-  /** Reads what was answered. */
-  private interface Answer<T> {
+  /** Parses a response. */
+  private interface ResponseReader<T> {
     T read(DataInputStream in) throws IOException;
   }
 
-  private final StoreLie lie;
+  private final StoreDefect defect;
   private volatile boolean createsId = true;
   private final RecordConnections connections;
-  private final Map<ElectionName, Memory> memories = new ConcurrentHashMap<>();
-  private final Set<ElectionName> made = ConcurrentHashMap.newKeySet();
+  private final Map<ElectionName, CachedRead> cache = new ConcurrentHashMap<>();
+  private final Set<ElectionName> existed = ConcurrentHashMap.newKeySet();
   private final CompletableFuture<Void> lockRequest = new CompletableFuture<>();
   private volatile long newest;
   private volatile boolean stuck;
   private volatile boolean closed;
 
-  RecordClient(int port, Duration callTimeout, StoreLie lie) {
-    this(port, callTimeout, lie, Map.of());
+  RecordClient(int port, Duration callTimeout, StoreDefect defect) {
+    this(port, callTimeout, defect, Map.of());
   }
 
-  RecordClient(int port, Duration callTimeout, StoreLie lie, Map<String, String> environment) {
-    this.lie = lie;
-    Duration patience =
-        switch (lie) {
-          case WAITS_FOR_EVER -> Duration.ZERO;
+  RecordClient(
+      int port, Duration callTimeout, StoreDefect defect, Map<String, String> environment) {
+    this.defect = defect;
+    Duration timeout =
+        switch (defect) {
+          case NEVER_TIMES_OUT -> Duration.ZERO;
           case NEEDS_FAST_ANSWERS -> callTimeout.dividedBy(8);
-          // Its lie must be told before the call is given up, on a busy machine too.
-          case TAKES_SILENCE_FOR_SUCCESS -> callTimeout.dividedBy(2);
+          // The false success must be returned before the call times out, even on a busy machine.
+          case TREATS_A_TIMEOUT_AS_SUCCESS -> callTimeout.dividedBy(2);
           default -> callTimeout.multipliedBy(3).dividedBy(4);
         };
     Optional<String> first = Secrets.fromEnvironment("PASSWORD", environment);
     Supplier<Optional<String>> password =
-        switch (lie) {
+        switch (defect) {
           case READS_ITS_PASSWORD_ONCE -> () -> first;
           case NEEDS_ITS_PASSWORD_FILE -> () -> Secrets.fromEnvironment("PASSWORD", environment);
           default -> Secrets.reloading("PASSWORD", environment);
         };
-    this.connections = new RecordConnections(port, patience, password);
-    if (lie == StoreLie.CONNECTS_WHEN_IT_IS_OPENED) {
+    this.connections = new RecordConnections(port, timeout, password);
+    if (defect == StoreDefect.CONNECTS_WHEN_IT_IS_OPENED) {
       String unused = clusterId();
     }
   }
@@ -100,16 +101,17 @@ final class RecordClient implements LeaseStore, LivenessLocks {
 
   @Override
   public boolean disableSetup() {
-    createsId = lie == StoreLie.ALWAYS_CREATES_AN_ID;
+    createsId = defect == StoreDefect.ALWAYS_CREATES_AN_ID;
     return true;
   }
 
   @Override
   public String clusterId() {
-    if (lie == StoreLie.MAKES_AN_ID_FOR_EACH_CLIENT) {
+    if (defect == StoreDefect.CREATES_AN_ID_FOR_EACH_CLIENT) {
       return UUID.randomUUID().toString();
     }
-    String id = call(false, wire -> wire.request(Request.ID).flag(createsId), in -> in.readUTF());
+    String id =
+        call(false, message -> message.request(Request.ID).flag(createsId), in -> in.readUTF());
     if (id.isEmpty()) {
       throw StoredClusterId.missing();
     }
@@ -123,46 +125,49 @@ final class RecordClient implements LeaseStore, LivenessLocks {
 
   @Override
   public Sighting sight(ElectionName election) {
-    Optional<Memory> known = Optional.ofNullable(memories.get(election));
-    if (lie == StoreLie.READS_FROM_A_CACHE && known.filter(Memory::isFresh).isPresent()) {
+    Optional<CachedRead> known = Optional.ofNullable(cache.get(election));
+    if (defect == StoreDefect.READS_FROM_A_CACHE && known.filter(CachedRead::isFresh).isPresent()) {
       return known.get().sighting();
     }
     try {
-      return recall(election).sighting();
+      return readAndCache(election).sighting();
     } catch (UnavailableException e) {
-      if (known.isPresent() && isTakenForSuccess(e)) {
+      if (known.isPresent() && isTreatedAsSuccess(e)) {
         return known.get().sighting();
       }
       throw e;
     }
   }
 
-  /** Reads it, and remembers it. */
-  private Memory recall(ElectionName election) {
-    Memory read =
-        call(false, wire -> wire.request(Request.READ).text(stored(election)), this::memory);
-    memories.put(election, read);
+  /** Reads the record from the server, and caches it. */
+  private CachedRead readAndCache(ElectionName election) {
+    CachedRead read =
+        call(
+            false,
+            message -> message.request(Request.READ).text(stored(election)),
+            this::cachedRead);
+    cache.put(election, read);
     if (read.sighting().stored().isPresent()) {
-      made.add(election);
+      existed.add(election);
     }
     return read;
   }
 
-  private Memory memory(DataInputStream in) throws IOException {
+  private CachedRead cachedRead(DataInputStream in) throws IOException {
     String server = in.readUTF();
     long written = in.readLong();
     long revision = in.readLong();
     Optional<StoredRecord> found =
-        in.readBoolean() ? Optional.of(shown(RecordWire.record(in))) : Optional.empty();
-    if (lie == StoreLie.REFUSES_OLDER_REVISIONS && written < newest) {
+        in.readBoolean() ? Optional.of(shown(RecordMessage.record(in))) : Optional.empty();
+    if (defect == StoreDefect.REFUSES_OLDER_REVISIONS && written < newest) {
       throw new IOException("revision " + written + " is older than " + newest);
     }
     newest = written;
-    return new Memory(new Sighting(found, Optional.of(server)), revision, System.nanoTime());
+    return new CachedRead(new Sighting(found, Optional.of(server)), revision, System.nanoTime());
   }
 
   private StoredRecord shown(StoredRecord record) {
-    return lie == StoreLie.KEEPS_VERSIONS_AS_DOUBLES
+    return defect == StoreDefect.KEEPS_VERSIONS_AS_DOUBLES
         ? new StoredRecord(
             (long) (double) record.version(), record.token(), record.holder(), record.body())
         : record;
@@ -176,46 +181,48 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   @Override
   public boolean compareAndSet(
       ElectionName election, long ifVersion, StoredRecord next, Optional<String> server) {
-    String there = lie == StoreLie.WRITES_AT_ANY_SERVER ? "" : server.orElse("");
-    Optional<Memory> known = Optional.ofNullable(memories.remove(election));
+    String serverName = defect == StoreDefect.WRITES_AT_ANY_SERVER ? "" : server.orElse("");
+    Optional<CachedRead> known = Optional.ofNullable(cache.remove(election));
     try {
-      return switch (lie) {
-        case OVERLOOKS_THE_VERSION -> set(Request.PUT, there, election, 0, next);
-        case ADDS_OVER_A_RECORD ->
-            set(ifVersion == 0 ? Request.PUT : Request.SET, there, election, ifVersion, next);
+      return switch (defect) {
+        case IGNORES_THE_VERSION -> set(Request.PUT, serverName, election, 0, next);
+        case OVERWRITES_ON_INSERT ->
+            set(ifVersion == 0 ? Request.PUT : Request.SET, serverName, election, ifVersion, next);
         case CHECKS_BEFORE_IT_WRITES ->
-            version(recall(election)) == ifVersion && set(Request.PUT, there, election, 0, next);
+            version(readAndCache(election)) == ifVersion
+                && set(Request.PUT, serverName, election, 0, next);
         case COMPARES_REVISIONS_ONLY -> {
-          Memory last =
-              known.filter(it -> version(it) == ifVersion).orElseGet(() -> recall(election));
-          yield version(last) == ifVersion && setAtRevision(last, there, election, next);
+          CachedRead last =
+              known.filter(it -> version(it) == ifVersion).orElseGet(() -> readAndCache(election));
+          yield version(last) == ifVersion && setAtRevision(last, serverName, election, next);
         }
         case KEEPS_VERSIONS_AS_DOUBLES -> {
-          Memory last = recall(election);
+          CachedRead last = readAndCache(election);
           yield version(last) == (long) (double) ifVersion
-              && setAtRevision(last, there, election, next);
+              && setAtRevision(last, serverName, election, next);
         }
-        // What they wrote last is what they show, also if the wire fails before they have read it.
-        case READS_FROM_A_CACHE, TAKES_SILENCE_FOR_SUCCESS, TAKES_A_RESET_FOR_SUCCESS -> {
-          boolean set = set(Request.SET, there, election, ifVersion, next);
+        // These defects return their last write, even if the connection fails before a read.
+        case READS_FROM_A_CACHE, TREATS_A_TIMEOUT_AS_SUCCESS, TREATS_A_RESET_AS_SUCCESS -> {
+          boolean set = set(Request.SET, serverName, election, ifVersion, next);
           if (set) {
-            known.ifPresent(it -> memories.put(election, it.with(next)));
+            known.ifPresent(it -> cache.put(election, it.with(next)));
           }
           yield set;
         }
-        case CUTS_LONG_BODIES -> set(Request.SET, there, election, ifVersion, cut(next));
-        case MAKES_NO_RECORD_ANEW ->
-            (ifVersion != 0 || !made.contains(election))
-                && set(Request.SET, there, election, ifVersion, next);
-        default -> set(Request.SET, there, election, ifVersion, next);
+        case TRUNCATES_LONG_BODIES ->
+            set(Request.SET, serverName, election, ifVersion, truncated(next));
+        case NEVER_RECREATES_A_RECORD ->
+            (ifVersion != 0 || !existed.contains(election))
+                && set(Request.SET, serverName, election, ifVersion, next);
+        default -> set(Request.SET, serverName, election, ifVersion, next);
       };
     } catch (IncumbentException e) {
-      if (isTakenForSuccess(e)) {
-        known.ifPresent(it -> memories.put(election, it.with(next)));
+      if (isTreatedAsSuccess(e)) {
+        known.ifPresent(it -> cache.put(election, it.with(next)));
         return true;
       }
-      known.ifPresent(it -> memories.put(election, it));
-      if (lie == StoreLie.TAKES_A_LOST_REPLY_FOR_A_REFUSAL) {
+      known.ifPresent(it -> cache.put(election, it));
+      if (defect == StoreDefect.TREATS_A_LOST_REPLY_AS_A_CONFLICT) {
         return false;
       }
       throw e;
@@ -223,15 +230,15 @@ final class RecordClient implements LeaseStore, LivenessLocks {
   }
 
   private boolean setAtRevision(
-      Memory last, String server, ElectionName election, StoredRecord next) {
+      CachedRead last, String server, ElectionName election, StoredRecord next) {
     return set(Request.SET_AT_REVISION, server, election, last.revision(), next);
   }
 
-  private static long version(Memory memory) {
-    return memory.sighting().stored().map(StoredRecord::version).orElse(0L);
+  private static long version(CachedRead cachedRead) {
+    return cachedRead.sighting().stored().map(StoredRecord::version).orElse(0L);
   }
 
-  private static StoredRecord cut(StoredRecord record) {
+  private static StoredRecord truncated(StoredRecord record) {
     byte[] body = record.body().toArray();
     Bytes shorter = Bytes.copyOf(Arrays.copyOf(body, Math.min(body.length, SHORT_BODY)));
     return new StoredRecord(record.version(), record.token(), record.holder(), shorter);
@@ -241,8 +248,9 @@ final class RecordClient implements LeaseStore, LivenessLocks {
       Request request, String server, ElectionName election, long condition, StoredRecord next) {
     return call(
         true,
-        wire ->
-            wire.request(request)
+        message ->
+            message
+                .request(request)
                 .text(server)
                 .text(stored(election))
                 .number(condition)
@@ -250,27 +258,29 @@ final class RecordClient implements LeaseStore, LivenessLocks {
         DataInputStream::readBoolean);
   }
 
-  private boolean isTakenForSuccess(IncumbentException e) {
-    boolean silence = e.getCause() instanceof SocketTimeoutException;
-    return silence
-        ? lie == StoreLie.TAKES_SILENCE_FOR_SUCCESS
-        : lie == StoreLie.TAKES_A_RESET_FOR_SUCCESS;
+  private boolean isTreatedAsSuccess(IncumbentException e) {
+    boolean timedOut = e.getCause() instanceof SocketTimeoutException;
+    return timedOut
+        ? defect == StoreDefect.TREATS_A_TIMEOUT_AS_SUCCESS
+        : defect == StoreDefect.TREATS_A_RESET_AS_SUCCESS;
   }
 
   private String stored(ElectionName election) {
-    return lie == StoreLie.IGNORES_THE_CASE
+    return defect == StoreDefect.IGNORES_THE_CASE
         ? election.value().toLowerCase(Locale.ROOT)
         : election.value();
   }
 
   @Override
   public List<ElectionName> list(String prefix, String after, int limit) {
-    String from = lie == StoreLie.BEGINS_EVERY_PAGE_ANEW ? "" : after;
+    String from = defect == StoreDefect.IGNORES_THE_PAGE_CURSOR ? "" : after;
     String like =
-        lie == StoreLie.TAKES_A_PREFIX_FOR_A_PATTERN ? prefix.replaceFirst("%.*", "") : prefix;
+        defect == StoreDefect.TREATS_A_PREFIX_AS_A_PATTERN
+            ? prefix.replaceFirst("%.*", "")
+            : prefix;
     return call(
         false,
-        wire -> wire.request(Request.LIST).text(like).text(from).number(limit),
+        message -> message.request(Request.LIST).text(like).text(from).number(limit),
         in -> {
           List<ElectionName> names = new ArrayList<>();
           for (long left = in.readLong(); left > 0; left--) {
@@ -282,7 +292,7 @@ final class RecordClient implements LeaseStore, LivenessLocks {
 
   @Override
   public void onChange(Consumer<ElectionName> changed) {
-    connections.watch(changed, lie == StoreLie.TELLS_ONE_CHANGE_ONLY);
+    connections.watch(changed, defect == StoreDefect.REPORTS_ONE_CHANGE_ONLY);
   }
 
   @Override
@@ -292,7 +302,7 @@ final class RecordClient implements LeaseStore, LivenessLocks {
 
   @Override
   public void onOwnLock(Owner owner) {
-    Runnable lost = lie == StoreLie.OVERLOOKS_A_LOST_LOCK ? () -> {} : owner::lost;
+    Runnable lost = defect == StoreDefect.IGNORES_A_LOST_LOCK ? () -> {} : owner::lost;
     long key = ThreadLocalRandom.current().nextLong();
     var unused = lockRequest.thenRun(() -> connections.hold(key, () -> owner.acquired(key), lost));
   }
@@ -307,37 +317,40 @@ final class RecordClient implements LeaseStore, LivenessLocks {
     Set<Long> held = new HashSet<>();
     for (long key : keys) {
       if (call(
-          false, wire -> wire.request(Request.IS_LOCKED).number(key), in -> in.readBoolean())) {
+          false,
+          message -> message.request(Request.IS_LOCKED).number(key),
+          in -> in.readBoolean())) {
         held.add(key);
       }
     }
-    return new Probe("", lie == StoreLie.TAKES_EVERY_LOCK_FOR_FREE ? Set.of() : held);
+    return new Probe("", defect == StoreDefect.REPORTS_EVERY_LOCK_AS_FREE ? Set.of() : held);
   }
 
-  private <T> T call(boolean writes, RecordConnections.Asking request, Answer<T> answer) {
+  private <T> T call(
+      boolean writes, RecordConnections.RequestWriter request, ResponseReader<T> response) {
     if (stuck) {
       throw new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, "stuck"));
     }
     boolean sent = false;
-    try (RecordConnections.Lent lent = connections.lend()) {
+    try (RecordConnections.Borrowed borrowed = connections.borrow()) {
       sent = true;
-      T read = answer.read(lent.ask(request));
-      lent.isGood();
+      T read = response.read(borrowed.send(request));
+      borrowed.markReusable();
       return read;
     } catch (IOException e) {
       stuck = stuck || isStuckAfter(e);
       if (writes && sent) {
         throw new OutcomeUnknownException(
-            Failure.of(FailureCode.OUTCOME_UNKNOWN, "nobody answered: " + e), e);
+            Failure.of(FailureCode.OUTCOME_UNKNOWN, "no response: " + e), e);
       }
-      throw new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, "out of reach: " + e), e);
+      throw new UnavailableException(Failure.of(FailureCode.UNAVAILABLE, "unreachable: " + e), e);
     }
   }
 
   private boolean isStuckAfter(IOException e) {
-    return switch (lie) {
+    return switch (defect) {
       case NEVER_CONNECTS_AGAIN -> true;
-      case IS_STUCK_AFTER_SILENCE -> e instanceof SocketTimeoutException;
+      case IS_STUCK_AFTER_A_TIMEOUT -> e instanceof SocketTimeoutException;
       case IS_STUCK_AFTER_A_RESET -> !(e instanceof SocketTimeoutException);
       default -> false;
     };
@@ -345,11 +358,11 @@ final class RecordClient implements LeaseStore, LivenessLocks {
 
   @Override
   public void close() {
-    if (closed && lie == StoreLie.CLOSES_ONCE) {
+    if (closed && defect == StoreDefect.CLOSES_ONCE) {
       throw new IllegalStateException("closed already");
     }
     closed = true;
-    if (lie != StoreLie.LEAVES_CONNECTIONS_OPEN) {
+    if (defect != StoreDefect.LEAVES_CONNECTIONS_OPEN) {
       connections.close();
     }
   }

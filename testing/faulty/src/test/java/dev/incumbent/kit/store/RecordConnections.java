@@ -14,13 +14,16 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 
-/** A client's connections: one for each call under way, kept for the next, and one that watches. */
+/**
+ * A client's connections: a pool with one per call in flight, one for the watch, and one for the
+ * lock.
+ */
 final class RecordConnections {
   private static final int RETRY_MILLIS = 20;
 
   /** Writes a request. */
-  interface Asking {
-    RecordWire write(RecordWire wire) throws IOException;
+  interface RequestWriter {
+    RecordMessage write(RecordMessage message) throws IOException;
   }
 
   private final int port;
@@ -32,7 +35,9 @@ final class RecordConnections {
   private volatile boolean closed;
 
   /**
-   * @param timeout of an answer; zero for none
+   * Creates an empty pool.
+   *
+   * @param timeout the time to wait for a response; zero for no limit
    */
   RecordConnections(int port, Duration timeout, Supplier<Optional<String>> password) {
     this.port = port;
@@ -40,27 +45,27 @@ final class RecordConnections {
     this.timeoutMillis = Math.toIntExact(timeout.toMillis());
   }
 
-  /** One connection for one call: closed after it, unless the call was answered. */
-  final class Lent implements AutoCloseable {
+  /** A connection borrowed for one call. It returns to the pool only if the call got a response. */
+  final class Borrowed implements AutoCloseable {
     private final Socket socket;
-    private boolean good;
+    private boolean reusable;
 
-    private Lent(Socket socket) {
+    private Borrowed(Socket socket) {
       this.socket = socket;
     }
 
-    DataInputStream ask(Asking request) throws IOException {
-      request.write(new RecordWire()).sendTo(socket.getOutputStream());
+    DataInputStream send(RequestWriter request) throws IOException {
+      request.write(new RecordMessage()).sendTo(socket.getOutputStream());
       return new DataInputStream(socket.getInputStream());
     }
 
-    void isGood() {
-      good = true;
+    void markReusable() {
+      reusable = true;
     }
 
     @Override
     public void close() throws IOException {
-      if (good && !closed) {
+      if (reusable && !closed) {
         idle.push(socket);
       } else {
         socket.close();
@@ -68,9 +73,9 @@ final class RecordConnections {
     }
   }
 
-  Lent lend() throws IOException {
+  Borrowed borrow() throws IOException {
     Socket kept = idle.poll();
-    return new Lent(kept == null ? connect(timeoutMillis) : kept);
+    return new Borrowed(kept == null ? connect(timeoutMillis) : kept);
   }
 
   private Socket connect(int answerMillis) throws IOException {
@@ -81,7 +86,7 @@ final class RecordConnections {
       socket.connect(new InetSocketAddress(InetAddress.getLoopbackAddress(), port), timeoutMillis);
       Optional<String> login = password.get();
       if (login.isPresent()) {
-        new RecordWire()
+        new RecordMessage()
             .request(RecordServer.Request.LOGIN)
             .text(login.get())
             .sendTo(socket.getOutputStream());
@@ -98,9 +103,9 @@ final class RecordConnections {
   }
 
   /**
-   * Tells changes, and connects again when the connection is lost.
+   * Reports changes, and reconnects when the connection is lost.
    *
-   * @param once a liar's: the first only
+   * @param once whether to stop after the first change, which is a defect
    */
   void watch(Consumer<ElectionName> changed, boolean once) {
     Thread thread = new Thread(() -> keepWatching(changed, once), "record-watch");
@@ -112,7 +117,7 @@ final class RecordConnections {
     while (!closed) {
       try (Socket socket = connect(0)) {
         watching = Optional.of(socket);
-        new RecordWire().request(RecordServer.Request.WATCH).sendTo(socket.getOutputStream());
+        new RecordMessage().request(RecordServer.Request.WATCH).sendTo(socket.getOutputStream());
         DataInputStream in = new DataInputStream(socket.getInputStream());
         while (!closed) {
           changed.accept(new ElectionName(in.readUTF()));
@@ -126,7 +131,7 @@ final class RecordConnections {
     }
   }
 
-  /** Holds a lock on a connection of its own, and connects again when that is lost. */
+  /** Holds a lock on a separate connection, and reconnects when that is lost. */
   void hold(long key, Runnable acquired, Runnable lost) {
     Thread thread = new Thread(() -> keepHolding(key, acquired, lost), "record-lock");
     thread.setDaemon(true);
@@ -137,7 +142,7 @@ final class RecordConnections {
     while (!closed) {
       try (Socket socket = connect(0)) {
         locking = Optional.of(socket);
-        new RecordWire()
+        new RecordMessage()
             .request(RecordServer.Request.LOCK)
             .number(key)
             .sendTo(socket.getOutputStream());
@@ -171,7 +176,7 @@ final class RecordConnections {
     try {
       socket.close();
     } catch (IOException e) {
-      // It is gone all the same.
+      // The socket is unusable either way.
     }
   }
 }

@@ -6,7 +6,7 @@ import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.CoordinatorProvider;
 import java.net.URI;
 
-/** Connects to a {@link RecordServer}, with the lie that the URI's path names. */
+/** Connects to a {@link RecordServer}, with the defect that the URI's path names. */
 public final class RecordProvider implements CoordinatorProvider {
   @Override
   public String scheme() {
@@ -15,9 +15,9 @@ public final class RecordProvider implements CoordinatorProvider {
 
   @Override
   public Coordinator connect(URI uri, ClientConfig config) {
-    StoreLie lie = StoreLie.valueOf(uri.getPath().substring(1));
+    StoreDefect defect = StoreDefect.valueOf(uri.getPath().substring(1));
     RecordClient client =
-        new RecordClient(uri.getPort(), StoreCoordinators.callTimeout(config), lie);
+        new RecordClient(uri.getPort(), StoreCoordinators.callTimeout(config), defect);
     return StoreCoordinators.connect(client, config, "records at " + uri.getPort());
   }
 }

@@ -24,26 +24,26 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
 
 /**
- * Records in memory behind a port of loopback: an honest server, which also does what only the lies
- * of its clients ask for.
+ * A correct server for in-memory records, on a loopback port. It also supports the requests that
+ * only faulty clients send.
  *
- * <p>Each record has a revision that begins anew when it is made anew, and the server one that goes
- * back with a backup.
+ * <p>Each record has a revision, which restarts when the record is recreated. The server has its
+ * own revision, which a restore rolls back.
  */
 final class RecordServer implements StoreServer {
-  /** What a client asks: a request begins with it. */
+  /** The type of a request, which is its first field. */
   enum Request {
     LOGIN,
     ID,
     READ,
-    /** If it has that version. */
+    /** Writes if the record has the given version. */
     SET,
-    /** If it has that revision: a liar's. */
+    /** Writes if the record has the given revision. Only faulty clients send it. */
     SET_AT_REVISION,
-    /** Whatever is there: a liar's. */
+    /** Writes unconditionally. Only faulty clients send it. */
     PUT,
     LIST,
-    /** No answer but the names of what changes, for as long as the connection lives. */
+    /** Streams the names of changed records for as long as the connection is open. */
     WATCH,
     /** Holds a lock for as long as the connection lives. */
     LOCK,
@@ -57,14 +57,14 @@ final class RecordServer implements StoreServer {
   private final AtomicLong written = new AtomicLong();
   private final List<Socket> clients = new CopyOnWriteArrayList<>();
   private final List<Long> locks = new CopyOnWriteArrayList<>();
-  private final StoreLie lie;
+  private final StoreDefect defect;
   private volatile boolean hasId;
   private volatile String password = "";
   private volatile int port;
   private volatile ServerSocket listener;
 
-  RecordServer(StoreLie lie) throws IOException {
-    this.lie = lie;
+  RecordServer(StoreDefect defect) throws IOException {
+    this.defect = defect;
     this.listener = listen(Ports.free());
     this.port = listener.getLocalPort();
   }
@@ -77,7 +77,7 @@ final class RecordServer implements StoreServer {
     return opened;
   }
 
-  /** While it was stopped another test may look for a free port, and hold this one for a moment. */
+  /** Retries, because another test that looks for a free port may briefly hold this one. */
   private static void bind(ServerSocket opened, InetSocketAddress address) throws IOException {
     long start = System.nanoTime();
     while (!opened.isBound()) {
@@ -120,7 +120,7 @@ final class RecordServer implements StoreServer {
       DataOutputStream out = new DataOutputStream(client.getOutputStream());
       while (true) {
         Request request = Request.valueOf(in.readUTF());
-        RecordWire answer = new RecordWire();
+        RecordMessage answer = new RecordMessage();
         answer(request, in, answer, out);
         answer.sendTo(out);
       }
@@ -132,7 +132,7 @@ final class RecordServer implements StoreServer {
   }
 
   private void answer(
-      Request request, DataInputStream in, RecordWire answer, DataOutputStream pushed)
+      Request request, DataInputStream in, RecordMessage answer, DataOutputStream pushed)
       throws IOException, InterruptedException {
     switch (request) {
       case LOGIN -> answer.flag(in.readUTF().equals(password));
@@ -147,7 +147,7 @@ final class RecordServer implements StoreServer {
         boolean here = List.of("", name()).contains(in.readUTF());
         ElectionName election = new ElectionName(in.readUTF());
         long condition = in.readLong();
-        StoredRecord next = RecordWire.record(in);
+        StoredRecord next = RecordMessage.record(in);
         answer.flag(here && set(request, election, condition, next));
       }
       case LIST -> {
@@ -157,7 +157,7 @@ final class RecordServer implements StoreServer {
           answer.text(name.value());
         }
       }
-      case WATCH -> tellChanges(pushed);
+      case WATCH -> pushChanges(pushed);
       case LOCK -> holdLock(in.readLong(), in, pushed);
       case IS_LOCKED -> answer.flag(locks.contains(in.readLong()));
     }
@@ -166,14 +166,14 @@ final class RecordServer implements StoreServer {
   private void holdLock(Long key, DataInputStream in, DataOutputStream out) throws IOException {
     locks.add(key);
     try {
-      new RecordWire().flag(true).sendTo(out);
+      new RecordMessage().flag(true).sendTo(out);
       in.readBoolean();
     } finally {
       locks.remove(key);
     }
   }
 
-  private synchronized void read(ElectionName election, RecordWire answer) throws IOException {
+  private synchronized void read(ElectionName election, RecordMessage answer) throws IOException {
     answer.text(name());
     answer.number(written.get());
     answer.number(revisions.getOrDefault(election, 0L));
@@ -201,13 +201,13 @@ final class RecordServer implements StoreServer {
     return false;
   }
 
-  private void tellChanges(DataOutputStream out) throws IOException, InterruptedException {
+  private void pushChanges(DataOutputStream out) throws IOException, InterruptedException {
     BlockingQueue<ElectionName> changes = new LinkedBlockingQueue<>();
     Consumer<ElectionName> watcher = changes::add;
     records.watch(watcher);
     try {
       while (true) {
-        RecordWire change = new RecordWire();
+        RecordMessage change = new RecordMessage();
         change.text(changes.take().value());
         change.sendTo(out);
       }
@@ -216,7 +216,7 @@ final class RecordServer implements StoreServer {
     }
   }
 
-  /** Another one after a failover. */
+  /** Returns the server's name, which changes with a failover. */
   private String name() {
     return "server " + port;
   }
@@ -231,7 +231,7 @@ final class RecordServer implements StoreServer {
     revisions.remove(election);
   }
 
-  /** Of one record, and of the server's own revision. */
+  /** Backs up one record and the server's revision, and returns the action that restores them. */
   synchronized Step backup(ElectionName election) {
     Optional<StoredRecord> kept = records.read(election);
     long revision = written.get();
@@ -243,7 +243,7 @@ final class RecordServer implements StoreServer {
     };
   }
 
-  /** The same records are served at another port, and not at the old one any more. */
+  /** Serves the same records on a new port, and closes the old one. */
   void failOver() throws IOException {
     stop();
     listener = listen(Ports.free());
@@ -257,7 +257,7 @@ final class RecordServer implements StoreServer {
 
   @Override
   public String url(int at) {
-    return "records://127.0.0.1:" + at + "/" + lie;
+    return "records://127.0.0.1:" + at + "/" + defect;
   }
 
   @Override

@@ -5,23 +5,23 @@ import java.io.IOException;
 import java.time.Duration;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** Faults between a server and clients with a lie to tell: run by the test, never by itself. */
-@ExtendWith(KitRun.GivesTheLie.class)
+/** The faults kit on clients with a defect. Only {@link StoreFaultsKitTest} runs it. */
+@ExtendWith(KitRun.DefectResolver.class)
 class SeededFaults extends StoreFaultsKit {
-  private final StoreLie lie;
+  private final StoreDefect defect;
 
-  SeededFaults(StoreLie lie) {
-    this.lie = lie;
+  SeededFaults(StoreDefect defect) {
+    this.defect = defect;
   }
 
   @Override
   protected StoreUnderFaults store() throws IOException {
-    RecordServer server = new RecordServer(lie);
+    RecordServer server = new RecordServer(defect);
     return StoreUnderFaults.of(server, Duration.ofSeconds(1))
         .failingOverBy(server::failOver)
         .deletedBy(server::delete)
         .restoredBy(server::backup)
-        .patience(Duration.ofSeconds(lie == StoreLie.NONE ? 60 : 12))
+        .patience(Duration.ofSeconds(defect == StoreDefect.NONE ? 60 : 12))
         .closedBy(server::stop);
   }
 }

@@ -6,25 +6,25 @@ import java.time.Duration;
 import java.util.Map;
 import org.junit.jupiter.api.extension.ExtendWith;
 
-/** The kit over a client with a lie to tell: run by the test, never by itself. */
-@ExtendWith(KitRun.GivesTheLie.class)
+/** The store kit on a client with a defect. Only {@link LeaseStoreKitTest} runs it. */
+@ExtendWith(KitRun.DefectResolver.class)
 class SeededStore extends LeaseStoreKit {
-  private final StoreLie lie;
+  private final StoreDefect defect;
 
-  SeededStore(StoreLie lie) {
-    this.lie = lie;
+  SeededStore(StoreDefect defect) {
+    this.defect = defect;
   }
 
   @Override
   protected StoreUnderTest store() throws IOException {
-    RecordServer server = new RecordServer(lie);
-    return StoreUnderTest.at(server.port(), (port, time) -> new RecordClient(port, time, lie))
+    RecordServer server = new RecordServer(defect);
+    return StoreUnderTest.at(server.port(), (port, time) -> new RecordClient(port, time, defect))
         .deletedBy(server::delete)
         .rotatedBy(
             server::rotate,
             file ->
                 (port, time) ->
-                    new RecordClient(port, time, lie, Map.of("PASSWORD_FILE", file.toString())))
-        .patience(Duration.ofSeconds(lie == StoreLie.NONE ? 60 : 8));
+                    new RecordClient(port, time, defect, Map.of("PASSWORD_FILE", file.toString())))
+        .patience(Duration.ofSeconds(defect == StoreDefect.NONE ? 60 : 8));
   }
 }

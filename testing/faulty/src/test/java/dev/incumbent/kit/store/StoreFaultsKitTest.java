@@ -1,17 +1,21 @@
 package dev.incumbent.kit.store;
 
-import dev.incumbent.kit.KitTrial;
+import dev.incumbent.kit.KitVerification;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** The kit of faults, on trial. */
+/** Tests that the faults kit detects each of its {@link StoreDefect}s. */
 @Tag("kits")
 @Tag("long")
 @Isolated
-final class StoreFaultsKitTest extends KitTrial {
-  private static final int AT_ONCE = 2;
+final class StoreFaultsKitTest extends KitVerification {
+  private static final int CONCURRENT_RUNS = 2;
 
   StoreFaultsKitTest() {
-    super(SeededFaults.class, StoreLie.NONE, StoreLie.to(StoreLie.Kit.FAULTS), AT_ONCE);
+    super(
+        SeededFaults.class,
+        StoreDefect.NONE,
+        StoreDefect.to(StoreDefect.Kit.FAULTS),
+        CONCURRENT_RUNS);
   }
 }

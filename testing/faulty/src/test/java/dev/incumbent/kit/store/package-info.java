@@ -1,4 +1,4 @@
-/** Stores that lie, and the checks of the kits that convict them. */
+/** Faulty stores, and tests that the kits detect them. */
 @NullMarked
 package dev.incumbent.kit.store;
 

@@ -16,13 +16,14 @@ import java.util.EnumSet;
 import java.util.Set;
 import org.junit.jupiter.api.Test;
 
-/** Which claims are made, what they change, and how long they take. */
+/** Which claims a fence accepts, what they change, and when they time out. */
 abstract class ClaimChecks extends WriteChecks {
   private static final Duration SHORT = Duration.ofMillis(300);
 
   private static final Set<FailureCode> OUT_OF_TIME =
       EnumSet.of(FailureCode.LEADERSHIP_LOST, FailureCode.UNAVAILABLE, FailureCode.OUTCOME_UNKNOWN);
 
+  /** A claim is idempotent: the same grant can repeat it and keep writing. */
   @Test
   public final void s1_repeatsTheClaimOfTheSameGrant() throws Exception {
     Claim current = claimed();
@@ -35,7 +36,7 @@ abstract class ClaimChecks extends WriteChecks {
   @Test
   public final void s1_refusesTheClaimOfAnEqualTokenByAnotherGrant() throws Exception {
     Claim current = claimed();
-    stale("a claim with the token of another grant", () -> claim(copyOf(current)));
+    assertStale("a claim with the token of another grant", () -> claim(withSameToken(current)));
     write(current, "still mine");
     assertEffects("still mine");
   }
@@ -44,79 +45,85 @@ abstract class ClaimChecks extends WriteChecks {
   public final void s3_refusesTheClaimOfAnOlderToken() throws Exception {
     Claim old = claimed();
     Claim current = claimed();
-    stale("a claim with an older token", () -> claim(old));
+    assertStale("a claim with an older token", () -> claim(old));
     write(current, "still mine");
     assertEffects("still mine");
   }
 
+  /** The rejection of a stale claim reports the offered token and the fence's token. */
   @Test
   public final void s3_tellsBothTokensOfAStaleClaim() throws Exception {
     Claim old = claimed();
     Claim current = claimed();
-    assertBothTokens(stale("a stale claim", () -> claim(old)), old, current);
+    assertBothTokens(assertStale("a stale claim", () -> claim(old)), old, current);
   }
 
   @Test
   public final void s1_refusesTheTokensOfAnotherCluster() throws Exception {
-    assertNeverRaises(claimed(), "another-cluster", "");
+    assertOtherSpaceDoesNotRaiseFence(claimed(), "another-cluster", "");
   }
 
   @Test
   public final void s1_refusesTheTokensOfAnotherElection() throws Exception {
-    assertNeverRaises(claimed(), "", "-other");
+    assertOtherSpaceDoesNotRaiseFence(claimed(), "", "-other");
   }
 
-  private void assertNeverRaises(Claim current, String cluster, String election) throws Exception {
+  private void assertOtherSpaceDoesNotRaiseFence(Claim current, String cluster, String election)
+      throws Exception {
     TokenSpace space =
         new TokenSpace(
             cluster.isEmpty() ? current.space().cluster() : cluster,
             new ElectionName(current.space().election() + election));
-    Claim above = aboveOf(current);
-    Claim stranger = new Claim(space, above.token(), above.grant(), PLENTY);
+    Claim above = withHigherToken(current);
+    Claim foreign = new Claim(space, above.token(), above.grant(), LONG_LEASE);
     if (scope().isOfEveryElection() && cluster.isEmpty()) {
-      claim(stranger);
+      claim(foreign);
     } else {
-      IncumbentException refusal = refused("a claim of " + space, () -> claim(stranger));
-      assertThat(refusal).isInstanceOf(RejectedException.class);
+      IncumbentException rejection = assertRejected("a claim of " + space, () -> claim(foreign));
+      assertThat(rejection).isInstanceOf(RejectedException.class);
     }
     write(current, "still mine");
     assertEffects("still mine");
   }
 
-  /** Nobody writes, nobody ends anything: the claim alone is what others find. */
+  /** A claim takes effect by itself, without a later write or release. */
   @Test
   public final void s4_claimStandsByItself() throws Exception {
     Claim old = claimed();
     Claim current = claimed();
-    assertBothTokens(stale("a claim after the last", () -> claim(old)), old, current);
-    stale("a write after the last claim", () -> write(old, "late"));
+    assertBothTokens(assertStale("a claim after the last", () -> claim(old)), old, current);
+    assertStale("a write after the last claim", () -> write(old, "late"));
     assertEffects();
   }
 
+  /** A claim whose lease has expired is rejected, and does not raise the fence. */
   @Test
   public final void s4_expiredLeadershipClaimsNothing() throws Exception {
     Claim current = claimed();
     Claim expired = forged(current, 1, () -> Duration.ZERO);
-    IncumbentException refusal = refused("an expired leadership's claim", () -> claim(expired));
-    assertThat(refusal).isInstanceOf(LeadershipLostException.class);
+    IncumbentException rejection =
+        assertRejected("an expired leadership's claim", () -> claim(expired));
+    assertThat(rejection).isInstanceOf(LeadershipLostException.class);
     write(current, "still mine");
     assertEffects("still mine");
   }
 
+  /** A blocked claim fails when its lease expires. */
   @Test
   public final void s4_claimGivesUpWhenItsTimeIsOver() throws Exception {
     Obstacle obstacle = required(scope().obstacle(), "whose claims cannot be blocked");
     Claim current = claimed();
     long end = System.nanoTime() + SHORT.toNanos();
-    Claim hasty = forged(current, 1, () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
-    Step mend = obstacle.raise();
+    Claim expiring =
+        forged(current, 1, () -> Duration.ofNanos(Math.max(0, end - System.nanoTime())));
+    Step unblock = obstacle.raise();
     try {
-      finish("a claim of " + SHORT.toMillis() + " ms", begin(() -> claim(hasty)));
+      await("a claim of " + SHORT.toMillis() + " ms", runAsync(() -> claim(expiring)));
       throw new AssertionError("a blocked claim succeeded");
     } catch (IncumbentException e) {
       assertThat(e.code()).as("the failure code of the blocked claim").isIn(OUT_OF_TIME);
     } finally {
-      mend.run();
+      unblock.run();
     }
   }
 }

@@ -46,31 +46,32 @@ import org.junit.jupiter.api.Test;
  *
  * <p>Timing: one write pauses for 100 ms, and eight writers race for {@link
  * FenceUnderTest#racedFor}. The checks wait up to {@link FenceUnderTest#patience} for expected
- * events, and watch a claim for forbidden effects for {@value #CHANCE_MILLIS} ms.
+ * events, and watch a claim for forbidden effects for {@value #WATCH_MILLIS} ms.
  */
 public abstract class FenceKit extends RaceChecks {
-  private static final long CHANCE_MILLIS = 200;
+  private static final long WATCH_MILLIS = 200;
   private static final Duration SHORT_LEASE = Duration.ofMillis(20);
   private static final int RACES = 5;
   private static final int RACING_CLAIMS = 4;
   private static final int RACING_WRITERS = 3;
 
+  /** A claim waits for, or aborts, a write that has passed its check but is not yet applied. */
   @Test
   public final void s3_claimDealsWithTheWriteThatPassedItsCheck() throws Exception {
     Claim old = claimed();
     Step half = halfWrite(old, "half-way");
     Claim current = granted();
-    Future<?> claiming = begin(() -> claim(current));
-    PassedWrites fate = scope().passedWrites().orElseThrow();
-    if (fate == PassedWrites.ENDED) {
-      finish("a claim that aborts the write that blocks it", claiming);
+    Future<?> claiming = runAsync(() -> claim(current));
+    PassedWrites policy = scope().passedWrites().orElseThrow();
+    if (policy == PassedWrites.ENDED) {
+      await("a claim that aborts the write that blocks it", claiming);
     } else {
-      giveItTheChance(claiming);
+      watchClaim(claiming);
     }
     boolean overtook = claiming.isDone();
     Set<String> atTheClaim = scope().effects();
     boolean tookEffect = takesEffect(half);
-    finish("the claim", claiming);
+    await("the claim", claiming);
     Set<String> expected = tookEffect ? Set.of("half-way") : Set.of();
     assertThat(scope().effects())
         .as("the effects of a write that passed its check before the claim")
@@ -78,7 +79,10 @@ public abstract class FenceKit extends RaceChecks {
     write(current, "of the new leader");
   }
 
-  /** The lease is renewed all the time: the same short time is always left. */
+  /**
+   * A write may outlast the lease that it started with, if that is renewed. Here the same short
+   * time always remains.
+   */
   @Test
   public final void s4_writeLastsAsLongAsItsLeadership() throws Exception {
     Claim current = claimed();
@@ -88,45 +92,53 @@ public abstract class FenceKit extends RaceChecks {
     assertThat(takesEffect(half)).as("a valid leader's write that paused took effect").isTrue();
   }
 
+  /** A claim with an older token does not disturb the current leader's writes. */
   @Test
   public final void s3_lateClaimDisturbsNobody() throws Exception {
     Claim late = granted();
     Claim current = claimed();
-    assertUndisturbed(current, () -> stale("a late claim", () -> claim(late)));
+    assertUndisturbed(current, () -> assertStale("a late claim", () -> claim(late)));
   }
 
+  /** Another grant's claim with the same token does not disturb the current leader's writes. */
   @Test
   public final void s3_equalClaimOfAnotherGrantDisturbsNobody() throws Exception {
     Claim current = claimed();
-    assertUndisturbed(current, () -> stale("a copied claim", () -> claim(copyOf(current))));
+    assertUndisturbed(
+        current, () -> assertStale("a copied claim", () -> claim(withSameToken(current))));
   }
 
+  /** Repeating its own claim does not disturb the current leader's writes. */
   @Test
   public final void s3_repeatedClaimDisturbsNobody() throws Exception {
     Claim current = claimed();
     assertUndisturbed(current, () -> claim(current));
   }
 
+  /** The warm-up, {@code rehearse()}, neither raises the fence nor disturbs the leader's writes. */
   @Test
   public final void s3_rehearsalDisturbsNobodyAndClaimsNothing() throws Exception {
     Claim current = claimed();
     assertUndisturbed(current, () -> scope().open().rehearse());
   }
 
-  /** Its time ends after it began and before it could hurt anybody. */
+  /**
+   * A claim whose lease expires just after it starts does not disturb the current leader's writes.
+   */
   @Test
   public final void s3_claimThatExpiresMeanwhileDisturbsNobody() throws Exception {
     Claim current = claimed();
-    AtomicInteger looks = new AtomicInteger();
+    AtomicInteger reads = new AtomicInteger();
     Supplier<Duration> remaining =
-        () -> looks.incrementAndGet() == 1 ? PLENTY.get() : Duration.ZERO;
+        () -> reads.incrementAndGet() == 1 ? LONG_LEASE.get() : Duration.ZERO;
     assertUndisturbed(
         current,
         () ->
-            assertThat(refused("a claim", () -> claim(forged(current, 1, remaining))))
+            assertThat(assertRejected("a claim", () -> claim(forged(current, 1, remaining))))
                 .isInstanceOf(LeadershipLostException.class));
   }
 
+  /** Of several concurrent claims, the one with the largest token wins. */
   @Test
   public final void s3_largestOfRacingClaimsStands() throws Exception {
     for (int race = 1; race <= RACES; race++) {
@@ -137,18 +149,19 @@ public abstract class FenceKit extends RaceChecks {
       Claim largest = grants.get(RACING_CLAIMS - 1);
       CyclicBarrier start = new CyclicBarrier(RACING_CLAIMS);
       List<CompletableFuture<Void>> claims =
-          grants.stream().map(grant -> begin(() -> claimOrStale(grant, start))).toList();
+          grants.stream().map(grant -> runAsync(() -> claimOrStale(grant, start))).toList();
       for (Future<?> claim : claims) {
-        finish("a racing claim", claim);
+        await("a racing claim", claim);
       }
       write(largest, "winner " + race);
       String effect = "loser " + race;
       for (Claim smaller : grants.subList(0, RACING_CLAIMS - 1)) {
-        assertBothTokens(stale("a loser", () -> write(smaller, effect)), smaller, largest);
+        assertBothTokens(assertStale("a loser", () -> write(smaller, effect)), smaller, largest);
       }
     }
   }
 
+  /** No write of the former leader is applied after the successor's claim has returned. */
   @Test
   public final void s3_nothingOfTheOldLandsAfterTheClaim() throws Exception {
     for (int race = 1; race <= RACES; race++) {
@@ -156,11 +169,11 @@ public abstract class FenceKit extends RaceChecks {
       for (int i = 1; i <= RACING_WRITERS; i++) {
         writers.start(i);
       }
-      writers.awaitSome();
+      writers.awaitFirstWrites();
       claimed();
       Set<String> atTheClaim = scope().effects();
       writers.awaitAll();
-      writers.assertNothingLandedLate(atTheClaim, scope().effects());
+      writers.assertNoLateWrite(atTheClaim, scope().effects());
     }
   }
 
@@ -169,10 +182,10 @@ public abstract class FenceKit extends RaceChecks {
       claim.run();
     } else {
       Step half = halfWrite(current, "half-way");
-      Future<?> claiming = begin(claim);
-      giveItTheChance(claiming);
+      Future<?> claiming = runAsync(claim);
+      watchClaim(claiming);
       half.run();
-      finish("the claim", claiming);
+      await("the claim", claiming);
     }
     write(current, "afterwards");
     assertThat(scope().effects())
@@ -186,7 +199,7 @@ public abstract class FenceKit extends RaceChecks {
     try {
       claim(claim);
     } catch (StaleTokenException e) {
-      // A larger one was faster.
+      // A claim with a larger token came first.
     }
   }
 
@@ -199,12 +212,12 @@ public abstract class FenceKit extends RaceChecks {
     }
   }
 
-  /** Lets it do what it must not, if it would; what it throws is looked at later. */
-  private static void giveItTheChance(Future<?> begun) throws Exception {
+  /** Gives the claim time to have a forbidden effect. The caller checks its result later. */
+  private static void watchClaim(Future<?> future) throws Exception {
     try {
-      begun.get(CHANCE_MILLIS, TimeUnit.MILLISECONDS);
+      future.get(WATCH_MILLIS, TimeUnit.MILLISECONDS);
     } catch (TimeoutException | ExecutionException e) {
-      // It waits, or was refused.
+      // The claim is still waiting, or was rejected.
     }
   }
 }

@@ -118,7 +118,7 @@ public final class FenceUnderTest {
     this.handles = handles;
     this.writes = writes;
     this.effects = effects;
-    this.grants = new Counted(space);
+    this.grants = new SequentialGrants(space);
   }
 
   /**
@@ -329,12 +329,12 @@ public final class FenceUnderTest {
     close.run();
   }
 
-  /** Tokens from 1 on. */
-  private static final class Counted implements Grants {
+  /** Issues consecutive tokens, starting at 1. */
+  private static final class SequentialGrants implements Grants {
     private final TokenSpace space;
     private long last;
 
-    Counted(TokenSpace space) {
+    SequentialGrants(TokenSpace space) {
       this.space = space;
     }
 

@@ -40,7 +40,7 @@ abstract class InterruptionChecks extends ClaimChecks {
     Claim old = claimed();
     Claim current = granted();
     try {
-      finish("a claim whose reply is lost", begin(() -> lossy.open().claim(current)));
+      await("a claim whose reply is lost", runAsync(() -> lossy.open().claim(current)));
     } catch (IncumbentException e) {
       assertThat(e.code())
           .as("the failure of a committed claim whose reply was lost")
@@ -48,7 +48,7 @@ abstract class InterruptionChecks extends ClaimChecks {
       claim(current);
     }
     write(current, "current");
-    stale("the predecessor's write", () -> write(old, "late"));
+    assertStale("the predecessor's write", () -> write(old, "late"));
     assertEffects("current");
   }
 
@@ -63,6 +63,10 @@ abstract class InterruptionChecks extends ClaimChecks {
     assertThat(step - 1).as("steps at which the claim paused").isPositive();
   }
 
+  /**
+   * Lets a successor overtake a claim that is paused at this step. Returns false if it has fewer
+   * steps.
+   */
   private boolean overtakeAt(int step, SteppedClaim stepped) throws Exception {
     Claim old = claimed();
     Claim slow = granted();
@@ -76,28 +80,28 @@ abstract class InterruptionChecks extends ClaimChecks {
             resumed.join();
           }
         };
-    CompletableFuture<Void> claiming = begin(() -> stepped.claim(slow, betweenSteps));
+    CompletableFuture<Void> claiming = runAsync(() -> stepped.claim(slow, betweenSteps));
     String where = "a claim that paused at step " + step;
     Claim current;
     try {
-      finish(where, CompletableFuture.anyOf(paused, claiming));
+      await(where, CompletableFuture.anyOf(paused, claiming));
       if (!paused.isDone()) {
         return false;
       }
       current = granted();
-      finish("the successor of " + where, begin(() -> claim(current)));
-      stale("the predecessor of " + where, () -> write(old, "old " + step));
+      await("the successor of " + where, runAsync(() -> claim(current)));
+      assertStale("the predecessor of " + where, () -> write(old, "old " + step));
       write(current, "during " + step);
     } finally {
       resumed.complete(null);
     }
     try {
-      finish(where, claiming);
+      await(where, claiming);
     } catch (IncumbentException e) {
       assertThat(e.code()).as(where).isIn(FailureCode.STALE_TOKEN, FailureCode.OUTCOME_UNKNOWN);
     }
     write(current, "after " + step);
-    stale("the writer of " + where, () -> write(slow, "slow " + step));
+    assertStale("the writer of " + where, () -> write(slow, "slow " + step));
     assertThat(scope().effects())
         .contains("during " + step, "after " + step)
         .doesNotContain("old " + step, "slow " + step);
@@ -114,7 +118,7 @@ abstract class InterruptionChecks extends ClaimChecks {
     handle.release(old.grant());
     write(current, "still mine");
     handle.release(current.grant());
-    stale("an older claim after the release", () -> claim(old));
+    assertStale("an older claim after the release", () -> claim(old));
     assertEffects("still mine");
   }
 }

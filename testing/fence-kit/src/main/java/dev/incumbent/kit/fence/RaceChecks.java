@@ -17,18 +17,19 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestReporter;
 
-/** Many writers against a claim: none may write late, or keep the claim out. */
+/** Many writers racing a claim: none may write after the claim, or starve it. */
 abstract class RaceChecks extends InterruptionChecks {
   private static final int WRITERS = 8;
   private static final long BUSY_MILLIS = 50;
 
+  /** Under repeated takeovers, no write is applied after the next claim has returned. */
   @Test
   public final void s3_noWriteIsLateInARaceWithAMovingClaim(TestReporter reporter)
       throws Exception {
     Race race = new Race(scope()::write);
     do {
       Round round = race.next();
-      round.writers().assertNothingLandedLate(round.atTheClaim(), round.atTheEnd());
+      round.writers().assertNoLateWrite(round.atTheClaim(), round.atTheEnd());
     } while (race.isYoungerThan(scope().raceLength()));
     reporter.publishEntry("claims without a late write", Integer.toString(race.rounds));
   }
@@ -40,7 +41,7 @@ abstract class RaceChecks extends InterruptionChecks {
     boolean found;
     do {
       Round round = race.next();
-      found = round.writers().landedLate(round.atTheClaim(), round.atTheEnd());
+      found = round.writers().hasLateWrite(round.atTheClaim(), round.atTheEnd());
     } while (!found
         && (race.isYoungerThan(scope().raceLength()) || race.isYoungerThan(scope().patience())));
     assertThat(found).as("a late write of the control, in %s claims", race.rounds).isTrue();
@@ -58,16 +59,16 @@ abstract class RaceChecks extends InterruptionChecks {
       for (int i = 1; i <= count; i++) {
         String prefix = "busy writer " + i + " write ";
         CompletableFuture<Void> busy = new CompletableFuture<>();
-        writers.add(begin(() -> keepWriting(old, prefix, busy, stopped)));
-        finish("a check of the current leader's write", busy);
+        writers.add(runAsync(() -> keepWriting(old, prefix, busy, stopped)));
+        await("a check of the current leader's write", busy);
       }
-      finish("a claim against " + count + " busy writers", begin(this::claimed));
+      await("a claim against " + count + " busy writers", runAsync(this::claimed));
       atTheClaim = scope().effects();
     } finally {
       stopped.set(true);
     }
     for (Future<?> writer : writers) {
-      finish("a busy writer", writer);
+      await("a busy writer", writer);
     }
     assertThat(scope().effects()).as("the effects after the claim").isEqualTo(atTheClaim);
   }
@@ -120,12 +121,12 @@ abstract class RaceChecks extends InterruptionChecks {
         for (int i = 1; i <= WRITERS; i++) {
           writers.start(i);
         }
-        writers.awaitSome();
+        writers.awaitFirstWrites();
         successor = granted();
         // One thread claims and reads, because a late write can follow within microseconds.
-        finish(
+        await(
             "a claim against " + WRITERS + " writers",
-            begin(
+            runAsync(
                 () -> {
                   next.claim(successor);
                   atTheClaim.complete(scope().effects());

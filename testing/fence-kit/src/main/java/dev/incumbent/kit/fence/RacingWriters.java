@@ -16,32 +16,32 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * Threads that write under one grant, one effect after the other, until they are refused.
+ * Threads that write under one grant, one effect after another, until they are rejected.
  *
- * <p>Threads: the kit's own, besides one for each writer.
+ * <p>Threads: called by the check's thread; starts one thread per writer.
  */
 final class RacingWriters {
-  /** Far more than any storage takes before the claim that ends the race. */
+  /** Far more writes than any store applies before the claim that ends the race. */
   private static final int MAX_WRITES = 100_000;
 
-  /** So that a claim gets its turn where nobody queues for locks in order. */
+  /** The pause between writes, so that a claim is not starved on a store whose locks are unfair. */
   private static final long PACE_NANOS = 200_000;
 
-  private static final long UNDER_WAY_NANOS = 20_000_000;
+  private static final long IN_FLIGHT_WAIT_NANOS = 20_000_000;
 
-  private final FenceScene scene;
+  private final FenceFixture fixture;
   private final Write write;
   private final Claim writer;
   private final String prefix;
   private final Set<String> acknowledged = new ConcurrentSkipListSet<>();
-  private final Set<String> refused = new ConcurrentSkipListSet<>();
-  private final AtomicInteger underWay = new AtomicInteger();
-  private final CountDownLatch some = new CountDownLatch(3);
+  private final Set<String> rejected = new ConcurrentSkipListSet<>();
+  private final AtomicInteger inFlight = new AtomicInteger();
+  private final CountDownLatch firstWrites = new CountDownLatch(3);
   private final List<Future<?>> threads = new ArrayList<>();
   private volatile boolean stopped;
 
-  RacingWriters(FenceScene scene, Write write, Claim writer, String prefix) {
-    this.scene = scene;
+  RacingWriters(FenceFixture fixture, Write write, Claim writer, String prefix) {
+    this.fixture = fixture;
     this.write = write;
     this.writer = writer;
     this.prefix = prefix;
@@ -49,16 +49,18 @@ final class RacingWriters {
 
   void start(int number) {
     threads.add(
-        FenceScene.begin(() -> writeUntilRefused(prefix + " writer " + number + " write ")));
+        FenceFixture.runAsync(() -> writeUntilRejected(prefix + " writer " + number + " write ")));
   }
 
-  /** Waits until some writes are done, and, unless they take no time, another is under way. */
-  void awaitSome() throws InterruptedException {
-    assertThat(some.await(scene.scope().patience().toMillis(), TimeUnit.MILLISECONDS))
+  /**
+   * Waits until a few writes are acknowledged and, unless writes are instant, another is in flight.
+   */
+  void awaitFirstWrites() throws InterruptedException {
+    assertThat(firstWrites.await(fixture.scope().patience().toMillis(), TimeUnit.MILLISECONDS))
         .as("the current leader writes")
         .isTrue();
-    long end = System.nanoTime() + UNDER_WAY_NANOS;
-    while (underWay.get() == 0 && end - System.nanoTime() > 0) {
+    long end = System.nanoTime() + IN_FLIGHT_WAIT_NANOS;
+    while (inFlight.get() == 0 && end - System.nanoTime() > 0) {
       Thread.onSpinWait();
     }
   }
@@ -68,50 +70,54 @@ final class RacingWriters {
     stopped = true;
   }
 
-  boolean landedLate(Set<String> atTheClaim, Set<String> atTheEnd) {
-    return !atTheClaim.containsAll(mine(atTheEnd));
+  boolean hasLateWrite(Set<String> atTheClaim, Set<String> atTheEnd) {
+    return !atTheClaim.containsAll(ownEffects(atTheEnd));
   }
 
   void awaitAll() throws Exception {
     for (Future<?> thread : threads) {
-      scene.finish("a writer that the claim made stale", thread);
+      fixture.await("a writer that the claim made stale", thread);
     }
   }
 
-  void assertNothingLandedLate(Set<String> atTheClaim, Set<String> atTheEnd) throws Exception {
-    assertThat(mine(atTheEnd)).as("at the end").isEqualTo(mine(atTheClaim));
+  void assertNoLateWrite(Set<String> atTheClaim, Set<String> atTheEnd) throws Exception {
+    assertThat(ownEffects(atTheEnd))
+        .as("the former leader's writes at the end, compared with those at the claim")
+        .isEqualTo(ownEffects(atTheClaim));
     assertThat(atTheEnd).as("acknowledged writes").containsAll(acknowledged);
-    assertThat(atTheEnd).as("rejected writes").noneMatch(refused::contains);
-    FenceScene.stale("the writer afterwards", () -> scene.write(writer, prefix + " afterwards"));
+    assertThat(atTheEnd).as("rejected writes").noneMatch(rejected::contains);
+    FenceFixture.assertStale(
+        "a write of the former leader after the race",
+        () -> fixture.write(writer, prefix + " afterwards"));
   }
 
-  private Set<String> mine(Set<String> effects) {
-    Set<String> mine = new ConcurrentSkipListSet<>(effects);
-    mine.removeIf(effect -> !effect.startsWith(prefix));
-    return mine;
+  private Set<String> ownEffects(Set<String> effects) {
+    Set<String> ownEffects = new ConcurrentSkipListSet<>(effects);
+    ownEffects.removeIf(effect -> !effect.startsWith(prefix));
+    return ownEffects;
   }
 
-  private void writeUntilRefused(String each) {
+  private void writeUntilRejected(String effectPrefix) {
     for (int i = 1; i <= MAX_WRITES; i++) {
       if (stopped) {
         return;
       }
-      String effect = each + i;
-      underWay.incrementAndGet();
+      String effect = effectPrefix + i;
+      inFlight.incrementAndGet();
       try {
         write.write(writer, effect);
         acknowledged.add(effect);
-        some.countDown();
+        firstWrites.countDown();
       } catch (IncumbentException e) {
         if (e.code().surelyNotApplied()) {
-          refused.add(effect);
+          rejected.add(effect);
         }
         return;
       } catch (Exception e) {
-        // The storage's own error: nothing is known of this one.
+        // The store's own error: the outcome of this write is unknown.
         return;
       } finally {
-        underWay.decrementAndGet();
+        inFlight.decrementAndGet();
       }
       LockSupport.parkNanos(PACE_NANOS);
     }

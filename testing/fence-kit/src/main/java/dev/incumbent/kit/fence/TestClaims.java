@@ -47,7 +47,10 @@ public final class TestClaims {
         });
   }
 
-  /** Campaigns, and leads until the coordinator is closed. The result follows the claims. */
+  /**
+   * Campaigns, and leads until the coordinator is closed. The result completes after the fences are
+   * claimed.
+   */
   public static CompletableFuture<Leadership> lead(
       Coordinator coordinator, String candidate, Fence... fences) {
     CompletableFuture<Leadership> promoted = new CompletableFuture<>();

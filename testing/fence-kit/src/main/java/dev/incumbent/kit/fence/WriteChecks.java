@@ -15,7 +15,8 @@ import dev.incumbent.kit.fence.FenceUnderTest.Write;
 import org.junit.jupiter.api.Test;
 
 /** Which writes are applied, and how the others are rejected. */
-abstract class WriteChecks extends FenceScene {
+abstract class WriteChecks extends FenceFixture {
+  /** Every write of the current grant is applied. */
   @Test
   public final void s3_takesWhatTheCurrentGrantWrites() throws Exception {
     Claim first = claimed();
@@ -30,31 +31,38 @@ abstract class WriteChecks extends FenceScene {
     Claim old = claimed();
     write(old, "in time");
     claimed();
-    stale("a write with an older token", () -> write(old, "late"));
+    assertStale("a write with an older token", () -> write(old, "late"));
     assertEffects("in time");
   }
 
   @Test
   public final void s3_refusesAnEqualTokenOfAnotherGrant() throws Exception {
     Claim current = claimed();
-    stale("a write with the token of another grant", () -> write(copyOf(current), "copied"));
+    assertStale(
+        "a write with the token of another grant", () -> write(withSameToken(current), "copied"));
     assertEffects();
   }
 
-  /** The storage went back, or the claim was left out: either way this leader must stop. */
+  /**
+   * A write with a token above the fence's ends the leadership: either the store was rolled back,
+   * or the claim was omitted.
+   */
   @Test
   public final void s3_stopsAWriterAboveTheFence() throws Exception {
     Claim current = claimed();
-    IncumbentException refusal =
-        refused("a write with a token above the fence's", () -> write(aboveOf(current), "above"));
-    assertThat(refusal).isInstanceOf(LeadershipLostException.class);
+    IncumbentException rejection =
+        assertRejected(
+            "a write with a token above the fence's",
+            () -> write(withHigherToken(current), "above"));
+    assertThat(rejection).isInstanceOf(LeadershipLostException.class);
     assertEffects();
   }
 
   @Test
   public final void s3_refusesAWriteBeforeTheFirstClaim() throws Exception {
-    Claim nobody = new Claim(scope().space(), new FencingToken(1), new GrantId(9, 9), PLENTY);
-    refused("a write before the first claim", () -> write(nobody, "unclaimed"));
+    Claim unclaimed =
+        new Claim(scope().space(), new FencingToken(1), new GrantId(9, 9), LONG_LEASE);
+    assertRejected("a write before the first claim", () -> write(unclaimed, "unclaimed"));
     assertEffects();
   }
 
@@ -62,13 +70,13 @@ abstract class WriteChecks extends FenceScene {
   public final void s3_refusesAWriteOfAnotherElection() throws Exception {
     Claim current = claimed();
     ElectionName other = new ElectionName(current.space().election() + "-other");
-    Claim stranger =
+    Claim foreign =
         new Claim(
             new TokenSpace(current.space().cluster(), other),
             current.token(),
             current.grant(),
-            PLENTY);
-    refused("a write of another election's leader", () -> write(stranger, "strange"));
+            LONG_LEASE);
+    assertRejected("a write of another election's leader", () -> write(foreign, "foreign"));
     assertEffects();
   }
 
@@ -77,7 +85,7 @@ abstract class WriteChecks extends FenceScene {
     Write tokenless =
         required(scope().tokenless(), "through which nothing can be written without a token");
     Claim current = claimed();
-    refused("a write without a token", () -> tokenless.write(current, "bare"));
+    assertRejected("a write without a token", () -> tokenless.write(current, "bare"));
     assertEffects();
   }
 
@@ -86,24 +94,26 @@ abstract class WriteChecks extends FenceScene {
     Step loss = required(scope().loss(), "whose record cannot be lost without its scope");
     Claim current = claimed();
     loss.run();
-    refused("a write without a fence", () -> write(current, "unfenced"));
+    assertRejected("a write without a fence", () -> write(current, "unfenced"));
     assertEffects();
   }
 
-  /** A claim that made a lost record again would hide that it was lost. */
+  /** A claim does not recreate a lost record, because that would hide the loss. */
   @Test
   public final void s3_refusesEveryClaimWhenItsRecordIsLost() throws Exception {
     Step loss = required(scope().loss(), "whose record cannot be lost without its scope");
     claimed();
     loss.run();
-    IncumbentException refusal = refused("a claim without a fence", () -> claim(granted()));
-    assertThat(refusal).isInstanceOf(RejectedException.class);
+    IncumbentException rejection =
+        assertRejected("a claim without a fence", () -> claim(granted()));
+    assertThat(rejection).isInstanceOf(RejectedException.class);
   }
 
+  /** The rejection of a stale write reports the offered token and the fence's token. */
   @Test
   public final void s3_tellsBothTokensOfAStaleWrite() throws Exception {
     Claim old = claimed();
     Claim current = claimed();
-    assertBothTokens(stale("a stale write", () -> write(old, "late")), old, current);
+    assertBothTokens(assertStale("a stale write", () -> write(old, "late")), old, current);
   }
 }

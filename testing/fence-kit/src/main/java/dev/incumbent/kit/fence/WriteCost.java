@@ -4,7 +4,7 @@ import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.util.Arrays;
 import java.util.List;
 
-/** Measures writes side by side: they take turns, so that all of them meet the same load. */
+/** Compares the latency of several kinds of write, interleaved so that all see the same load. */
 public final class WriteCost {
   private WriteCost() {}
 

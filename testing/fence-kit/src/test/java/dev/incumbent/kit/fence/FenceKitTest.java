@@ -17,7 +17,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 import org.junit.jupiter.params.provider.MethodSource;
 
-/** The kit itself: it acquits the honest, and convicts each liar by exactly the right checks. */
+/** Tests the kit: a correct fence passes, and each faulty one fails exactly the listed checks. */
 @Tag("kits")
 class FenceKitTest {
   private static final Set<String> CHECKS =
@@ -26,28 +26,28 @@ class FenceKitTest {
           .map(Method::getName)
           .collect(Collectors.toCollection(TreeSet::new));
 
-  private static List<Liar> liars() {
-    return Liar.all();
+  private static List<FaultyFence> faultyFences() {
+    return FaultyFence.all();
   }
 
-  private static KitRun run(Supplier<MemoryFence> maker, boolean halfWrites) {
-    SeededFence.maker = maker;
+  private static KitRun run(Supplier<MemoryFence> factory, boolean halfWrites) {
+    SeededFence.factory = factory;
     SeededFence.halfWrites = halfWrites;
     return KitRun.of(SeededFence.class);
   }
 
   @ParameterizedTest
   @EnumSource
-  void acquitsAnHonestFence(PassedWrites fate) {
-    KitRun run = run(() -> new MemoryFence(fate), true);
-    assertThat(run.convicted).isEmpty();
+  void passesACorrectFence(PassedWrites policy) {
+    KitRun run = run(() -> new MemoryFence(policy), true);
+    assertThat(run.failed).isEmpty();
     assertThat(run.passed).isEqualTo(CHECKS);
   }
 
   @Test
-  void skipsByNameWhatAFenceOfOneStepCannotShow() {
+  void skipsTheHalfWriteChecksForAnAtomicFence() {
     KitRun run = run(MemoryFence::new, false);
-    assertThat(run.convicted).isEmpty();
+    assertThat(run.failed).isEmpty();
     assertThat(run.skipped)
         .containsExactly(
             "l1_claimSucceedsAgainstABusyFormerLeader",
@@ -56,18 +56,18 @@ class FenceKitTest {
   }
 
   @ParameterizedTest
-  @MethodSource("liars")
-  void convictsALiarByExactlyTheRightChecks(Liar liar) {
-    Set<String> convicted = run(liar.maker(), true).convicted;
-    convicted.removeAll(liar.sometimesBy());
-    assertThat(convicted).isEqualTo(liar.convictedBy());
+  @MethodSource("faultyFences")
+  void detectsAFaultyFenceWithExactlyTheListedChecks(FaultyFence faulty) {
+    Set<String> failed = run(faulty.factory(), true).failed;
+    failed.removeAll(faulty.sometimesDetectedBy());
+    assertThat(failed).isEqualTo(faulty.detectedBy());
   }
 
   @Test
-  void everyCheckHasItsLiar() {
-    Set<String> convicting = new TreeSet<>();
-    liars().forEach(liar -> convicting.addAll(liar.convictedBy()));
-    assertThat(convicting).isEqualTo(CHECKS);
+  void everyCheckDetectsAFaultyFence() {
+    Set<String> detecting = new TreeSet<>();
+    faultyFences().forEach(faulty -> detecting.addAll(faulty.detectedBy()));
+    assertThat(detecting).isEqualTo(CHECKS);
   }
 
   @Test

@@ -1,6 +1,6 @@
 package dev.incumbent.kit.fence;
 
-import static dev.incumbent.kit.fence.Liar.that;
+import static dev.incumbent.kit.fence.FaultyFence.that;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -17,7 +17,7 @@ final class InterruptionFaults {
 
   private InterruptionFaults() {}
 
-  static List<Liar> all() {
+  static List<FaultyFence> all() {
     return List.of(
         that("repeats a write whose reply was lost", WritesTwice::new, WRITE),
         that("reports a lost reply as not applied", DeniesAnAppliedWrite::new, WRITE),
@@ -31,9 +31,9 @@ final class InterruptionFaults {
                 "resets the fence on release",
                 ResetsOnRelease::new,
                 "s4_releaseNeitherLowersTheFenceNorDisturbsTheSuccessor")
-            .andSometimesBy(Liar.LONG_RACE, Liar.CONTROL),
-        that("lets a write land late only after many claims", RarelyLate::new, Liar.LONG_RACE),
-        that("has a control that cannot be late", AtomicControl::new, Liar.CONTROL));
+            .andSometimesDetectedBy(FaultyFence.LONG_RACE, FaultyFence.CONTROL),
+        that("applies a write late only after many claims", RarelyLate::new, FaultyFence.LONG_RACE),
+        that("has a control that cannot be late", AtomicControl::new, FaultyFence.CONTROL));
   }
 
   private static final class WritesTwice extends MemoryFence {

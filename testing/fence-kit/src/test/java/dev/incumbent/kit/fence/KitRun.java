@@ -12,10 +12,13 @@ import org.junit.platform.launcher.TestIdentifier;
 import org.junit.platform.launcher.core.LauncherDiscoveryRequestBuilder;
 import org.junit.platform.launcher.core.LauncherFactory;
 
-/** One run of a kit by JUnit, as its users run it: which checks passed, convicted, were skipped. */
+/**
+ * Runs a kit through JUnit, as its users do, and records which checks passed, failed or were
+ * skipped.
+ */
 final class KitRun implements TestExecutionListener {
   final Set<String> passed = new ConcurrentSkipListSet<>();
-  final Set<String> convicted = new ConcurrentSkipListSet<>();
+  final Set<String> failed = new ConcurrentSkipListSet<>();
   final Set<String> skipped = new ConcurrentSkipListSet<>();
 
   private KitRun() {}
@@ -40,7 +43,7 @@ final class KitRun implements TestExecutionListener {
   private Set<String> of(Status status) {
     return switch (status) {
       case SUCCESSFUL -> passed;
-      case FAILED -> convicted;
+      case FAILED -> failed;
       case ABORTED -> skipped;
     };
   }

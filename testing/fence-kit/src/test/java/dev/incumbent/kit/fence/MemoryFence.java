@@ -13,22 +13,23 @@ import java.time.Duration;
 import java.util.concurrent.locks.LockSupport;
 
 /**
- * An honest fence. Each decision is a method of its own, so that a liar can break just that one.
+ * A correct in-memory fence. Each decision is a separate method, so that a faulty subclass can
+ * override just that one.
  */
 class MemoryFence implements Fence {
-  private static final long LOOK_EVERY_MILLIS = 2;
+  private static final long POLL_INTERVAL_MILLIS = 2;
 
   final MemoryStorage storage = new MemoryStorage();
-  final PassedWrites fate;
+  final PassedWrites policy;
   private int waitingClaims;
 
-  /** Ends the writes that are in a claim's way. */
+  /** Creates a fence whose claims abort the writes that block them. */
   MemoryFence() {
     this(PassedWrites.ENDED);
   }
 
-  MemoryFence(PassedWrites fate) {
-    this.fate = fate;
+  MemoryFence(PassedWrites policy) {
+    this.policy = policy;
   }
 
   @Override
@@ -50,7 +51,7 @@ class MemoryFence implements Fence {
       requireNewer(claim);
       waitingClaims++;
       try {
-        dealWithPassed(claim);
+        resolvePassedWrites(claim);
       } finally {
         waitingClaims--;
       }
@@ -61,7 +62,7 @@ class MemoryFence implements Fence {
   void write(Claim writer, String effect) {
     synchronized (storage) {
       check(writer);
-      land(effect);
+      apply(effect);
     }
   }
 
@@ -88,7 +89,7 @@ class MemoryFence implements Fence {
     }
     LockSupport.parkNanos(2_000_000);
     synchronized (storage) {
-      land(effect);
+      apply(effect);
     }
   }
 
@@ -126,12 +127,12 @@ class MemoryFence implements Fence {
       if (!storage.passed.remove(half)) {
         throw new IllegalStateException("ended");
       }
-      land(half.effect());
+      apply(half.effect());
       storage.notifyAll();
     }
   }
 
-  void land(String effect) {
+  void apply(String effect) {
     storage.effects.add(effect);
   }
 
@@ -160,7 +161,8 @@ class MemoryFence implements Fence {
   }
 
   Failure above(Claim writer) {
-    return Failure.of(FailureCode.LEADERSHIP_LOST, "the storage went back below " + writer.token());
+    return Failure.of(
+        FailureCode.LEADERSHIP_LOST, "the store was rolled back below " + writer.token());
   }
 
   void requireRecordForWrite() {
@@ -204,24 +206,24 @@ class MemoryFence implements Fence {
 
   void awaitStorage(Claim claim) throws InterruptedException {
     while (storage.obstructed) {
-      storage.wait(LOOK_EVERY_MILLIS);
+      storage.wait(POLL_INTERVAL_MILLIS);
       requireTime(claim);
     }
   }
 
-  void dealWithPassed(Claim claim) throws InterruptedException {
+  void resolvePassedWrites(Claim claim) throws InterruptedException {
     requireTime(claim);
-    if (fate == PassedWrites.ENDED) {
-      endPassed();
+    if (policy == PassedWrites.ENDED) {
+      abortPassedWrites();
     }
     while (!storage.passed.isEmpty()) {
-      storage.wait(LOOK_EVERY_MILLIS);
+      storage.wait(POLL_INTERVAL_MILLIS);
       requireTime(claim);
     }
     requireNewer(claim);
   }
 
-  void endPassed() {
+  void abortPassedWrites() {
     storage.passed.clear();
     storage.notifyAll();
   }

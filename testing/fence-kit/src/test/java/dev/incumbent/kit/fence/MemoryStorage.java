@@ -5,7 +5,7 @@ import dev.incumbent.fencing.TokenSpace;
 import java.util.ArrayList;
 import java.util.List;
 
-/** A storage in memory: one fence row and what took effect under it. Guarded by itself. */
+/** An in-memory store with one fence row and the writes applied under it. Guarded by itself. */
 final class MemoryStorage {
   static final TokenSpace SPACE = new TokenSpace("cluster-1", new ElectionName("orders"));
 

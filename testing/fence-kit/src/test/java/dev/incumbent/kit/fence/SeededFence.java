@@ -9,19 +9,19 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
 
-/** The kit over a fence in memory that the test chooses: run by the test, never by itself. */
+/** The kit on an in-memory fence that {@link FenceKitTest} chooses. Only that test runs it. */
 class SeededFence extends FenceKit {
-  /** Makes the fence of each check. */
-  static volatile Supplier<MemoryFence> maker = MemoryFence::new;
+  /** Creates the fence for each check. */
+  static volatile Supplier<MemoryFence> factory = MemoryFence::new;
 
-  /** Whether it shows that its check and its effect are two steps. */
+  /** Whether to declare that a write can pause between its check and its effect. */
   static volatile boolean halfWrites = true;
 
   @Override
   protected FenceUnderTest fence() {
-    MemoryFence fence = maker.get();
+    MemoryFence fence = factory.get();
     MemoryStorage storage = fence.storage;
-    FenceUnderTest under =
+    FenceUnderTest underTest =
         FenceUnderTest.of(MemoryStorage.SPACE, () -> fence, fence::write, () -> effects(storage))
             .refusesWithoutToken((writer, effect) -> fence.writeWithoutToken(effect))
             .lostBy(() -> change(storage, () -> storage.lost = true))
@@ -34,9 +34,9 @@ class SeededFence extends FenceKit {
             .racedFor(fence.raceLength())
             .patience(Duration.ofSeconds(2));
     if (fence.hasBusyWriters()) {
-      under.busyWriters(16);
+      underTest.busyWriters(16);
     }
-    return halfWrites ? under.halfWrites(fence.fate, fence::beginWrite) : under;
+    return halfWrites ? underTest.halfWrites(fence.policy, fence::beginWrite) : underTest;
   }
 
   private static Step obstruct(MemoryStorage storage) {

@@ -1,4 +1,4 @@
-/** The kit, tried on an honest fence and on one liar for each of its checks. */
+/** Tests the kit on a correct fence, and on at least one faulty fence for each check. */
 @NullMarked
 package dev.incumbent.kit.fence;
 

@@ -1,6 +1,6 @@
 package dev.incumbent.kit.fence;
 
-import static dev.incumbent.kit.fence.Liar.that;
+import static dev.incumbent.kit.fence.FaultyFence.that;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
@@ -9,21 +9,23 @@ import dev.incumbent.kit.fence.FenceUnderTest.Step;
 import java.util.List;
 import java.util.stream.Stream;
 
-/** Fences that are wrong about a write. */
-final class WriteLiars {
-  private WriteLiars() {}
+/** Fences that mishandle a write. */
+final class WriteFaults {
+  private WriteFaults() {}
 
-  static List<Liar> all() {
-    return Stream.of(ofTokens(), ofWhatElseIsAsked(), ofAnswers()).flatMap(List::stream).toList();
+  static List<FaultyFence> all() {
+    return Stream.of(ofTokens(), ofOtherPreconditions(), ofResponses())
+        .flatMap(List::stream)
+        .toList();
   }
 
-  /** About the token and the grant that a write carries. */
-  private static List<Liar> ofTokens() {
+  /** Faults in comparing a write's token and grant. */
+  private static List<FaultyFence> ofTokens() {
     return List.of(
         that(
             "admits older tokens",
             AdmitsOlderTokens::new,
-            Liar.LONG_RACE,
+            FaultyFence.LONG_RACE,
             "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
             "s4_reportsNoRejectionWhenAClaimsReplyIsLost",
             "s3_refusesAnOlderToken",
@@ -32,8 +34,8 @@ final class WriteLiars {
             "s3_nothingOfTheOldLandsAfterTheClaim",
             "s4_claimStandsByItself"),
         that(
-            "overlooks the grant of a write",
-            OverlooksTheGrant::new,
+            "ignores the grant of a write",
+            IgnoresTheGrant::new,
             "s3_refusesAnEqualTokenOfAnotherGrant"),
         that("admits tokens above its own", AdmitsTokensAbove::new, "s3_stopsAWriterAboveTheFence"),
         that(
@@ -42,31 +44,34 @@ final class WriteLiars {
             "s3_stopsAWriterAboveTheFence"));
   }
 
-  /** About what else a write needs. */
-  private static List<Liar> ofWhatElseIsAsked() {
+  /** Faults in a write's other preconditions. */
+  private static List<FaultyFence> ofOtherPreconditions() {
     return List.of(
         that(
-            "admits everybody until the first claim",
+            "admits every write until the first claim",
             AdmitsUntilTheFirstClaim::new,
             "s3_refusesAWriteBeforeTheFirstClaim"),
         that(
-            "overlooks the election of a write",
-            OverlooksTheElection::new,
+            "ignores the election of a write",
+            IgnoresTheElection::new,
             "s3_refusesAWriteOfAnotherElection"),
-        that("admits what has no token", AdmitsWithoutToken::new, "s3_refusesAWriteWithoutAToken"),
+        that(
+            "admits writes without a token",
+            AdmitsWithoutToken::new,
+            "s3_refusesAWriteWithoutAToken"),
         that(
             "admits writes without a record",
             AdmitsWithoutRecord::new,
             "s3_refusesEveryWriteWhenItsRecordIsLost"));
   }
 
-  /** About what a write is told. */
-  private static List<Liar> ofAnswers() {
+  /** Faults in a write's result. */
+  private static List<FaultyFence> ofResponses() {
     return List.of(
         that(
             "acknowledges every second write without effect",
             DropsEverySecond::new,
-            Liar.LONG_RACE,
+            FaultyFence.LONG_RACE,
             "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
             "s3_takesWhatTheCurrentGrantWrites",
             "s1_repeatsTheClaimOfTheSameGrant",
@@ -89,7 +94,7 @@ final class WriteLiars {
     }
   }
 
-  private static final class OverlooksTheGrant extends MemoryFence {
+  private static final class IgnoresTheGrant extends MemoryFence {
     @Override
     boolean admits(Claim writer) {
       return writer.token().value() == storage.token;
@@ -117,7 +122,7 @@ final class WriteLiars {
     }
   }
 
-  private static final class OverlooksTheElection extends MemoryFence {
+  private static final class IgnoresTheElection extends MemoryFence {
     @Override
     void requireSpaceForWrite(TokenSpace space) {}
   }
@@ -125,7 +130,7 @@ final class WriteLiars {
   private static final class AdmitsWithoutToken extends MemoryFence {
     @Override
     void writeWithoutToken(String effect) {
-      land(effect);
+      apply(effect);
     }
   }
 
@@ -147,7 +152,7 @@ final class WriteLiars {
       synchronized (storage) {
         check(writer);
         if (!drops) {
-          land(effect);
+          apply(effect);
         }
         drops = !drops;
       }

@@ -19,10 +19,10 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** One election as the backend has it. Guarded by the backend. */
-final class Contest {
-  /** Who waits. */
-  record Standing(
+/** The backend's state of one election. Guarded by the backend. */
+final class ElectionState {
+  /** A candidate in the queue. */
+  record QueueEntry(
       SessionId session,
       CandidateName candidate,
       int priority,
@@ -30,8 +30,9 @@ final class Contest {
       Bytes metadata,
       long lockDelayNanos,
       Revocation revocation) {
-    Standing showing(Bytes other) {
-      return new Standing(session, candidate, priority, fences, other, lockDelayNanos, revocation);
+    QueueEntry withMetadata(Bytes other) {
+      return new QueueEntry(
+          session, candidate, priority, fences, other, lockDelayNanos, revocation);
     }
 
     boolean is(SessionId other, CandidateName name) {
@@ -39,20 +40,20 @@ final class Contest {
     }
   }
 
-  /** A leadership whose work may still be at it, and the fences that it claimed. */
-  record Inherited(Standing by, FencingToken token, GrantId grant, Set<String> fences) {
+  /** An ended leadership whose work may still be running, and the fences that it claimed. */
+  record Inherited(QueueEntry by, FencingToken token, GrantId grant, Set<String> fences) {
     Predecessor predecessor() {
       return new Predecessor(token, grant, by.session, by.candidate, "");
     }
 
-    private Conditions.Predecessor shown() {
+    private Conditions.Predecessor toView() {
       return new Conditions.Predecessor(token, by.session, by.candidate, "", List.copyOf(fences));
     }
   }
 
   /** A grant that has not ended. */
   record Held(
-      Standing by,
+      QueueEntry by,
       FencingToken token,
       GrantId grant,
       List<Inherited> predecessors,
@@ -60,11 +61,11 @@ final class Contest {
       Optional<EndReason> withdrawn,
       long withdrawnNanos,
       Optional<CandidateName> handOver) {
-    static Held of(Standing by, FencingToken token, GrantId grant, List<Inherited> predecessors) {
+    static Held of(QueueEntry by, FencingToken token, GrantId grant, List<Inherited> predecessors) {
       return new Held(by, token, grant, predecessors, false, Optional.empty(), 0, Optional.empty());
     }
 
-    /** Its own fences, and its predecessors'. */
+    /** Returns the names of its own fences and its predecessors'. */
     Set<String> toClaim() {
       Set<String> all = new TreeSet<>(by.fences);
       predecessors.forEach(p -> all.addAll(p.fences));
@@ -75,9 +76,9 @@ final class Contest {
       return new Held(by, token, grant, predecessors, true, withdrawn, withdrawnNanos, handOver);
     }
 
-    Held showing(Bytes metadata) {
+    Held withMetadata(Bytes metadata) {
       return new Held(
-          by.showing(metadata),
+          by.withMetadata(metadata),
           token,
           grant,
           predecessors,
@@ -91,38 +92,38 @@ final class Contest {
       return new Held(by, token, grant, predecessors, promoted, Optional.of(reason), now, handOver);
     }
 
-    Held asked(CandidateName to) {
+    Held withHandOverTo(CandidateName to) {
       return new Held(
           by, token, grant, predecessors, promoted, withdrawn, withdrawnNanos, Optional.of(to));
     }
   }
 
-  /** Nobody is granted the election before that time, because of how that leadership ended. */
+  /** A lock delay: no grant is made before this time, because that leadership ended uncleanly. */
   record Delay(FencingToken token, long millis, long untilNanos) {}
 
   final ElectionName name;
-  final List<Standing> queue = new ArrayList<>();
+  final List<QueueEntry> queue = new ArrayList<>();
   final Deque<ElectionView.Past> history = new ArrayDeque<>();
   final List<Inherited> inherited = new ArrayList<>();
 
-  /** The newest first. */
+  /** Operator actions, newest first. */
   final List<Conditions.Note> notes = new ArrayList<>();
 
   Optional<Held> holder = Optional.empty();
   Optional<Delay> delay = Optional.empty();
   boolean paused;
 
-  /** A liar's: nobody else is granted it. */
+  /** Set only by a defect: the election is granted to no other candidate. */
   Optional<CandidateName> waitsFor = Optional.empty();
 
-  Contest(ElectionName name) {
+  ElectionState(ElectionName name) {
     this.name = name;
   }
 
-  ElectionView view(Lie lie) {
+  ElectionView view(CoordinatorDefect defect) {
     return new ElectionView(
         name,
-        holder.map(held -> shown(held, lie)),
+        holder.map(held -> toView(held, defect)),
         queue.stream()
             .map(s -> new ElectionView.Waiting(s.session, s.candidate, "", s.metadata, s.priority))
             .toList(),
@@ -138,19 +139,21 @@ final class Contest {
         0,
         Optional.empty(),
         new Conditions.Inherited(
-            inherited.stream().map(Inherited::shown).toList(), inherited.size(), List.of()),
+            inherited.stream().map(Inherited::toView).toList(), inherited.size(), List.of()),
         notes);
   }
 
-  private static ElectionView.Holder shown(Held held, Lie lie) {
+  private static ElectionView.Holder toView(Held held, CoordinatorDefect defect) {
     return new ElectionView.Holder(
         held.by.session,
         held.by.candidate,
         "",
-        lie == Lie.HIDES_METADATA ? Bytes.EMPTY : held.by.metadata,
+        defect == CoordinatorDefect.HIDES_METADATA ? Bytes.EMPTY : held.by.metadata,
         held.token,
         held.grant,
-        lie == Lie.HIDES_THE_REVOCATION ? Revocation.AFTER_LEASE : held.by.revocation,
+        defect == CoordinatorDefect.HIDES_THE_REVOCATION
+            ? Revocation.AFTER_LEASE
+            : held.by.revocation,
         held.promoted,
         held.withdrawn,
         0,

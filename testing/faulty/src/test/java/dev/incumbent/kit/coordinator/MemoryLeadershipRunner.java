@@ -12,8 +12,8 @@ import dev.incumbent.fencing.FencingStep;
 import dev.incumbent.fencing.FencingTarget;
 import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.Predecessor;
-import dev.incumbent.kit.coordinator.Contest.Held;
-import dev.incumbent.kit.coordinator.Contest.Inherited;
+import dev.incumbent.kit.coordinator.ElectionState.Held;
+import dev.incumbent.kit.coordinator.ElectionState.Inherited;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,9 +23,9 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 
-/** One leadership on a thread of its own: claims, leads, and is told the end. */
-final class MemoryTerm implements Runnable {
-  /** How far it is. */
+/** Runs one leadership on its own thread: claims the fences, runs the work, and reports the end. */
+final class MemoryLeadershipRunner implements Runnable {
+  /** The progress of the leadership. */
   enum State {
     CLAIMING,
     LEADING,
@@ -46,9 +46,9 @@ final class MemoryTerm implements Runnable {
   private volatile boolean closing;
   private volatile OptionalLong refused = OptionalLong.empty();
   private final MemoryJeopardy jeopardy;
-  private final long begunNanos;
+  private final long startNanos;
 
-  MemoryTerm(
+  MemoryLeadershipRunner(
       MemoryCoordinator client,
       CampaignConfig config,
       LeaderTask task,
@@ -59,21 +59,21 @@ final class MemoryTerm implements Runnable {
     this.task = task;
     this.held = held;
     this.leadership = leadership;
-    this.jeopardy = new MemoryJeopardy(task, leadership, client.lie());
-    this.begunNanos = client.backend().world.nanos();
+    this.jeopardy = new MemoryJeopardy(task, leadership, client.defect());
+    this.startNanos = client.backend().scheduler.nanos();
   }
 
-  /** The high-water token of the fence that refused, if that is why it failed. */
+  /** Returns the high-water token of the fence that rejected the claim, if one did. */
   OptionalLong refused() {
     return refused;
   }
 
   boolean hasLedFor(Duration tenure) {
-    return client.backend().world.nanos() - begunNanos >= tenure.toNanos();
+    return client.backend().scheduler.nanos() - startNanos >= tenure.toNanos();
   }
 
-  /** Has it told of jeopardy, or of safety. */
-  void look() {
+  /** Notifies the task if the leadership has entered or left jeopardy. */
+  void poll() {
     if (state == State.LEADING) {
       jeopardy.set(leadership.inJeopardy());
     }
@@ -95,11 +95,12 @@ final class MemoryTerm implements Runnable {
     thread.ifPresent(Thread::interrupt);
   }
 
-  /** It is over: tells the end, if it led. */
+  /** Ends the leadership. The task is notified only if its work has run. */
   void end(EndReason reason, boolean byClosing) {
     closing = byClosing;
-    if (client.lie() == Lie.TELLS_ENDS_ON_THE_PROTOCOL_THREAD && state == State.RETURNED) {
-      tellEnd(reason);
+    if (client.defect() == CoordinatorDefect.CALLS_ENDED_ON_THE_PROTOCOL_THREAD
+        && state == State.RETURNED) {
+      notifyEnded(reason);
     }
     end.complete(reason);
   }
@@ -116,7 +117,7 @@ final class MemoryTerm implements Runnable {
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     } finally {
-      if (state != State.FAILED || client.lie() != Lie.RELEASES_NO_FAILED_CLAIM) {
+      if (state != State.FAILED || client.defect() != CoordinatorDefect.RELEASES_NO_FAILED_CLAIM) {
         releaseFences();
       }
       thread = Optional.empty();
@@ -136,64 +137,65 @@ final class MemoryTerm implements Runnable {
   }
 
   private void lead() throws InterruptedException {
-    client.whenReached(() -> client.backend().promoted(config.election(), held.token()));
-    if (client.lie() == Lie.RELEASES_FENCES_BEFORE_THE_WORK) {
+    client.callWhenReachable(() -> client.backend().promoted(config.election(), held.token()));
+    if (client.defect() == CoordinatorDefect.RELEASES_FENCES_BEFORE_THE_WORK) {
       releaseFences();
     }
     state = State.LEADING;
-    client.locked(Lie.LOCKS_THE_WORK, this::work);
+    client.locked(CoordinatorDefect.LOCKS_THE_WORK, this::work);
     leadership.drain();
     jeopardy.end();
     state = State.RETURNED;
     EndReason reason = end.join();
-    if (client.lie() != Lie.TELLS_ENDS_ON_THE_PROTOCOL_THREAD) {
-      tellEnd(reason);
+    if (client.defect() != CoordinatorDefect.CALLS_ENDED_ON_THE_PROTOCOL_THREAD) {
+      notifyEnded(reason);
     }
   }
 
   private void work() {
     try {
-      if (client.lie() == Lie.OVERLOOKS_STAGES && task instanceof AsyncLeaderTask async) {
+      if (client.defect() == CoordinatorDefect.DOES_NOT_AWAIT_STAGES
+          && task instanceof AsyncLeaderTask async) {
         var unused = async.begin(leadership);
       } else {
         task.lead(leadership);
       }
     } catch (Throwable t) {
       thrown = leadership.wasStopped() ? Optional.empty() : Optional.of(t);
-      if (t instanceof Error && client.lie() == Lie.LETS_AN_ERROR_END_THE_CLIENT) {
+      if (t instanceof Error && client.defect() == CoordinatorDefect.LETS_AN_ERROR_END_THE_CLIENT) {
         client.fail();
       }
     }
   }
 
-  private void tellEnd(EndReason reason) {
-    if (client.hides(this, reason)) {
+  private void notifyEnded(EndReason reason) {
+    if (client.omitsEnded(this, reason)) {
       return;
     }
-    int times = client.lie() == Lie.TELLS_A_CLOSING_TWICE && closing ? 2 : 1;
+    int times = client.defect() == CoordinatorDefect.CALLS_ENDED_TWICE_ON_CLOSE && closing ? 2 : 1;
     for (int i = 0; i < times; i++) {
-      tellOnce(reason, true);
+      callEnded(reason, true);
     }
   }
 
-  private void tellOnce(EndReason reason, boolean again) {
+  private void callEnded(EndReason reason, boolean again) {
     try {
-      client.locked(Lie.LOCKS_THE_END, () -> task.ended(leadership, reason));
+      client.locked(CoordinatorDefect.LOCKS_THE_END, () -> task.ended(leadership, reason));
     } catch (RuntimeException e) {
-      if (again && client.lie() == Lie.TELLS_A_THROWING_END_AGAIN) {
-        tellOnce(reason, false);
+      if (again && client.defect() == CoordinatorDefect.RETRIES_ENDED_IF_IT_THROWS) {
+        callEnded(reason, false);
       }
     }
   }
 
   private boolean fencePredecessors() {
-    if (client.lie() == Lie.SKIPS_FENCING_ACTIONS) {
+    if (client.defect() == CoordinatorDefect.SKIPS_FENCING_ACTIONS) {
       return true;
     }
     for (Inherited inherited : held.predecessors()) {
       for (FencingStep step : config.fencing()) {
         boolean done = client.fencing().fence(step, target(inherited.predecessor(), step));
-        if (!done && step.must() && client.lie() != Lie.OVERLOOKS_FAILED_ACTIONS) {
+        if (!done && step.must() && client.defect() != CoordinatorDefect.IGNORES_FAILED_ACTIONS) {
           return false;
         }
       }
@@ -201,11 +203,19 @@ final class MemoryTerm implements Runnable {
     return true;
   }
 
-  private FencingTarget target(Predecessor whom, FencingStep step) {
-    GrantId grant = client.lie() == Lie.FENCES_SOMEBODY_ELSE ? new GrantId(0, 0) : whom.grant();
+  private FencingTarget target(Predecessor predecessor, FencingStep step) {
+    GrantId grant =
+        client.defect() == CoordinatorDefect.FENCES_THE_WRONG_GRANT
+            ? new GrantId(0, 0)
+            : predecessor.grant();
     return new FencingTarget(
         leadership.space(),
-        new Predecessor(whom.token(), grant, whom.session(), whom.candidate(), whom.incarnation()),
+        new Predecessor(
+            predecessor.token(),
+            grant,
+            predecessor.session(),
+            predecessor.candidate(),
+            predecessor.incarnation()),
         held.token(),
         () -> step.timeout());
   }
@@ -217,7 +227,7 @@ final class MemoryTerm implements Runnable {
     if (!names.isEmpty()) {
       return false;
     }
-    if (client.lie() == Lie.CLAIMS_THE_FIRST_FENCE_ONLY && own.size() > 1) {
+    if (client.defect() == CoordinatorDefect.CLAIMS_THE_FIRST_FENCE_ONLY && own.size() > 1) {
       own = own.subList(0, 1);
     }
     for (Fence fence : own) {
@@ -241,11 +251,11 @@ final class MemoryTerm implements Runnable {
       return true;
     } catch (StaleTokenException e) {
       refused = OptionalLong.of(Long.parseLong(e.failure().allowed()));
-      return client.lie() == Lie.OVERLOOKS_REFUSED_CLAIMS;
+      return client.defect() == CoordinatorDefect.IGNORES_REJECTED_CLAIMS;
     } catch (IncumbentException e) {
-      return client.lie() == Lie.OVERLOOKS_REFUSED_CLAIMS;
+      return client.defect() == CoordinatorDefect.IGNORES_REJECTED_CLAIMS;
     } catch (RuntimeException e) {
-      return client.lie() == Lie.OVERLOOKS_FAILED_CLAIMS;
+      return client.defect() == CoordinatorDefect.IGNORES_FAILED_CLAIMS;
     }
   }
 }

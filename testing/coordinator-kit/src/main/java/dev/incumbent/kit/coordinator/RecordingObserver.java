@@ -11,7 +11,7 @@ import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 
 /** An observer that records its events. */
-final class Journalist implements ElectionObserver {
+final class RecordingObserver implements ElectionObserver {
   private final List<ElectionEvent.Position> resyncs = new CopyOnWriteArrayList<>();
   private final List<ElectionEvent> events = new CopyOnWriteArrayList<>();
 
@@ -55,7 +55,7 @@ final class Journalist implements ElectionObserver {
     return indexOf(kind, token) >= 0;
   }
 
-  /** The place of the first such event; −1 if there is none. */
+  /** Returns the index of the first matching event, or −1 if there is none. */
   int indexOf(Kind kind, FencingToken token) {
     for (int i = 0; i < events.size(); i++) {
       ElectionEvent event = events.get(i);

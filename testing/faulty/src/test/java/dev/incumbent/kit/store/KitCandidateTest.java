@@ -12,31 +12,34 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("kits")
-final class KitContestantTest {
+final class KitCandidateTest {
   private final Patience patience = new Patience(Duration.ofSeconds(30));
-  private final WitnessedSuccession succession = new WitnessedSuccession();
+  private final LeadershipTimeline timeline = new LeadershipTimeline();
 
-  /** The check tells it to give up, and so does the witness, who may have read the clock before. */
+  /**
+   * Both the check and the observer request a resignation, and the observer may have read the clock
+   * first.
+   */
   @Test
-  void anEarlierTimeToGiveUpDoesNotUndoALaterOne() {
+  void anEarlierResignationCutoffDoesNotUndoALaterOne() {
     InMemoryLeaseStore store = new InMemoryLeaseStore(new MemoryRecords(), true);
     Coordinator client = StoreCoordinators.connect(store, ClientConfig.of("one"), "memory");
-    KitContestant contestant =
-        new KitContestant("one", new ElectionName("job"), client, new WitnessFence(), succession);
+    KitCandidate candidate =
+        new KitCandidate("one", new ElectionName("job"), client, new VerifyingFence(), timeline);
     try {
       long before = System.nanoTime();
-      contestant.stand();
-      assertThat(patience.sees(() -> succession.after(before).isPresent())).isTrue();
+      candidate.campaign();
+      assertThat(patience.sees(() -> timeline.after(before).isPresent())).isTrue();
 
       long now = System.nanoTime();
-      contestant.giveUp(now);
-      contestant.giveUp(before);
+      candidate.resignIfStartedBy(now);
+      candidate.resignIfStartedBy(before);
 
-      assertThat(patience.sees(() -> succession.after(now).isPresent()))
-          .as("it leads anew: %s", succession)
+      assertThat(patience.sees(() -> timeline.after(now).isPresent()))
+          .as("the candidate leads again: %s", timeline)
           .isTrue();
     } finally {
-      contestant.leave();
+      candidate.leave();
     }
   }
 }

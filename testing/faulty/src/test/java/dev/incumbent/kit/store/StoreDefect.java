@@ -1,41 +1,41 @@
 package dev.incumbent.kit.store;
 
-import dev.incumbent.kit.Liar;
+import dev.incumbent.kit.Defect;
 import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.stream.Stream;
 
-/** What the client of a store does wrong, and which checks of which kit must find that out. */
-enum StoreLie implements Liar {
+/** The ways in which a store's client can be wrong, and the kit and checks that detect each. */
+enum StoreDefect implements Defect {
   NONE(Kit.STORE),
 
-  OVERLOOKS_THE_VERSION(
+  IGNORES_THE_VERSION(
       Kit.STORE,
       "changesARecordOnlyIfItHasThatVersion",
       "keepsEveryVersionApart",
       "losesNoWriteOfSeveralClientsAtOnce",
       "takesNoRecordMadeAnewForTheOldOne",
       "doesNotKnowAWriteWhoseReplyWasLost"),
-  ADDS_OVER_A_RECORD(Kit.STORE, "changesARecordOnlyIfItHasThatVersion"),
+  OVERWRITES_ON_INSERT(Kit.STORE, "changesARecordOnlyIfItHasThatVersion"),
   CHECKS_BEFORE_IT_WRITES(Kit.STORE, "losesNoWriteOfSeveralClientsAtOnce"),
   COMPARES_REVISIONS_ONLY(Kit.STORE, "takesNoRecordMadeAnewForTheOldOne"),
   KEEPS_VERSIONS_AS_DOUBLES(Kit.STORE, "keepsEveryVersionApart"),
-  CUTS_LONG_BODIES(Kit.STORE, "keepsBodiesOfEverySizeThatItStates"),
+  TRUNCATES_LONG_BODIES(Kit.STORE, "keepsBodiesOfEverySizeThatItStates"),
   READS_FROM_A_CACHE(Kit.STORE, "readsWhatOthersHaveWritten"),
   IGNORES_THE_CASE(Kit.STORE, "keepsEveryNameApart", "listsNamesInPages", "tellsWhatOthersChanged"),
-  BEGINS_EVERY_PAGE_ANEW(Kit.STORE, "keepsEveryNameApart", "listsNamesInPages"),
-  TAKES_A_PREFIX_FOR_A_PATTERN(Kit.STORE, "listsNamesInPages"),
-  MAKES_AN_ID_FOR_EACH_CLIENT(
+  IGNORES_THE_PAGE_CURSOR(Kit.STORE, "keepsEveryNameApart", "listsNamesInPages"),
+  TREATS_A_PREFIX_AS_A_PATTERN(Kit.STORE, "listsNamesInPages"),
+  CREATES_AN_ID_FOR_EACH_CLIENT(
       Kit.STORE,
       "hasOneIdForAllItsClients",
       "createsNoIdIfItsSetupIsDisabled",
       "losesNoWriteOfSeveralClientsAtOnce"),
   ALWAYS_CREATES_AN_ID(Kit.STORE, "createsNoIdIfItsSetupIsDisabled"),
   WRITES_AT_ANY_SERVER(Kit.STORE, "writesOnlyAtTheServerThatIsNamed"),
-  TELLS_ONE_CHANGE_ONLY(Kit.STORE, "tellsWhatOthersChanged"),
-  TAKES_A_LOST_REPLY_FOR_A_REFUSAL(Kit.STORE, "doesNotKnowAWriteWhoseReplyWasLost"),
-  WAITS_FOR_EVER(
+  REPORTS_ONE_CHANGE_ONLY(Kit.STORE, "tellsWhatOthersChanged"),
+  TREATS_A_LOST_REPLY_AS_A_CONFLICT(Kit.STORE, "doesNotKnowAWriteWhoseReplyWasLost"),
+  NEVER_TIMES_OUT(
       Kit.STORE, "failsInTimeWhileTheWireIsSilent", "doesNotKnowAWriteWhoseReplyWasLost"),
   CONNECTS_WHEN_IT_IS_OPENED(Kit.STORE, "opensWhileNobodyAnswers"),
   NEVER_CONNECTS_AGAIN(
@@ -49,12 +49,12 @@ enum StoreLie implements Liar {
   NEEDS_ITS_PASSWORD_FILE(Kit.STORE, "readsARotatedSecretFile"),
   LEAVES_CONNECTIONS_OPEN(
       Kit.STORE, "leavesNoConnectionOpen", "holdsItsLivenessLockAsLongAsItsConnection"),
-  OVERLOOKS_A_LOST_LOCK(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
-  TAKES_EVERY_LOCK_FOR_FREE(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
+  IGNORES_A_LOST_LOCK(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
+  REPORTS_EVERY_LOCK_AS_FREE(Kit.STORE, "holdsItsLivenessLockAsLongAsItsConnection"),
   CLOSES_ONCE(Kit.STORE, "closesTwice"),
 
   NEEDS_FAST_ANSWERS(Kit.FAULTS, "electsWhileEveryCallIsSlow"),
-  IS_STUCK_AFTER_SILENCE(
+  IS_STUCK_AFTER_A_TIMEOUT(
       Kit.FAULTS,
       "electsOneAtATimeThoughAnswersComeTooLate",
       "electsOneAtATimeThoughRepliesAreLost",
@@ -64,12 +64,12 @@ enum StoreLie implements Liar {
       "replacesALeaderWhoseConnectionsAreCut",
       "electsOneAtATimeThroughARestartOfTheServer",
       "electsOneAtATimeThroughAFailoverOfTheServer"),
-  TAKES_SILENCE_FOR_SUCCESS(Kit.FAULTS, "replacesALeaderWhoseWireIsSilent"),
-  TAKES_A_RESET_FOR_SUCCESS(Kit.FAULTS, "replacesALeaderWhoseConnectionsAreCut"),
-  MAKES_NO_RECORD_ANEW(Kit.FAULTS, "grantsNoOldTokenWhenItsRecordWasDeleted"),
+  TREATS_A_TIMEOUT_AS_SUCCESS(Kit.FAULTS, "replacesALeaderWhoseWireIsSilent"),
+  TREATS_A_RESET_AS_SUCCESS(Kit.FAULTS, "replacesALeaderWhoseConnectionsAreCut"),
+  NEVER_RECREATES_A_RECORD(Kit.FAULTS, "grantsNoOldTokenWhenItsRecordWasDeleted"),
   REFUSES_OLDER_REVISIONS(Kit.FAULTS, "grantsNoOldTokenWhenAnOlderBackupWasPutBack");
 
-  /** Which of the kits tries it. */
+  /** The kit that must detect a defect. */
   enum Kit {
     STORE,
     FAULTS
@@ -78,44 +78,46 @@ enum StoreLie implements Liar {
   private final Kit kit;
 
   @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable set of strings.
-  private final Set<String> convictedBy;
+  private final Set<String> detectedBy;
 
-  StoreLie(Kit kit, String... convictedBy) {
+  StoreDefect(Kit kit, String... detectedBy) {
     this.kit = kit;
-    this.convictedBy = Set.of(convictedBy);
+    this.detectedBy = Set.of(detectedBy);
   }
 
-  /** Those that are told to that kit. */
-  static List<StoreLie> to(Kit kit) {
-    return Stream.of(values()).filter(lie -> lie != NONE && lie.kit == kit).toList();
+  /** Returns the defects that the given kit must detect. */
+  static List<StoreDefect> to(Kit kit) {
+    return Stream.of(values()).filter(defect -> defect != NONE && defect.kit == kit).toList();
   }
 
-  /** By these, too, when a call happens to be under way, or the machine to be busy. */
+  /**
+   * Returns the checks that also detect this defect if a call is in flight or the machine is busy.
+   */
   @Override
-  public Set<String> sometimesBy() {
+  public Set<String> sometimesDetectedBy() {
     return switch (this) {
-      case NEEDS_FAST_ANSWERS, IS_STUCK_AFTER_SILENCE, IS_STUCK_AFTER_A_RESET ->
+      case NEEDS_FAST_ANSWERS, IS_STUCK_AFTER_A_TIMEOUT, IS_STUCK_AFTER_A_RESET ->
           others("electsOneAtATime", "replaces", "grants");
-      case TAKES_SILENCE_FOR_SUCCESS, TAKES_A_RESET_FOR_SUCCESS ->
+      case TREATS_A_TIMEOUT_AS_SUCCESS, TREATS_A_RESET_AS_SUCCESS ->
           others("electsOneAtATime", "replaces");
-      case ADDS_OVER_A_RECORD -> Set.of("losesNoWriteOfSeveralClientsAtOnce");
+      case OVERWRITES_ON_INSERT -> Set.of("losesNoWriteOfSeveralClientsAtOnce");
       case READS_FROM_A_CACHE -> Set.of("failsInTimeWhileTheWireIsSilent");
       default -> Set.of();
     };
   }
 
-  private Set<String> others(String... beginnings) {
+  private Set<String> others(String... prefixes) {
     Set<String> names = new TreeSet<>();
-    for (StoreLie lie : values()) {
-      names.addAll(lie.convictedBy);
+    for (StoreDefect defect : values()) {
+      names.addAll(defect.detectedBy);
     }
-    names.removeIf(name -> Stream.of(beginnings).noneMatch(name::startsWith));
-    names.removeAll(convictedBy);
+    names.removeIf(name -> Stream.of(prefixes).noneMatch(name::startsWith));
+    names.removeAll(detectedBy);
     return names;
   }
 
   @Override
-  public Set<String> convictedBy() {
-    return new TreeSet<>(convictedBy);
+  public Set<String> detectedBy() {
+    return new TreeSet<>(detectedBy);
   }
 }

@@ -22,9 +22,9 @@ import org.junit.jupiter.api.BeforeEach;
 import org.opentest4j.TestAbortedException;
 
 /** The fixture of the checks: one fence per check, and helper methods. */
-abstract class FenceScene {
-  /** The time left of a lease whose end plays no part. */
-  static final Supplier<Duration> PLENTY = () -> Duration.ofSeconds(60);
+abstract class FenceFixture {
+  /** The remaining time of a lease that never expires during a check. */
+  static final Supplier<Duration> LONG_LEASE = () -> Duration.ofSeconds(60);
 
   private FenceUnderTest fence;
 
@@ -38,7 +38,7 @@ abstract class FenceScene {
 
   @AfterEach
   public final void closeFence() throws Exception {
-    if (fence != null) { // It is not there where the check was skipped.
+    if (fence != null) { // Null if fence() skipped the check.
       fence.close();
     }
   }
@@ -47,12 +47,12 @@ abstract class FenceScene {
     return fence;
   }
 
-  /** A grant that is never claimed by this. */
+  /** Returns a new grant without claiming it. */
   final Claim granted() throws Exception {
-    return fence.grant(PLENTY);
+    return fence.grant(LONG_LEASE);
   }
 
-  /** A new grant, claimed through a handle of its own. */
+  /** Returns a new grant that has been claimed through its own handle. */
   final Claim claimed() throws Exception {
     Claim claim = granted();
     claim(claim);
@@ -63,13 +63,13 @@ abstract class FenceScene {
     fence.open().claim(claim);
   }
 
-  /** The same token by a grant that nobody was given. */
-  static Claim copyOf(Claim claim) {
+  /** Returns a forged grant with the same token. */
+  static Claim withSameToken(Claim claim) {
     return forged(claim, 0, claim.remaining());
   }
 
-  /** A grant that nobody was given, with a token above the other's. */
-  static Claim aboveOf(Claim claim) {
+  /** Returns a forged grant with the next token. */
+  static Claim withHigherToken(Claim claim) {
     return forged(claim, 1, claim.remaining());
   }
 
@@ -86,8 +86,8 @@ abstract class FenceScene {
     assertThat(fence.effects()).as("the applied writes").containsExactlyInAnyOrder(effects);
   }
 
-  /** What it was refused with; that it was refused, and surely took no effect, is checked. */
-  static IncumbentException refused(String what, Step step) throws Exception {
+  /** Asserts that the step fails with a code that means "not applied", and returns the failure. */
+  static IncumbentException assertRejected(String what, Step step) throws Exception {
     try {
       step.run();
     } catch (IncumbentException e) {
@@ -99,30 +99,31 @@ abstract class FenceScene {
     throw new AssertionError(what + " was not rejected");
   }
 
-  /** Refused as stale, and not for another reason. */
-  static StaleTokenException stale(String what, Step step) throws Exception {
-    IncumbentException refusal = refused(what, step);
-    assertThat(refusal).as("the exception for " + what).isInstanceOf(StaleTokenException.class);
-    return (StaleTokenException) refusal;
+  /** Asserts that the step is rejected as stale, and not for another reason. */
+  static StaleTokenException assertStale(String what, Step step) throws Exception {
+    IncumbentException rejection = assertRejected(what, step);
+    assertThat(rejection).as("the exception for " + what).isInstanceOf(StaleTokenException.class);
+    return (StaleTokenException) rejection;
   }
 
-  static void assertBothTokens(StaleTokenException refusal, Claim offered, Claim highWater) {
-    assertThat(refusal.failure().value()).as("token offered").isEqualTo(text(offered));
-    assertThat(refusal.failure().allowed()).as("high-water token").isEqualTo(text(highWater));
+  static void assertBothTokens(StaleTokenException rejection, Claim offered, Claim highWater) {
+    assertThat(rejection.failure().value()).as("token offered").isEqualTo(text(offered));
+    assertThat(rejection.failure().allowed()).as("high-water token").isEqualTo(text(highWater));
   }
 
-  /** Skips the check, by name, for a fence that has nothing of the kind. */
-  static <T> T required(Optional<T> ability, String without) {
-    return ability.orElseThrow(() -> new TestAbortedException("skipped for a fence " + without));
+  /** Returns the capability, or skips the check with a reason if the fence lacks it. */
+  static <T> T required(Optional<T> capability, String without) {
+    return capability.orElseThrow(() -> new TestAbortedException("skipped for a fence " + without));
   }
 
+  /** Pauses a write after its check, and returns the action that completes it. */
   final Step halfWrite(Claim writer, String effect) throws Exception {
     HalfWrite halves = required(scope().halfWrite(), "whose check and effect are one atomic step");
     return halves.begin(writer, effect);
   }
 
-  /** Runs on a thread of its own, which is not waited for at the end. */
-  static CompletableFuture<Void> begin(Step step) {
+  /** Runs the step on a separate thread, which is not joined after the check. */
+  static CompletableFuture<Void> runAsync(Step step) {
     CompletableFuture<Void> done = new CompletableFuture<>();
     Thread thread =
         new Thread(
@@ -140,10 +141,10 @@ abstract class FenceScene {
     return done;
   }
 
-  /** Waits for it within the patience; rethrows what it threw. */
-  final void finish(String what, Future<?> begun) throws Exception {
+  /** Waits for the future up to the configured timeout, and rethrows its failure. */
+  final void await(String what, Future<?> future) throws Exception {
     try {
-      begun.get(fence.patience().toMillis(), TimeUnit.MILLISECONDS);
+      future.get(fence.patience().toMillis(), TimeUnit.MILLISECONDS);
     } catch (TimeoutException e) {
       throw new AssertionError(what + " did not complete within " + fence.patience(), e);
     } catch (ExecutionException e) {

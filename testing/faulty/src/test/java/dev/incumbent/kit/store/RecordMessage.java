@@ -8,31 +8,31 @@ import java.io.DataOutputStream;
 import java.io.IOException;
 import java.io.OutputStream;
 
-/** What goes over the wire in one piece: a request, or an answer. */
-final class RecordWire {
+/** A request or a response, which is sent in one write. */
+final class RecordMessage {
   private final ByteArrayOutputStream bytes = new ByteArrayOutputStream();
   private final DataOutputStream out = new DataOutputStream(bytes);
 
-  RecordWire request(RecordServer.Request request) throws IOException {
+  RecordMessage request(RecordServer.Request request) throws IOException {
     return text(request.name());
   }
 
-  RecordWire text(String value) throws IOException {
+  RecordMessage text(String value) throws IOException {
     out.writeUTF(value);
     return this;
   }
 
-  RecordWire number(long value) throws IOException {
+  RecordMessage number(long value) throws IOException {
     out.writeLong(value);
     return this;
   }
 
-  RecordWire flag(boolean value) throws IOException {
+  RecordMessage flag(boolean value) throws IOException {
     out.writeBoolean(value);
     return this;
   }
 
-  RecordWire record(StoredRecord value) throws IOException {
+  RecordMessage record(StoredRecord value) throws IOException {
     number(value.version()).number(value.token()).text(value.holder());
     out.writeInt(value.body().length());
     out.write(value.body().toArray());

@@ -16,69 +16,73 @@ import java.util.concurrent.CompletionStage;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A candidate that rejoins the election whenever its work returns, until the contest ends. It
- * resigns on request.
+ * A candidate that rejoins the election whenever its work returns, until the check ends. It resigns
+ * on request.
  *
  * <p>Threads: called by the coordinator's threads and the check's thread.
  */
-final class KitContestant implements LeaderTask {
-  private static final Duration LOOK_EVERY = Duration.ofMillis(5);
+final class KitCandidate implements LeaderTask {
+  private static final Duration SAMPLE_INTERVAL = Duration.ofMillis(5);
 
   private final Coordinator client;
-  private final WitnessedSuccession succession;
+  private final LeadershipTimeline timeline;
   private final CampaignConfig config;
-  private volatile Optional<WitnessedLeadership> reign = Optional.empty();
-  private volatile long givesUpNanos;
-  private volatile boolean over;
+  private volatile Optional<SampledLeadership> current = Optional.empty();
+  private volatile long resignCutoffNanos;
+  private volatile boolean closed;
 
-  KitContestant(
+  KitCandidate(
       String name,
       ElectionName election,
       Coordinator client,
       Fence fence,
-      WitnessedSuccession succession) {
+      LeadershipTimeline timeline) {
     this.client = client;
-    this.succession = succession;
-    this.givesUpNanos = System.nanoTime();
+    this.timeline = timeline;
+    this.resignCutoffNanos = System.nanoTime();
     this.config = CampaignConfig.of(election, new CandidateName(name)).fencedBy(fence).build();
   }
 
-  void stand() {
-    if (!over) {
+  void campaign() {
+    if (!closed) {
       Candidacy candidacy = client.campaign(config, this);
       CompletionStage<?> unused =
-          candidacy.finished().whenCompleteAsync((reason, failure) -> stand());
+          candidacy.finished().whenCompleteAsync((reason, failure) -> campaign());
     }
   }
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    WitnessedLeadership begun =
-        new WitnessedLeadership(
+    SampledLeadership sampled =
+        new SampledLeadership(
             config.candidate().value(),
             leadership.token().value(),
             System::nanoTime,
             () -> !leadership.remaining().isZero());
-    succession.add(begun);
-    reign = Optional.of(begun);
-    while (begun.beganAfter(givesUpNanos) && !leadership.stopSignal().await(LOOK_EVERY)) {
-      begun.isValid();
+    timeline.add(sampled);
+    current = Optional.of(sampled);
+    while (sampled.startedAfter(resignCutoffNanos)
+        && !leadership.stopSignal().await(SAMPLE_INTERVAL)) {
+      sampled.isValid();
     }
   }
 
-  /** Has its work return, if that began before then. No call takes back what another has asked. */
-  synchronized void giveUp(long begunNanos) {
-    if (begunNanos - givesUpNanos > 0) {
-      givesUpNanos = begunNanos;
+  /**
+   * Makes the work return unless it started after the given time. The cutoff only moves forward, so
+   * no call undoes another.
+   */
+  synchronized void resignIfStartedBy(long startNanos) {
+    if (startNanos - resignCutoffNanos > 0) {
+      resignCutoffNanos = startNanos;
     }
   }
 
-  boolean leads(WitnessedLeadership which) {
-    return reign.filter(which::equals).isPresent();
+  boolean leads(SampledLeadership which) {
+    return current.filter(which::equals).isPresent();
   }
 
-  /** Whether what its own client has read last shows a leader with that token. */
-  boolean knows(WitnessedLeadership leader) {
+  /** Returns whether this client's latest read shows a leader with the same token. */
+  boolean knows(SampledLeadership leader) {
     try {
       return client
           .elections()
@@ -99,7 +103,7 @@ final class KitContestant implements LeaderTask {
   }
 
   void leave() {
-    over = true;
+    closed = true;
     client.close();
   }
 }

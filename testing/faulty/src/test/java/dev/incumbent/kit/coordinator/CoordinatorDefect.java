@@ -1,12 +1,14 @@
 package dev.incumbent.kit.coordinator;
 
-import dev.incumbent.kit.Liar;
+import dev.incumbent.kit.Defect;
 import java.util.Collections;
 import java.util.Set;
 import java.util.TreeSet;
 
-/** What a coordinator in memory does against one rule, and which checks must find that out. */
-enum Lie implements Liar {
+/**
+ * The ways in which the in-memory coordinator can break a rule, and the checks that detect each.
+ */
+enum CoordinatorDefect implements Defect {
   NONE,
   REUSES_A_TOKEN_AFTER_A_CLEAN_END(
       "s1_tokensGrowThroughEveryCleanEnd",
@@ -17,7 +19,7 @@ enum Lie implements Liar {
       "operators_raiseTheFloor",
       "operators_removeAnElectionInWhichNobodyStands"),
   REUSES_A_TOKEN_AFTER_A_CRASH("s1_tokensGrowThroughACrash"),
-  FORGETS_ITS_COUNTER_AT_A_RESTART("s1_tokensGrowThroughARestart"),
+  RESETS_ITS_COUNTER_ON_RESTART("s1_tokensGrowThroughARestart"),
   COUNTS_TO_FIVE(
       "s1_noTokenIsSharedByRacingCandidates",
       "operators_raiseTheFloor",
@@ -58,11 +60,11 @@ enum Lie implements Liar {
       "s10_withoutAQuorumNoLeadershipOutlivesItsLease",
       "c1_oneEndWhenTheLeadershipIsLost"),
   REVIVES("s7_expiresByItselfWhileTheWorkIsStuck", "s5_doesNotCampaignBeforeItsWorkHasReturned"),
-  NEVER_TELLS_A_LOSS(
+  NEVER_SIGNALS_A_LOSS(
       "s7_tellsTheWorkThatItIsLost",
       "s5_doesNotCampaignBeforeItsWorkHasReturned",
       "c1_oneEndWhenTheLeadershipIsLost"),
-  RENEWS_BETWEEN_WORKS(
+  DOES_NOT_RENEW_DURING_WORK(
       "s7_isRenewedWhileTheWorkIsStuck",
       "s5_drainOverrunReleasesNothing",
       "s7_tellsJeopardyAndTakesItBack",
@@ -70,9 +72,9 @@ enum Lie implements Liar {
       "c2_isRenewedWhileAHealthCheckHangs",
       "l1_silenceEndsAFencedLeadershipBeforeItsLease"),
   CLAIMS_THE_FIRST_FENCE_ONLY("s4_claimsEveryFenceBeforeTheWork"),
-  OVERLOOKS_REFUSED_CLAIMS(
+  IGNORES_REJECTED_CLAIMS(
       "s4_noWorkBeginsUnderAFenceThatRefuses", "s1_floorIsRaisedAboveARefusingFence"),
-  OVERLOOKS_FAILED_CLAIMS("s4_noWorkBeginsUnderAFenceThatThrows"),
+  IGNORES_FAILED_CLAIMS("s4_noWorkBeginsUnderAFenceThatThrows"),
   RELEASES_NO_FAILED_CLAIM("s4_releasesEachClaimOnceAfterItsLeadership"),
   RELEASES_FENCES_BEFORE_THE_WORK("s4_releasesEachClaimOnceAfterItsLeadership"),
   FORGETS_PREDECESSORS(
@@ -88,10 +90,10 @@ enum Lie implements Liar {
       "s5_releasesOnlyAfterTheCallsHaveReturned",
       "s5_drainOverrunReleasesNothing",
       "s5_waitsForAWordOfJeopardyBeforeItReleases"),
-  OVERLOOKS_STAGES("s5_releasesOnlyAfterTheStageHasCompleted"),
-  OVERLOOKS_CALLS("s5_releasesOnlyAfterTheCallsHaveReturned"),
+  DOES_NOT_AWAIT_STAGES("s5_releasesOnlyAfterTheStageHasCompleted"),
+  DOES_NOT_AWAIT_CALLS("s5_releasesOnlyAfterTheCallsHaveReturned"),
   RELEASES_AT_THE_OVERRUN("s5_drainOverrunReleasesNothing"),
-  CAMPAIGNS_AGAIN_AT_ONCE(
+  CAMPAIGNS_BEFORE_THE_WORK_RETURNS(
       "s5_doesNotCampaignBeforeItsWorkHasReturned", "s5_drainOverrunReleasesNothing"),
   ENDS_LEASES_ONLY_FOR_A_WAITER(
       "l1_crashedLeaderIsReplacedByCallersThatDoNotWait",
@@ -111,16 +113,16 @@ enum Lie implements Liar {
       "l4_operatorsHandOverIsTheHolders",
       "queue_preferredCandidateTakesOver",
       "operators_aPreferenceWaitsWhileTheElectionIsPaused"),
-  TELLS_NO_END_AFTER_A_RETURN(
+  OMITS_ENDED_AFTER_A_RETURN(
       "c1_oneEndWhenTheWorkReturns",
       "c1_throwingEndIsToldOnce",
       "c2_noLockIsHeldWhileTheEndIsTold",
       "c3_stuckEndHurtsNobodyElse"),
-  TELLS_NO_END_AFTER_A_THROW("c1_oneEndWhenTheWorkThrows", "c3_throwingWorkHurtsNobodyElse"),
-  TELLS_A_CLOSING_TWICE("c1_oneEndWhenTheCandidacyIsClosed", "c1_oneEndWhenTheClientIsClosed"),
-  TELLS_NO_END_WHEN_THE_CLIENT_CLOSES("c1_oneEndWhenTheClientIsClosed"),
-  TELLS_NO_END_OF_A_LOSS("c1_oneEndWhenTheLeadershipIsLost"),
-  TELLS_A_THROWING_END_AGAIN("c1_throwingEndIsToldOnce"),
+  OMITS_ENDED_AFTER_A_THROW("c1_oneEndWhenTheWorkThrows", "c3_throwingWorkHurtsNobodyElse"),
+  CALLS_ENDED_TWICE_ON_CLOSE("c1_oneEndWhenTheCandidacyIsClosed", "c1_oneEndWhenTheClientIsClosed"),
+  OMITS_ENDED_WHEN_THE_CLIENT_CLOSES("c1_oneEndWhenTheClientIsClosed"),
+  OMITS_ENDED_AFTER_A_LOSS("c1_oneEndWhenTheLeadershipIsLost"),
+  RETRIES_ENDED_IF_IT_THROWS("c1_throwingEndIsToldOnce"),
   STOPS_FOR_AN_UNKNOWN_SUCCESSOR("c1_unknownSuccessorEndsTheLeadershipOnceOrNotAtAll"),
   FORGETS_RESIGNATIONS("c1_historyHasOneEndForEachGrant"),
   LOCKS_THE_WORK(
@@ -142,30 +144,30 @@ enum Lie implements Liar {
       "c3_stuckEndHurtsNobodyElse",
       "c3_throwingWorkHurtsNobodyElse"),
   LETS_AN_ERROR_END_THE_CLIENT("c3_throwingWorkHurtsNobodyElse"),
-  TELLS_ENDS_ON_THE_PROTOCOL_THREAD(
+  CALLS_ENDED_ON_THE_PROTOCOL_THREAD(
       "c3_stuckEndHurtsNobodyElse", "c2_noLockIsHeldWhileTheEndIsTold"),
   INTERRUPTS("c4_neverInterruptsTheWork"),
   IGNORES_PRIORITIES("queue_grantsTheHigherPriorityFirst"),
   WAITS_ALTHOUGH_ONLY_IF_VACANT("queue_grantsOnlyIfVacantAtOnceOrNever"),
-  LETS_ONE_STAND_TWICE("queue_refusesASecondCandidacyInTheSamePlace"),
-  KEEPS_WHO_LEFT_THE_QUEUE(
+  ACCEPTS_A_DUPLICATE_CANDIDACY("queue_refusesASecondCandidacyInTheSamePlace"),
+  KEEPS_DEPARTED_CANDIDATES(
       "queue_forgetsACandidateThatLeaves",
       "l4_successorThatLeftIsPassedOver",
       "health_anUnhealthyCandidateDoesNotStand"),
   HIDES_METADATA("reads_showTheHolderAndItsMetadata", "reads_showUpdatedMetadata"),
   SWAPS_EVENTS("observers_seeEachLeadershipInOrder"),
-  OBSERVES_FOR_EVER("observers_seeEachLeadershipInOrder"),
-  TAKES_ANY_LIMIT("bounds_areRefusedWithTheirRange"),
+  NOTIFIES_CLOSED_OBSERVERS("observers_seeEachLeadershipInOrder"),
+  ACCEPTS_ANY_LIMIT("bounds_areRefusedWithTheirRange"),
   ANSWERS_FOR_UNKNOWN_ELECTIONS("operators_areToldWhatIsNotThere"),
-  APPLIES_WHAT_IT_SENT_AGAIN_TWICE("s9_changesThroughABrokenWireTakeEffectOnce"),
+  APPLIES_A_RETRIED_WRITE_TWICE("s9_changesThroughABrokenWireTakeEffectOnce"),
   GRANTS_WITHOUT_A_QUORUM(
       "s10_nothingChangesWithoutAQuorum", "s10_withoutAQuorumNoLeadershipOutlivesItsLease"),
   RENEWS_WITHOUT_A_QUORUM("s10_withoutAQuorumNoLeadershipOutlivesItsLease"),
-  TELLS_NO_SAFETY("s7_tellsJeopardyAndTakesItBack"),
-  OVERLOOKS_WORDS_OF_JEOPARDY("s5_waitsForAWordOfJeopardyBeforeItReleases"),
+  OMITS_ON_SAFE("s7_tellsJeopardyAndTakesItBack"),
+  DOES_NOT_AWAIT_JEOPARDY_CALLBACKS("s5_waitsForAWordOfJeopardyBeforeItReleases"),
   KEEPS_AN_UNHEALTHY_LEADER("health_anUnhealthyLeaderYields"),
-  LETS_THE_UNHEALTHY_STAND("health_anUnhealthyCandidateDoesNotStand"),
-  RENEWS_BETWEEN_CHECKS("c2_isRenewedWhileAHealthCheckHangs"),
+  LETS_UNHEALTHY_CANDIDATES_CAMPAIGN("health_anUnhealthyCandidateDoesNotStand"),
+  DOES_NOT_RENEW_DURING_HEALTH_CHECKS("c2_isRenewedWhileAHealthCheckHangs"),
   IGNORES_PREFERENCES(
       "queue_preferredCandidateTakesOver", "operators_aPreferenceWaitsWhileTheElectionIsPaused"),
   HANDS_OVER_WHILE_PAUSED(
@@ -173,63 +175,63 @@ enum Lie implements Liar {
   IGNORES_TENURES("queue_tenureEndsForTheNextThatWaits"),
   HANDS_OVER_TOO_EARLY("l4_scheduledHandOverComesWhenItIsDue"),
   KEEPS_SCHEDULED_HAND_OVERS("l4_scheduledHandOverEndsWithItsLeadership"),
-  HANDS_OVER_NOTHING("l4_nothingIsHandedOverByWhoDoesNotLead"),
+  ACCEPTS_A_HAND_OVER_FROM_A_STANDBY("l4_nothingIsHandedOverByWhoDoesNotLead"),
   IGNORES_LOCK_DELAYS("delay_keepsOthersWaitingAfterACrash"),
   DELAYS_AFTER_CLEAN_ENDS("delay_noneAfterACleanEnd"),
   KEEPS_OLD_METADATA("reads_showUpdatedMetadata"),
-  TELLS_NO_UPDATES("observers_areToldOfMetadata"),
-  BEGINS_EVERY_PAGE_ANEW("reads_pageThroughTheElections"),
+  OMITS_UPDATE_EVENTS("observers_areToldOfMetadata"),
+  IGNORES_THE_PAGE_CURSOR("reads_pageThroughTheElections"),
   GRANTS_WHILE_PAUSED("operators_pauseAndResumeAnElection"),
-  DISBELIEVES_DEATHS("operators_confirmADeathThatEndsTheLeadership"),
+  IGNORES_CONFIRMED_DEATHS("operators_confirmADeathThatEndsTheLeadership"),
   RAISES_NO_FLOOR("operators_raiseTheFloor"),
-  TAKES_ANY_FLOOR("operators_useUpTheTokensByForceOnly"),
+  ACCEPTS_ANY_FLOOR("operators_useUpTheTokensByForceOnly"),
   KEEPS_RETIRED_FENCES("operators_retireTheFenceOfAPredecessor"),
-  REMEMBERS_WHAT_WAS_FORGOTTEN("operators_forgetAPredecessor"),
-  NOTES_NO_ACTS("operators_actsAreNoted"),
-  REMOVES_WHAT_IS_LED("operators_removeAnElectionInWhichNobodyStands"),
-  SHOWS_WHAT_WAS_REMOVED("operators_removeAnElectionInWhichNobodyStands"),
+  KEEPS_FORGOTTEN_PREDECESSORS("operators_forgetAPredecessor"),
+  RECORDS_NO_OPERATOR_ACTIONS("operators_actsAreNoted"),
+  ACCEPTS_REMOVAL_OF_AN_ACTIVE_ELECTION("operators_removeAnElectionInWhichNobodyStands"),
+  KEEPS_REMOVED_ELECTIONS("operators_removeAnElectionInWhichNobodyStands"),
   SKIPS_FENCING_ACTIONS(
       "s4_fencesPredecessorsBeforeTheWork", "s4_noWorkBeginsBeforeAPredecessorIsFenced"),
-  FENCES_SOMEBODY_ELSE("s4_fencesPredecessorsBeforeTheWork"),
-  OVERLOOKS_FAILED_ACTIONS("s4_noWorkBeginsBeforeAPredecessorIsFenced"),
+  FENCES_THE_WRONG_GRANT("s4_fencesPredecessorsBeforeTheWork"),
+  IGNORES_FAILED_ACTIONS("s4_noWorkBeginsBeforeAPredecessorIsFenced"),
   IGNORES_THE_FLOOR("s1_floorIsRaisedAboveARefusingFence"),
   CLAIMS_TO_BE_AVAILABLE("s10_healthTellsWhetherAnythingCanChange"),
-  TELLS_NOBODY_THAT_IT_CLOSED("health_isToldClosedLast"),
+  OMITS_THE_CLOSED_STATE("health_isToldClosedLast"),
   HIDES_THE_REVOCATION("reads_showTheRevocation"),
-  OVERLOOKS_CLOSINGS("l1_closingEndsAFencedLeadershipAtOnce"),
-  ENDS_EVERYTHING_AT_A_CLOSING("l1_closingEndsNoLeadershipThatKeepsItsLease"),
-  SUSPECTS_NOBODY("l1_silenceEndsAFencedLeadershipBeforeItsLease"),
+  IGNORES_CLOSED_CONNECTIONS("l1_closingEndsAFencedLeadershipAtOnce"),
+  IGNORES_THE_REVOCATION_POLICY("l1_closingEndsNoLeadershipThatKeepsItsLease"),
+  HAS_NO_FAILURE_DETECTOR("l1_silenceEndsAFencedLeadershipBeforeItsLease"),
   PRESENTS_STALE_AS_LINEARIZABLE("s10_readsWithoutAQuorumSayThatTheyAreStale"),
-  OVERLOOKS_EXPECTED_VERSIONS("values_changeOnlyAtTheExpectedVersion"),
+  IGNORES_EXPECTED_VERSIONS("values_changeOnlyAtTheExpectedVersion"),
   DELETES_NO_VALUES("values_areGoneOnceDeleted"),
   LETS_FORMER_LEADERS_WRITE("s3_formerLeaderWritesNothing"),
-  TELLS_FORMS_OF_A_NAME_APART("queue_formsOfANameAreOneElection");
+  DOES_NOT_NORMALIZE_NAMES("queue_formsOfANameAreOneElection");
 
   @SuppressWarnings("ImmutableEnumChecker") // An unmodifiable set of strings.
-  private final Set<String> convictedBy;
+  private final Set<String> detectedBy;
 
-  Lie(String... convictedBy) {
-    this.convictedBy = Collections.unmodifiableSet(new TreeSet<>(Set.of(convictedBy)));
+  CoordinatorDefect(String... detectedBy) {
+    this.detectedBy = Collections.unmodifiableSet(new TreeSet<>(Set.of(detectedBy)));
   }
 
-  /** Exactly the checks that must convict it. */
+  /** Returns exactly the checks that must detect this defect. */
   @Override
-  public Set<String> convictedBy() {
-    return convictedBy;
+  public Set<String> detectedBy() {
+    return detectedBy;
   }
 
-  /** The checks that convict it, too, if a race goes that way. */
+  /** Returns the checks that also detect this defect in some interleavings. */
   @Override
-  public Set<String> sometimesBy() {
+  public Set<String> sometimesDetectedBy() {
     return switch (this) {
       case REUSES_A_TOKEN_AFTER_A_CRASH -> Set.of("s5_doesNotCampaignBeforeItsWorkHasReturned");
       case GRANTS_AGAIN_WHILE_MANY_WAIT -> Set.of("s1_noTokenIsSharedByRacingCandidates");
-      case TELLS_NO_END_OF_A_LOSS -> Set.of("s5_doesNotCampaignBeforeItsWorkHasReturned");
+      case OMITS_ENDED_AFTER_A_LOSS -> Set.of("s5_doesNotCampaignBeforeItsWorkHasReturned");
       default -> Set.of();
     };
   }
 
-  /** Whether it gives a leadership back before its work has returned. */
+  /** Returns whether this defect releases a leadership before its work has returned. */
   boolean releasesEarly(boolean closing, boolean abandoned) {
     return (this == RELEASES_AT_THE_SIGNAL && closing)
         || (this == RELEASES_AT_THE_OVERRUN && abandoned);

@@ -5,11 +5,11 @@ import dev.incumbent.error.FailureCode;
 import dev.incumbent.kit.coordinator.CoordinatorUnderTest.Step;
 import java.util.function.Supplier;
 
-/** One client's way to the backend. */
-final class Wire {
+/** One client's connection to the backend, which can be cut. */
+final class MemoryConnection {
   private volatile boolean cut;
 
-  /** Returns what mends it. */
+  /** Cuts the connection, and returns the action that restores it. */
   Step cut() {
     cut = true;
     return () -> cut = false;
@@ -29,7 +29,7 @@ final class Wire {
 
   <T> T call(Supplier<T> call) {
     if (cut) {
-      throw Failure.of(FailureCode.UNAVAILABLE, "nothing gets through").toException();
+      throw Failure.of(FailureCode.UNAVAILABLE, "the connection is cut").toException();
     }
     return call.get();
   }

@@ -4,7 +4,7 @@ import dev.incumbent.codec.Bytes;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.error.IncumbentException;
 import dev.incumbent.fencing.Fence;
-import dev.incumbent.kit.coordinator.Contest.Standing;
+import dev.incumbent.kit.coordinator.ElectionState.QueueEntry;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -12,49 +12,48 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionStage;
 
 /**
- * How a candidate stands in the queue: whether it is fit to, what it shows, and whether it would
- * rather lead.
+ * A candidate's place in the queue: its health, its metadata and its preference.
  *
- * <p>Threads: {@link #update} by any thread, the rest on the world's thread.
+ * <p>Threads: any thread may call {@link #update}; the rest runs on the scheduler's thread.
  */
-final class MemoryStanding {
+final class MemoryQueueing {
   private final MemoryCoordinator client;
   private final CampaignConfig config;
   private final MemoryPreference preference;
   private final Optional<MemoryHealth> health;
   private volatile Bytes metadata;
 
-  MemoryStanding(MemoryCoordinator client, CampaignConfig config) {
+  MemoryQueueing(MemoryCoordinator client, CampaignConfig config) {
     this.client = client;
     this.config = config;
-    World world = client.backend().world;
-    preference = new MemoryPreference(config, world);
-    health = config.health().map(it -> new MemoryHealth(it, world));
+    VirtualScheduler scheduler = client.backend().scheduler;
+    preference = new MemoryPreference(config, scheduler);
+    health = config.health().map(it -> new MemoryHealth(it, scheduler));
     metadata = config.metadata();
   }
 
-  void look() {
-    health.ifPresent(MemoryHealth::look);
+  void poll() {
+    health.ifPresent(MemoryHealth::poll);
   }
 
   boolean isBeingChecked() {
     return health.filter(MemoryHealth::isChecking).isPresent();
   }
 
-  boolean isFit() {
-    return health.map(MemoryHealth::isFit).orElse(true);
+  boolean isHealthy() {
+    return health.map(MemoryHealth::isHealthy).orElse(true);
   }
 
-  boolean mayStand() {
-    return isFit() || client.lie() == Lie.LETS_THE_UNHEALTHY_STAND;
+  boolean mayCampaign() {
+    return isHealthy() || client.defect() == CoordinatorDefect.LETS_UNHEALTHY_CANDIDATES_CAMPAIGN;
   }
 
-  /** Whether it stands now. */
+  /** Campaigns, and returns whether the candidate has joined the election. */
   boolean enter() {
     preference.begin();
     Set<String> fences = new TreeSet<>(config.fences().stream().map(Fence::name).toList());
-    Standing standing =
-        new Standing(
+    QueueEntry entry =
+        new QueueEntry(
             client.session(),
             config.candidate(),
             config.priority(),
@@ -62,27 +61,27 @@ final class MemoryStanding {
             metadata,
             config.lockDelay().toNanos(),
             config.revocation());
-    return client.backend().campaign(config.election(), standing, config.onlyIfVacant());
+    return client.backend().campaign(config.election(), entry, config.onlyIfVacant());
   }
 
   void leave() {
     client.backend().leave(config.election(), client.session(), config.candidate());
   }
 
-  /** Asks for the leadership, if it is time. */
-  void takeBack() {
+  /** Requests a hand-over if the candidate's preference is due. */
+  void requestLeadershipIfPreferred() {
     if (preference.asks(client.backend().holder(config.election()))
-        && client.lie() != Lie.IGNORES_PREFERENCES) {
+        && client.defect() != CoordinatorDefect.IGNORES_PREFERENCES) {
       try {
         client.backend().requestHandOver(config.election(), config.candidate());
       } catch (IncumbentException e) {
-        // Paused, or nobody leads: it goes on waiting.
+        // The election is paused or vacant, so keep waiting.
         preference.refused();
       }
     }
   }
 
-  /** Shows other metadata from now on, whether it stands or not. */
+  /** Replaces the metadata, whether or not the candidate is in the queue. */
   CompletionStage<Void> update(Bytes other) {
     metadata = other;
     CompletableFuture<Void> stage = new CompletableFuture<>();
@@ -92,7 +91,7 @@ final class MemoryStanding {
 
   private void update(CompletableFuture<Void> stage, Bytes other) {
     try {
-      client.wire.run(
+      client.connection.run(
           () ->
               client
                   .backend()

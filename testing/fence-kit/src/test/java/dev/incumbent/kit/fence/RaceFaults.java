@@ -1,6 +1,6 @@
 package dev.incumbent.kit.fence;
 
-import static dev.incumbent.kit.fence.Liar.that;
+import static dev.incumbent.kit.fence.FaultyFence.that;
 
 import dev.incumbent.fencing.Claim;
 import dev.incumbent.kit.fence.FenceUnderTest.PassedWrites;
@@ -9,136 +9,141 @@ import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
-/** Fences that are wrong about who is in whose way. */
-final class RaceLiars {
-  private RaceLiars() {}
+/** Fences that mishandle concurrent claims and writes. */
+final class RaceFaults {
+  private RaceFaults() {}
 
-  static List<Liar> all() {
-    return Stream.of(ofPassedWrites(), ofDisturbances(), ofOrder()).flatMap(List::stream).toList();
+  static List<FaultyFence> all() {
+    return Stream.of(ofPassedWrites(), ofIneffectiveClaims(), ofOrder())
+        .flatMap(List::stream)
+        .toList();
   }
 
-  /** About writes that have passed their check. */
-  private static List<Liar> ofPassedWrites() {
+  /** Faults in handling writes that have passed their check. */
+  private static List<FaultyFence> ofPassedWrites() {
     return List.of(
         that(
             "lets new writes overtake a waiting claim",
             StarvesClaims::new,
             "l1_claimSucceedsAgainstABusyFormerLeader"),
         that(
-            "overlooks the write that passed its check",
-            OverlooksPassedWrites::new,
+            "ignores the write that passed its check",
+            IgnoresPassedWrites::new,
             "s3_claimDealsWithTheWriteThatPassedItsCheck"),
         that(
-            "says that it waits, and does not",
-            WaitsForNobody::new,
+            "declares that it waits for writes, but does not",
+            DoesNotWait::new,
             "s3_claimDealsWithTheWriteThatPassedItsCheck"),
         that(
-            "says that it ends writes, and waits for them",
+            "declares that it aborts writes, but waits for them",
             WaitsInstead::new,
             "s3_claimDealsWithTheWriteThatPassedItsCheck"));
   }
 
-  /** About claims that come to nothing. */
-  private static List<Liar> ofDisturbances() {
+  /** Faults in which a claim that changes nothing aborts writes. */
+  private static List<FaultyFence> ofIneffectiveClaims() {
     return List.of(
-        that("ends writes for a late claim", EndsForTheLate::new, "s3_lateClaimDisturbsNobody"),
         that(
-            "ends writes for a copied claim",
-            EndsForCopies::new,
+            "aborts writes for a late claim",
+            AbortsForLateClaims::new,
+            "s3_lateClaimDisturbsNobody"),
+        that(
+            "aborts writes for a copied claim",
+            AbortsForEqualTokens::new,
             "s3_equalClaimOfAnotherGrantDisturbsNobody"),
         that(
-            "ends writes for a repeated claim",
-            EndsForRepeats::new,
+            "aborts writes for a repeated claim",
+            AbortsForRepeatedClaims::new,
             "s3_repeatedClaimDisturbsNobody"),
         that(
-            "ends writes for a claim that expires meanwhile",
-            EndsForTheExpired::new,
+            "aborts writes for a claim that expires meanwhile",
+            AbortsForExpiredClaims::new,
             "s3_claimThatExpiresMeanwhileDisturbsNobody"));
   }
 
-  /** About what comes last. */
-  private static List<Liar> ofOrder() {
+  /** Faults in the order of concurrent operations. */
+  private static List<FaultyFence> ofOrder() {
     return List.of(
         that(
-            "lets the last of racing claims stand",
-            LastClaimStands::new,
+            "lets the last of racing claims win",
+            LastClaimWins::new,
             "s3_largestOfRacingClaimsStands"),
         that(
-                "lets a write land after the claim that it did not see",
-                LandsLate::new,
+                "applies a write after a claim that followed its check",
+                WritesLate::new,
                 "s3_nothingOfTheOldLandsAfterTheClaim")
-            .andSometimesBy(Liar.LONG_RACE));
+            .andSometimesDetectedBy(FaultyFence.LONG_RACE));
   }
 
-  private static final class OverlooksPassedWrites extends MemoryFence {
+  private static final class IgnoresPassedWrites extends MemoryFence {
     @Override
-    void dealWithPassed(Claim claim) {
+    void resolvePassedWrites(Claim claim) {
       requireTime(claim);
     }
   }
 
-  private static final class WaitsForNobody extends MemoryFence {
-    WaitsForNobody() {
+  private static final class DoesNotWait extends MemoryFence {
+    DoesNotWait() {
       super(PassedWrites.AWAITED);
     }
 
     @Override
-    void dealWithPassed(Claim claim) {
+    void resolvePassedWrites(Claim claim) {
       requireTime(claim);
     }
   }
 
   private static final class WaitsInstead extends MemoryFence {
     @Override
-    void endPassed() {}
+    void abortPassedWrites() {}
   }
 
-  private static final class EndsForTheLate extends MemoryFence {
+  private static final class AbortsForLateClaims extends MemoryFence {
     @Override
     void requireNewer(Claim claim) {
       if (claim.token().value() < storage.token) {
-        endPassed();
+        abortPassedWrites();
       }
       super.requireNewer(claim);
     }
   }
 
-  private static final class EndsForCopies extends MemoryFence {
+  private static final class AbortsForEqualTokens extends MemoryFence {
     @Override
     void requireNewer(Claim claim) {
       if (claim.token().value() == storage.token) {
-        endPassed();
+        abortPassedWrites();
       }
       super.requireNewer(claim);
     }
   }
 
-  private static final class EndsForRepeats extends MemoryFence {
+  private static final class AbortsForRepeatedClaims extends MemoryFence {
     @Override
     void repeat() {
-      endPassed();
+      abortPassedWrites();
     }
   }
 
-  private static final class EndsForTheExpired extends MemoryFence {
+  private static final class AbortsForExpiredClaims extends MemoryFence {
     @Override
-    void dealWithPassed(Claim claim) throws InterruptedException {
-      endPassed();
-      super.dealWithPassed(claim);
+    void resolvePassedWrites(Claim claim) throws InterruptedException {
+      abortPassedWrites();
+      super.resolvePassedWrites(claim);
     }
   }
 
-  /** Compares with what it read before, and lets the larger go first. */
-  private static final class LastClaimStands extends MemoryFence {
+  /** Compares with a token that it read earlier, and lets the larger claim commit first. */
+  private static final class LastClaimWins extends MemoryFence {
     private static final long RENDEZVOUS_MILLIS = 50;
 
     private int racing;
     private long largest;
 
     @Override
-    void dealWithPassed(Claim claim) throws InterruptedException {
+    void resolvePassedWrites(Claim claim) throws InterruptedException {
       requireTime(claim);
-      endPassed();
+      abortPassedWrites();
       racing++;
       largest = Math.max(largest, claim.token().value());
       storage.notifyAll();
@@ -154,8 +159,8 @@ final class RaceLiars {
     }
   }
 
-  /** Checks, and writes when a claim has come in between, or has not. */
-  private static final class LandsLate extends MemoryFence {
+  /** Checks, pauses, and then writes whether or not a claim has intervened. */
+  private static final class WritesLate extends MemoryFence {
     private static final long PAUSE_MILLIS = 20;
 
     private final CountDownLatch never = new CountDownLatch(1);
@@ -167,7 +172,7 @@ final class RaceLiars {
       }
       pause();
       synchronized (storage) {
-        land(effect);
+        apply(effect);
       }
     }
 

@@ -13,8 +13,8 @@ import dev.incumbent.election.Freshness;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What reads and observers are shown of candidates and elections. */
-abstract class ShowChecks extends HandOverChecks {
+/** The metadata that reads and observers return, and paging through elections. */
+abstract class ReadChecks extends HandOverChecks {
   private static final Bytes OLD = Bytes.utf8("10.0.0.1:80");
   private static final Bytes NEW = Bytes.utf8("10.0.0.2:80");
 
@@ -23,36 +23,37 @@ abstract class ShowChecks extends HandOverChecks {
     Contender first = contender("first");
     Candidacy leading = campaign(client("one"), first, config -> config.metadata(OLD));
     awaitLead(first, 1);
-    Candidacy waiting = queueUp(client("two"), contender("second"), config -> config.metadata(OLD));
-    ask("the leader's metadata update", () -> leading.updateMetadata(NEW));
-    ask("a waiting candidate's metadata update", () -> waiting.updateMetadata(NEW));
+    Candidacy waiting = enqueue(client("two"), contender("second"), config -> config.metadata(OLD));
+    request("the leader's metadata update", () -> leading.updateMetadata(NEW));
+    request("a waiting candidate's metadata update", () -> waiting.updateMetadata(NEW));
     ElectionView view = view(client("three")).orElseThrow();
     assertThat(view.holder().orElseThrow().metadata()).isEqualTo(NEW);
     assertThat(view.queue()).extracting(ElectionView.Waiting::metadata).containsExactly(NEW);
   }
 
+  /** An observer receives the leader's metadata with the grant, and again when it is updated. */
   @Test
   public final void observers_areToldOfMetadata() throws Exception {
-    Journalist journalist = new Journalist();
+    RecordingObserver recorder = new RecordingObserver();
     Coordinator client = client("one");
-    client.elections().observe(List.of(election()), journalist);
-    until("the observer has received the initial state", () -> !journalist.resyncs().isEmpty());
+    client.elections().observe(List.of(election()), recorder);
+    until("the observer has received the initial state", () -> !recorder.resyncs().isEmpty());
     Contender contender = contender("holder");
     Candidacy leading = campaign(client("two"), contender, config -> config.metadata(OLD));
     awaitLead(contender, 1);
     until(
         "the observer has received the address",
-        () -> journalist.metadataOf(Kind.GRANTED).contains(OLD));
-    ask("an update", () -> leading.updateMetadata(NEW));
+        () -> recorder.metadataOf(Kind.GRANTED).contains(OLD));
+    request("an update", () -> leading.updateMetadata(NEW));
     until(
         "the observer has received the new address",
-        () -> journalist.metadataOf(Kind.UPDATED).contains(NEW));
+        () -> recorder.metadataOf(Kind.UPDATED).contains(NEW));
   }
 
   @Test
   public final void reads_pageThroughTheElections() throws Exception {
     Elections elections = client("one").elections();
-    List<ElectionName> all = List.of(elsewhere("a"), elsewhere("b"), elsewhere("c"));
+    List<ElectionName> all = List.of(otherElection("a"), otherElection("b"), otherElection("c"));
     for (ElectionName name : all) {
       Contender contender = contender("leader");
       campaign(client(name.value()), name, contender, config -> {});
@@ -67,7 +68,8 @@ abstract class ShowChecks extends HandOverChecks {
   }
 
   private Elections.Page page(Elections elections, String after) {
-    return ask("a page", () -> elections.list(election().value(), after, 2, Freshness.LINEARIZABLE))
+    return request(
+            "a page", () -> elections.list(election().value(), after, 2, Freshness.LINEARIZABLE))
         .value();
   }
 

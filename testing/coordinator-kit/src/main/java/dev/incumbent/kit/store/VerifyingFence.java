@@ -15,26 +15,26 @@ import java.util.concurrent.CopyOnWriteArrayList;
  *
  * <p>Threads: thread-safe.
  */
-final class WitnessFence implements Fence {
-  private record Seen(FencingToken token, GrantId grant) {}
+final class VerifyingFence implements Fence {
+  private record Accepted(FencingToken token, GrantId grant) {}
 
-  private final List<String> faults = new CopyOnWriteArrayList<>();
-  private Optional<Seen> last = Optional.empty();
-  private volatile boolean lenient;
+  private final List<String> violations = new CopyOnWriteArrayList<>();
+  private Optional<Accepted> last = Optional.empty();
+  private volatile boolean oldTokensExpected;
 
   @Override
   public String name() {
-    return "witness";
+    return "verifying";
   }
 
   @Override
   public synchronized void claim(Claim claim) {
-    Seen offered = new Seen(claim.token(), claim.grant());
-    Seen known = last.orElse(offered);
+    Accepted offered = new Accepted(claim.token(), claim.grant());
+    Accepted known = last.orElse(offered);
     int order = offered.token().compareTo(known.token());
     if (order < 0 || (order == 0 && !offered.equals(known))) {
-      if (!lenient && !claim.remaining().get().isZero()) {
-        faults.add("valid with token " + offered.token() + " after " + known.token());
+      if (!oldTokensExpected && !claim.remaining().get().isZero()) {
+        violations.add("valid with token " + offered.token() + " after " + known.token());
       }
       throw Failure.staleToken("the fence", offered.token().value(), known.token().value())
           .toException();
@@ -43,14 +43,15 @@ final class WitnessFence implements Fence {
   }
 
   /**
-   * From now on the record may have gone back: a process that never saw it as it was can be granted
-   * an old token, which a fence is there to refuse (S-1).
+   * Stops recording rejections, because the election's record may have been rolled back. A process
+   * that never read the newer record can then be granted an old token, and it is the fence's job to
+   * reject it (S-1).
    */
   void expectOldTokens() {
-    lenient = true;
+    oldTokensExpected = true;
   }
 
-  List<String> faults() {
-    return faults;
+  List<String> violations() {
+    return violations;
   }
 }

@@ -12,8 +12,8 @@ import java.time.Duration;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.junit.jupiter.api.Test;
 
-/** Who is fit to lead, who is preferred, and for how long. */
-abstract class FitnessChecks extends JeopardyChecks {
+/** The candidate options that decide who leads and for how long: health, preference and tenure. */
+abstract class CandidateOptionChecks extends JeopardyChecks {
   private static final Duration SECOND = Duration.ofSeconds(1);
   private static final Duration PERIOD = Duration.ofMillis(200);
 
@@ -21,23 +21,28 @@ abstract class FitnessChecks extends JeopardyChecks {
   public final void health_anUnhealthyLeaderYields() throws Exception {
     AtomicBoolean healthy = new AtomicBoolean(true);
     Contender first = contender("first");
-    campaign(client("one"), first, config -> config.health(checked(() -> require(healthy), 3)));
+    campaign(
+        client("one"),
+        first,
+        config -> config.health(healthConfig(() -> requireHealthy(healthy), 3)));
     Leadership held = awaitLead(first, 1);
     Contender next = contender("next");
-    queueUp(client("two"), next);
+    enqueue(client("two"), next);
     healthy.set(false);
     awaitLead(next, 1);
     assertThat(held.stopSignal().cause()).contains(StopSignal.Cause.UNHEALTHY);
     assertThat(awaitEnd(first, 1).reason()).isEqualTo(EndReason.UNHEALTHY);
   }
 
+  /** An unhealthy candidate is not elected, and is in the queue only while it is healthy. */
   @Test
   public final void health_anUnhealthyCandidateDoesNotStand() throws Exception {
     AtomicBoolean healthy = new AtomicBoolean();
     Contender contender = contender("unhealthy");
     Coordinator client = client("one");
-    campaign(client, contender, config -> config.health(checked(() -> require(healthy), 3)));
-    giveTheChance(() -> !contender.led().isEmpty());
+    campaign(
+        client, contender, config -> config.health(healthConfig(() -> requireHealthy(healthy), 3)));
+    watchFor(() -> !contender.led().isEmpty());
     assertThat(contender.led()).as("leaderships of an unhealthy candidate").isEmpty();
     Contender other = contender("healthy");
     lead(client("two"), other);
@@ -56,16 +61,16 @@ abstract class FitnessChecks extends JeopardyChecks {
     HealthCheck check =
         () -> {
           if (hangs.get()) {
-            gate.passStubbornly();
+            gate.passUninterruptibly();
           }
         };
-    campaign(hastyClient("one"), contender, config -> config.health(checked(check, 100)));
+    campaign(shortLeaseClient("one"), contender, config -> config.health(healthConfig(check, 100)));
     Leadership held = awaitLead(contender, 1);
     hangs.set(true);
     until("the health check hangs", gate::isReached);
     long from = now();
-    Duration two = under().lease().multipliedBy(2);
-    until("two leases have passed", () -> since(from).compareTo(two) > 0);
+    Duration twoLeases = underTest().lease().multipliedBy(2);
+    until("two leases have passed", () -> since(from).compareTo(twoLeases) > 0);
     held.requireValid();
   }
 
@@ -80,6 +85,7 @@ abstract class FitnessChecks extends JeopardyChecks {
     assertThat(awaitEnd(low, 1).reason()).isEqualTo(EndReason.HANDED_OVER);
   }
 
+  /** After its maximum tenure, a leader hands over to a waiting candidate. */
   @Test
   public final void queue_tenureEndsForTheNextThatWaits() throws Exception {
     Contender first = contender("first");
@@ -94,15 +100,15 @@ abstract class FitnessChecks extends JeopardyChecks {
     assertThat(awaitEnd(first, 1).reason().clean()).isTrue();
   }
 
-  /** Slow enough that a busy machine passes it. */
-  private static HealthConfig checked(HealthCheck check, int unhealthyAfter) {
+  /** Returns a health configuration whose period and timeout a busy machine can meet. */
+  private static HealthConfig healthConfig(HealthCheck check, int unhealthyAfter) {
     return HealthConfig.of(check)
         .every(PERIOD, PERIOD)
         .thresholds(unhealthyAfter, 1)
         .hold(Duration.ZERO);
   }
 
-  private static void require(AtomicBoolean healthy) {
+  private static void requireHealthy(AtomicBoolean healthy) {
     if (!healthy.get()) {
       throw new IllegalStateException("unhealthy");
     }

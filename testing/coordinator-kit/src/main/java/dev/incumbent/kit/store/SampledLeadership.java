@@ -14,33 +14,33 @@ import java.util.function.LongSupplier;
  *
  * <p>Threads: thread-safe.
  */
-final class WitnessedLeadership {
+final class SampledLeadership {
   private final String candidate;
   private final long token;
   private final LongSupplier clock;
   private final BooleanSupplier valid;
-  private final long begunNanos;
+  private final long startNanos;
   private final AtomicLong validNanos;
 
   /**
-   * Begins as the work does.
+   * Records the start of the work.
    *
-   * @param clock one monotonic clock for all of them, in nanoseconds
+   * @param clock a monotonic clock in nanoseconds, shared by all leaderships
    * @param valid whether the leadership is valid now
    */
-  WitnessedLeadership(String candidate, long token, LongSupplier clock, BooleanSupplier valid) {
+  SampledLeadership(String candidate, long token, LongSupplier clock, BooleanSupplier valid) {
     this.candidate = candidate;
     this.token = token;
     this.clock = clock;
     this.valid = valid;
-    this.begunNanos = clock.getAsLong();
-    this.validNanos = new AtomicLong(begunNanos - 1);
+    this.startNanos = clock.getAsLong();
+    this.validNanos = new AtomicLong(startNanos - 1);
     if (valid.getAsBoolean()) {
-      validNanos.set(begunNanos);
+      validNanos.set(startNanos);
     }
   }
 
-  /** Whether it is valid, which is written down. */
+  /** Returns whether the leadership is valid, and if so records the time. */
   boolean isValid() {
     long now = clock.getAsLong();
     boolean isValid = valid.getAsBoolean();
@@ -50,22 +50,22 @@ final class WitnessedLeadership {
     return isValid;
   }
 
-  boolean beganAfter(long nanos) {
-    return begunNanos - nanos > 0;
+  boolean startedAfter(long nanos) {
+    return startNanos - nanos > 0;
   }
 
-  /** Whether its work began within a valid leadership; else it shows nothing about others. */
-  boolean beganValid() {
-    return validNanos.get() - begunNanos >= 0;
+  /** Returns whether it was valid when its work started. If not, it proves nothing about others. */
+  boolean startedValid() {
+    return validNanos.get() - startNanos >= 0;
   }
 
-  /** Whether it was valid when that one, which began later, was, too. */
-  boolean overlaps(WitnessedLeadership later) {
-    return validNanos.get() - later.begunNanos > 0;
+  /** Returns whether it was still valid after the given later leadership had started. */
+  boolean overlaps(SampledLeadership later) {
+    return validNanos.get() - later.startNanos > 0;
   }
 
-  long begunNanos() {
-    return begunNanos;
+  long startNanos() {
+    return startNanos;
   }
 
   long token() {
@@ -74,7 +74,7 @@ final class WitnessedLeadership {
 
   @Override
   public String toString() {
-    long millis = (validNanos.get() - begunNanos) / 1_000_000;
+    long millis = (validNanos.get() - startNanos) / 1_000_000;
     return candidate + " with token " + token + ", seen valid for " + millis + " ms";
   }
 }

@@ -10,13 +10,13 @@ import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
 /** S-4 and S-1: fencing of predecessors, and a coordinator that was rolled back. */
-abstract class InheritanceChecks extends OperatorChecks {
+abstract class PredecessorChecks extends OperatorChecks {
   private static final long FAR_ABOVE = 1_000_000;
 
   @Test
   public final void s4_fencesPredecessorsBeforeTheWork() throws Exception {
     RecordingAction action = new RecordingAction(journal, target -> {});
-    Leadership crashed = crash(FencingStep.must(action, under().patience()), contender("next"));
+    Leadership crashed = crash(FencingStep.must(action, underTest().patience()), contender("next"));
     assertThat(action.targets()).hasSize(1);
     assertThat(action.targets().get(0).predecessor().token()).isEqualTo(crashed.token());
     assertThat(action.targets().get(0).predecessor().grant()).isEqualTo(crashed.grant());
@@ -25,6 +25,7 @@ abstract class InheritanceChecks extends OperatorChecks {
         .isEqualTo("fences " + crashed.token());
   }
 
+  /** The work does not start until a required fencing action has succeeded. */
   @Test
   public final void s4_noWorkBeginsBeforeAPredecessorIsFenced() throws Exception {
     AtomicInteger failures = new AtomicInteger();
@@ -33,14 +34,17 @@ abstract class InheritanceChecks extends OperatorChecks {
             journal,
             target -> {
               if (failures.incrementAndGet() <= 2) {
-                throw new IllegalStateException("it still runs");
+                throw new IllegalStateException("the predecessor is still running");
               }
             });
-    crash(FencingStep.must(action, under().patience()), contender("next"));
+    crash(FencingStep.must(action, underTest().patience()), contender("next"));
     assertThat(failures).hasValue(3);
   }
 
-  /** As after a restore of the coordinator that nobody told it of. */
+  /**
+   * If a fence is ahead of the coordinator, as after an undeclared restore from a backup, the next
+   * token is above the fence's.
+   */
   @Test
   public final void s1_floorIsRaisedAboveARefusingFence() throws Exception {
     long highWater = FAR_ABOVE;
@@ -59,14 +63,17 @@ abstract class InheritanceChecks extends OperatorChecks {
     assertThat(awaitLead(contender, 1).token().value()).isGreaterThan(highWater);
   }
 
-  /** Has one crash that cannot be known to have stopped, and waits until the next leads. */
+  /**
+   * Crashes a leader whose work is not known to have stopped, waits until {@code next} leads, and
+   * returns the crashed leadership.
+   */
   private Leadership crash(FencingStep step, Contender next) throws Exception {
-    Coordinator crashing = hastyClient("crashing");
+    Coordinator crashing = shortLeaseClient("crashing");
     WorkGate gate = gate();
-    Leadership crashed = lead(crashing, contender("crashed", l -> gate.passStubbornly()));
+    Leadership crashed = lead(crashing, contender("crashed", l -> gate.passUninterruptibly()));
     Coordinator other = client("next");
     until("the promotion is recorded", () -> isPromoted(other, crashed));
-    queueUp(other, next, config -> config.fencePredecessors(step));
+    enqueue(other, next, config -> config.fencePredecessors(step));
     cut(crashing);
     awaitLead(next, 1);
     return crashed;

@@ -27,13 +27,13 @@ import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 
 /** The fixture of the checks: one election per check, its clients, and helper methods. */
-abstract class CoordinatorScene extends KitWaits {
-  /** So long that nothing in a check can have waited for its end. */
+abstract class CoordinatorFixture extends KitWaits {
+  /** Long enough that no check can pass by waiting for it to expire. */
   private static final Duration LONG_LEASE = Duration.ofSeconds(30);
 
   private final List<Coordinator> clients = new ArrayList<>();
   private final List<WorkGate> gates = new ArrayList<>();
-  private final List<Step> mends = new ArrayList<>();
+  private final List<Step> reconnects = new ArrayList<>();
   private final ElectionName election = new ElectionName("kit-" + UUID.randomUUID());
 
   private CoordinatorUnderTest backend;
@@ -49,19 +49,19 @@ abstract class CoordinatorScene extends KitWaits {
   @AfterEach
   public final void closeBackend() throws Exception {
     gates.forEach(WorkGate::open);
-    for (Step mend : mends) {
-      mend.run();
+    for (Step reconnect : reconnects) {
+      reconnect.run();
     }
     List<CompletableFuture<Boolean>> closing = new ArrayList<>();
-    clients.forEach(client -> closing.add(begin(client::close)));
+    clients.forEach(client -> closing.add(runAsync(client::close)));
     for (CompletableFuture<Boolean> one : closing) {
-      answer("closing a client", one);
+      await("closing a client", one);
     }
     backend.close();
   }
 
   @Override
-  final CoordinatorUnderTest under() {
+  final CoordinatorUnderTest underTest() {
     return backend;
   }
 
@@ -69,23 +69,23 @@ abstract class CoordinatorScene extends KitWaits {
     return election;
   }
 
-  /** Another election of this check. */
-  final ElectionName elsewhere(String name) {
+  /** Returns the name of another election that is private to this check. */
+  final ElectionName otherElection(String name) {
     return new ElectionName(election + "-" + name);
   }
 
-  /** A client with a lease that does not end while the check runs. */
+  /** Connects a client whose lease does not expire during the check. */
   final Coordinator client(String label) throws Exception {
     return connect(label, LONG_LEASE);
   }
 
-  /** A client with the short lease. */
-  final Coordinator hastyClient(String label) throws Exception {
+  /** Connects a client with the backend's short lease. */
+  final Coordinator shortLeaseClient(String label) throws Exception {
     return connect(label, backend.lease());
   }
 
-  /** A client with a lease that leaves time to come back from a cut. */
-  final Coordinator patientClient(String label) throws Exception {
+  /** Connects a client whose lease leaves time to reconnect after it is cut off. */
+  final Coordinator mediumLeaseClient(String label) throws Exception {
     return connect(label, backend.lease().multipliedBy(3));
   }
 
@@ -97,31 +97,34 @@ abstract class CoordinatorScene extends KitWaits {
     return client;
   }
 
-  /** Closes it now, and not at the end. */
+  /** Closes the client now instead of after the check. */
   final void close(Coordinator client) throws Exception {
     clients.remove(client);
-    answer("closing a client", begin(client::close));
+    await("closing a client", runAsync(client::close));
   }
 
+  /** Cuts off the client, and returns the action that reconnects it. */
   final Step cut(Coordinator client) throws Exception {
-    Step mend =
+    Step reconnect =
         required(backend.cut(), "whose clients cannot be cut off while the check runs").cut(client);
-    mends.add(mend);
-    return mend;
+    reconnects.add(reconnect);
+    return reconnect;
   }
 
-  /** Its process looks dead from now on. */
+  /** Simulates the death of the client's process. */
   final void kill(Coordinator client) throws Exception {
-    mends.add(
+    reconnects.add(
         required(backend.kill(), "whose clients cannot be killed while the check runs")
             .cut(client));
   }
 
-  final void mend(Step mend) throws Exception {
-    mends.remove(mend);
-    mend.run();
+  /** Runs an action that {@link #cut} returned now, instead of after the check. */
+  final void heal(Step reconnect) throws Exception {
+    reconnects.remove(reconnect);
+    reconnect.run();
   }
 
+  /** Creates a gate that is opened after the check at the latest. */
   final WorkGate gate() {
     WorkGate gate = new WorkGate();
     gates.add(gate);
@@ -133,14 +136,15 @@ abstract class CoordinatorScene extends KitWaits {
   }
 
   final Contender contender(String name) {
-    return contender(name, Contender.UNTIL_TOLD);
+    return contender(name, Contender.UNTIL_STOPPED);
   }
 
   /**
-   * One that stands again after its leadership, behind the next. Where records are polled, a
-   * hesitation of 100 ms can cost the next its turn (L-4): there this one leads only once.
+   * Creates a candidate that rejoins the queue behind its successor when its leadership ends. On a
+   * polled store, a successor that is 100 ms late can lose its turn (L-4), so there the work of any
+   * later leadership returns immediately.
    */
-  final Contender forerunner(Coordinator client, String name) {
+  final Contender outgoingLeader(Coordinator client, String name) {
     boolean isPolled = !client.capabilities().pushes();
     AtomicBoolean hasLed = new AtomicBoolean();
     return contender(
@@ -158,17 +162,17 @@ abstract class CoordinatorScene extends KitWaits {
   }
 
   final Candidacy campaign(
-      Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> change) {
-    return campaign(client, election, contender, change);
+      Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> options) {
+    return campaign(client, election, contender, options);
   }
 
   final Candidacy campaign(
       Coordinator client,
-      ElectionName where,
+      ElectionName electionName,
       Contender contender,
-      Consumer<CampaignConfig.Builder> change) {
-    CampaignConfig.Builder config = CampaignConfig.of(where, contender.name());
-    change.accept(config);
+      Consumer<CampaignConfig.Builder> options) {
+    CampaignConfig.Builder config = CampaignConfig.of(electionName, contender.name());
+    options.accept(config);
     return campaign(client, config.build(), contender);
   }
 
@@ -186,26 +190,27 @@ abstract class CoordinatorScene extends KitWaits {
     return awaitLead(contender, 1);
   }
 
-  /** Campaigns while another leads, and waits until it stands in the queue. */
-  final Candidacy queueUp(Coordinator client, Contender contender) {
-    return queueUp(client, contender, config -> {});
+  /** Campaigns while another candidate leads, and waits until this one is in the queue. */
+  final Candidacy enqueue(Coordinator client, Contender contender) {
+    return enqueue(client, contender, config -> {});
   }
 
-  /** In this order. */
-  final void queueUp(Coordinator client, Contender first, Contender... others) {
-    queueUp(client, first);
+  /** Enqueues the candidates in the given order. */
+  final void enqueue(Coordinator client, Contender first, Contender... others) {
+    enqueue(client, first);
     for (Contender other : others) {
-      queueUp(client, other);
+      enqueue(client, other);
     }
   }
 
-  final Candidacy queueUp(
-      Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> change) {
-    Candidacy candidacy = campaign(client, contender, change);
+  final Candidacy enqueue(
+      Coordinator client, Contender contender, Consumer<CampaignConfig.Builder> options) {
+    Candidacy candidacy = campaign(client, contender, options);
     awaitQueued(client, contender);
     return candidacy;
   }
 
+  /** Waits until the candidate has led the given number of times, and returns that leadership. */
   final Leadership awaitLead(Contender contender, int times) {
     until(
         contender.name() + " has been elected " + times + " time(s)",
@@ -220,7 +225,7 @@ abstract class CoordinatorScene extends KitWaits {
     return contender.ends().get(times - 1);
   }
 
-  /** Waits until it stands in the queue. */
+  /** Waits until the candidate is in the queue. */
   final void awaitQueued(Coordinator client, Contender contender) {
     until(contender.name() + " is in the queue", () -> isQueued(client, contender));
   }
@@ -232,13 +237,13 @@ abstract class CoordinatorScene extends KitWaits {
   }
 
   final Optional<ElectionView> view(Coordinator client) {
-    return ask("a read", () -> client.elections().find(election, LINEARIZABLE))
+    return request("a read", () -> client.elections().find(election, LINEARIZABLE))
         .value()
         .map(Listed::view);
   }
 
-  /** In order, as a journal has it. */
-  final void assertJournal(String... notes) {
-    assertThat(journal).containsExactly(notes);
+  /** Asserts that the journal has exactly these entries, in this order. */
+  final void assertJournal(String... entries) {
+    assertThat(journal).containsExactly(entries);
   }
 }

@@ -1,6 +1,6 @@
 package dev.incumbent.kit.fence;
 
-import static dev.incumbent.kit.fence.Liar.that;
+import static dev.incumbent.kit.fence.FaultyFence.that;
 
 import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.Claim;
@@ -9,18 +9,18 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
-/** Fences that are wrong about a claim. */
-final class ClaimLiars {
-  private ClaimLiars() {}
+/** Fences that mishandle a claim. */
+final class ClaimFaults {
+  private ClaimFaults() {}
 
-  static List<Liar> all() {
-    return Stream.of(ofTokens(), ofSpaces(), ofCommits(), ofAnswers())
+  static List<FaultyFence> all() {
+    return Stream.of(ofTokens(), ofSpaces(), ofCommits(), ofResponses())
         .flatMap(List::stream)
         .toList();
   }
 
-  /** About the token and the grant of a claim. */
-  private static List<Liar> ofTokens() {
+  /** Faults in comparing a claim's token and grant. */
+  private static List<FaultyFence> ofTokens() {
     return List.of(
         that(
             "refuses the claim repeated by the same grant",
@@ -29,8 +29,8 @@ final class ClaimLiars {
             "s1_repeatsTheClaimOfTheSameGrant",
             "s3_repeatedClaimDisturbsNobody"),
         that(
-            "takes an equal token of another grant",
-            TakesCopies::new,
+            "accepts an equal token of another grant",
+            AcceptsEqualTokens::new,
             "s1_refusesTheClaimOfAnEqualTokenByAnotherGrant",
             "s3_equalClaimOfAnotherGrantDisturbsNobody"),
         that(
@@ -42,19 +42,19 @@ final class ClaimLiars {
                 "s3_tellsBothTokensOfAStaleClaim",
                 "s3_lateClaimDisturbsNobody",
                 "s4_claimStandsByItself")
-            .andSometimesBy("s3_largestOfRacingClaimsStands"));
+            .andSometimesDetectedBy("s3_largestOfRacingClaimsStands"));
   }
 
-  /** About where a token comes from. */
-  private static List<Liar> ofSpaces() {
+  /** Faults in checking a claim's token space. */
+  private static List<FaultyFence> ofSpaces() {
     return List.of(
         that(
-            "takes the tokens of every cluster",
-            OverlooksTheCluster::new,
+            "accepts the tokens of every cluster",
+            IgnoresTheCluster::new,
             "s1_refusesTheTokensOfAnotherCluster"),
         that(
-            "takes the tokens of every election",
-            OverlooksTheElection::new,
+            "accepts the tokens of every election",
+            IgnoresTheElection::new,
             "s1_refusesTheTokensOfAnotherElection"),
         that(
             "refuses another space after it was raised by it",
@@ -63,17 +63,17 @@ final class ClaimLiars {
             "s1_refusesTheTokensOfAnotherElection"));
   }
 
-  /** About what a claim leaves behind, or makes. */
-  private static List<Liar> ofCommits() {
+  /** Faults in what a claim stores or creates. */
+  private static List<FaultyFence> ofCommits() {
     return List.of(
         that(
-            "makes a lost record again",
-            MakesItsRecordAgain::new,
+            "recreates a lost record",
+            RecreatesItsRecord::new,
             "s3_refusesEveryClaimWhenItsRecordIsLost"),
         that(
             "commits a claim with its first write",
             CommitsLater::new,
-            Liar.LONG_RACE,
+            FaultyFence.LONG_RACE,
             "s3_pausedClaimNeitherBlocksNorDisturbsItsSuccessor",
             "s4_claimStandsByItself",
             "s1_refusesTheClaimOfAnEqualTokenByAnotherGrant",
@@ -85,8 +85,8 @@ final class ClaimLiars {
             "s3_nothingOfTheOldLandsAfterTheClaim"));
   }
 
-  /** About what a claim is told, and when. */
-  private static List<Liar> ofAnswers() {
+  /** Faults in a claim's result and timing. */
+  private static List<FaultyFence> ofResponses() {
     return List.of(
         that(
             "swaps the tokens of a stale claim",
@@ -95,13 +95,13 @@ final class ClaimLiars {
             "s4_claimStandsByItself"),
         that(
             "lets an expired leadership claim",
-            LetsTheExpiredClaim::new,
+            AcceptsExpiredClaims::new,
             "s4_expiredLeadershipClaimsNothing"),
         that(
-            "claims when it rehearses",
-            ClaimsInRehearsal::new,
+            "claims during its warm-up",
+            ClaimsDuringWarmUp::new,
             "s3_rehearsalDisturbsNobodyAndClaimsNothing"),
-        that("waits for ever", WaitsForEver::new, "s4_claimGivesUpWhenItsTimeIsOver"));
+        that("never times out", NeverTimesOut::new, "s4_claimGivesUpWhenItsTimeIsOver"));
   }
 
   private static final class RefusesRepeats extends MemoryFence {
@@ -111,7 +111,7 @@ final class ClaimLiars {
     }
   }
 
-  private static final class TakesCopies extends MemoryFence {
+  private static final class AcceptsEqualTokens extends MemoryFence {
     @Override
     void requireNewer(Claim claim) {
       if (claim.token().value() != storage.token) {
@@ -129,14 +129,14 @@ final class ClaimLiars {
     }
   }
 
-  private static final class OverlooksTheCluster extends MemoryFence {
+  private static final class IgnoresTheCluster extends MemoryFence {
     @Override
     void requireSpace(TokenSpace space) {
       super.requireSpace(new TokenSpace(MemoryStorage.SPACE.cluster(), space.election()));
     }
   }
 
-  private static final class OverlooksTheElection extends MemoryFence {
+  private static final class IgnoresTheElection extends MemoryFence {
     @Override
     void requireSpace(TokenSpace space) {
       super.requireSpace(new TokenSpace(space.cluster(), MemoryStorage.SPACE.election()));
@@ -160,7 +160,7 @@ final class ClaimLiars {
     }
   }
 
-  private static final class MakesItsRecordAgain extends MemoryFence {
+  private static final class RecreatesItsRecord extends MemoryFence {
     @Override
     void requireRecordForClaim() {
       storage.lost = false;
@@ -174,7 +174,7 @@ final class ClaimLiars {
     }
   }
 
-  /** The claim waits in the claimer's open transaction. */
+  /** Leaves the claim uncommitted in the claimant's open transaction. */
   private static final class CommitsLater extends MemoryFence {
     private Optional<Claim> pending = Optional.empty();
 
@@ -192,17 +192,17 @@ final class ClaimLiars {
     }
   }
 
-  private static final class LetsTheExpiredClaim extends MemoryFence {
+  private static final class AcceptsExpiredClaims extends MemoryFence {
     @Override
     public void claim(Claim claim) throws InterruptedException {
       synchronized (storage) {
         boolean expired = claim.remaining().get().isZero();
-        super.claim(expired ? FenceScene.forged(claim, 0, FenceScene.PLENTY) : claim);
+        super.claim(expired ? FenceFixture.forged(claim, 0, FenceFixture.LONG_LEASE) : claim);
       }
     }
   }
 
-  private static final class ClaimsInRehearsal extends MemoryFence {
+  private static final class ClaimsDuringWarmUp extends MemoryFence {
     @Override
     public void rehearse() {
       synchronized (storage) {
@@ -211,7 +211,7 @@ final class ClaimLiars {
     }
   }
 
-  private static final class WaitsForEver extends MemoryFence {
+  private static final class NeverTimesOut extends MemoryFence {
     @Override
     void awaitStorage(Claim claim) throws InterruptedException {
       while (storage.obstructed) {
