@@ -121,7 +121,14 @@ class RaftEngineTest {
                   .toCompletableFuture()
                   .join())
           .isTrue();
-      cluster.write("b");
+      Node successor = cluster.leader();
+      assertThat(successor.id()).as("the leader after the transfer").isNotEqualTo(leader.id());
+      assertThat(successor.submit("b")).isInstanceOf(SubmitOutcome.Applied.class);
+      for (Node node : cluster.nodes()) {
+        Await.until(
+            node.id() + " reports " + successor.id() + " as the leader",
+            () -> node.engine().status().leaderId().equals(Optional.of(successor.id())));
+      }
     }
   }
 
