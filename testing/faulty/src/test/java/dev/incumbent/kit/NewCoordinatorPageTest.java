@@ -22,7 +22,7 @@ final class NewCoordinatorPageTest {
   private static final Path TEMPLATE = Path.of("../../examples/adapter");
   private static final String SERVICE = "META-INF/services/dev.incumbent.spi.CoordinatorProvider";
 
-  /** Enough to show that it is found by its URI, and elects. */
+  /** Enough checks to show that the adapter is found by its URI and holds elections. */
   private static final Set<String> ELECTIONS =
       Set.of("s1_tokensGrowThroughEveryCleanEnd", "l4_operatorsHandOverIsTheHolders");
 
@@ -48,7 +48,7 @@ final class NewCoordinatorPageTest {
   /** The checks that need a network or credentials are skipped. */
   private static void assertPasses(Class<?> kit, Set<String> checks) {
     KitRun run = KitRun.of(kit, "", checks);
-    assertThat(run.convicted()).as(run.reasons().toString()).isEmpty();
+    assertThat(run.failed()).as(run.reasons().toString()).isEmpty();
     assertThat(run.passed()).hasSizeGreaterThanOrEqualTo(run.skipped().size());
   }
 
@@ -58,10 +58,10 @@ final class NewCoordinatorPageTest {
     }
   }
 
-  /** Returns what the compiler says. */
+  /** Returns the compiler's diagnostics. */
   private String compile(List<Path> sources) throws IOException {
     JavaCompiler compiler = ToolProvider.getSystemJavaCompiler();
-    StringWriter said = new StringWriter();
+    StringWriter diagnostics = new StringWriter();
     try (StandardJavaFileManager files = compiler.getStandardFileManager(null, null, null)) {
       List<String> options =
           List.of(
@@ -72,9 +72,10 @@ final class NewCoordinatorPageTest {
               "-cp",
               System.getProperty("java.class.path"));
       compiler
-          .getTask(said, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
+          .getTask(
+              diagnostics, files, null, options, null, files.getJavaFileObjectsFromPaths(sources))
           .call();
     }
-    return said.toString();
+    return diagnostics.toString();
   }
 }
