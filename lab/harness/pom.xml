@@ -21,7 +21,7 @@
   </properties>
 
   <dependencies>
-    <!-- Provided: the peers' candidates use neither, and have versions of their own of all else. -->
+    <!-- Provided, because the peers' candidates use neither and have their own dependency versions. -->
     <dependency>
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-api</artifactId>

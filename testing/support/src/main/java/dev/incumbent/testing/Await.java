@@ -25,18 +25,18 @@ public final class Await {
     until("the condition holds", condition);
   }
 
-  public static void until(String what, Condition condition) {
-    until(() -> what, condition);
+  public static void until(String description, Condition condition) {
+    until(() -> description, condition);
   }
 
   /** Builds the description only on failure, so that it can include a log. */
-  public static void until(Supplier<String> what, Condition condition) {
+  public static void until(Supplier<String> description, Condition condition) {
     long startNanos = System.nanoTime();
-    while (!holds(what, condition)) {
+    while (!holds(description, condition)) {
       long waitedNanos = System.nanoTime() - startNanos;
       // JUnit's @Timeout interrupts the test.
       if (waitedNanos > LIMIT.toNanos() || Thread.currentThread().isInterrupted()) {
-        throw timeout(what.get(), Duration.ofNanos(waitedNanos));
+        throw timeout(description.get(), Duration.ofNanos(waitedNanos));
       }
       // A long wait polls less often, and leaves the processors to what it is waiting for.
       LockSupport.parkNanos(Math.max(MIN_POLL_NANOS, Math.min(waitedNanos / 20, MAX_POLL_NANOS)));
@@ -54,17 +54,18 @@ public final class Await {
     return stage.toCompletableFuture().get(LIMIT.toSeconds(), TimeUnit.SECONDS);
   }
 
-  private static boolean holds(Supplier<String> what, Condition condition) {
+  private static boolean holds(Supplier<String> description, Condition condition) {
     try {
       return condition.holds();
     } catch (RuntimeException e) {
       throw e;
     } catch (Exception e) {
-      throw new AssertionError("failed while waiting until " + what.get(), e);
+      throw new AssertionError("failed while waiting until " + description.get(), e);
     }
   }
 
-  private static AssertionError timeout(String what, Duration waited) {
-    return new AssertionError("timed out after " + waited.toSeconds() + " s waiting until " + what);
+  private static AssertionError timeout(String description, Duration waited) {
+    return new AssertionError(
+        "timed out after " + waited.toSeconds() + " s waiting until " + description);
   }
 }

@@ -13,7 +13,7 @@ import java.util.stream.Stream;
 public final class DefaultSignals {
   private DefaultSignals() {}
 
-  /** Returns a command that resets the signals and then becomes {@code command}. */
+  /** Returns a command that resets the signals and then executes {@code command}. */
   public static List<String> around(List<String> command) {
     return Stream.concat(Stream.of("env", "--default-signal"), command.stream()).toList();
   }

@@ -13,12 +13,12 @@ import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** One member of etcd, as the machine has it installed, on loopback. */
+/** One member of an etcd cluster on loopback, run from the installed binary. */
 public final class EtcdServer implements StoreServer {
-  private static final Path FOLDER = Path.of("target", "etcd").toAbsolutePath();
-  private static final long PATIENCE_SECONDS = 60;
+  private static final Path DIRECTORY = Path.of("target", "etcd").toAbsolutePath();
+  private static final long TIMEOUT_SECONDS = 60;
 
-  /** How a member is started, and how it is asked. */
+  /** The URL scheme, and additional flags for {@code etcd} and for {@code etcdctl}. */
   public record Setup(String scheme, List<String> serverFlags, List<String> clientFlags) {
     public static final Setup PLAIN = new Setup("http", List.of(), List.of());
   }
@@ -37,7 +37,7 @@ public final class EtcdServer implements StoreServer {
     this.port = port;
     this.peerPort = peerPort;
     this.cluster = cluster;
-    this.data = newFolder();
+    this.data = newDataDirectory();
   }
 
   public static EtcdServer begin() throws Exception {
@@ -48,7 +48,7 @@ public final class EtcdServer implements StoreServer {
     return cluster(1, setup).get(0);
   }
 
-  /** So many members, which are all up. */
+  /** Starts a cluster and waits until every member is healthy. */
   public static List<EtcdServer> cluster(int members, Setup setup) throws Exception {
     List<Integer> ports = new ArrayList<>();
     List<String> peers = new ArrayList<>();
@@ -71,13 +71,13 @@ public final class EtcdServer implements StoreServer {
     return servers;
   }
 
-  private static Path newFolder() {
-    return FOLDER.resolve("data-" + UUID.randomUUID());
+  private static Path newDataDirectory() {
+    return DIRECTORY.resolve("data-" + UUID.randomUUID());
   }
 
-  /** Starts it, and does not wait: one of several is healthy only with the others. */
+  /** Starts the member without waiting, because it only becomes healthy with a quorum. */
   public void launch() throws IOException {
-    Files.createDirectories(FOLDER);
+    Files.createDirectories(DIRECTORY);
     String client = setup.scheme() + "://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + peerPort;
     List<String> command =
@@ -94,26 +94,26 @@ public final class EtcdServer implements StoreServer {
                 "--logger=zap",
                 "--log-level=error"));
     command.addAll(setup.serverFlags());
-    Redirect log = Redirect.appendTo(FOLDER.resolve("server.log").toFile());
+    Redirect log = Redirect.appendTo(DIRECTORY.resolve("server.log").toFile());
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(log).redirectOutput(log);
     builder.environment().keySet().removeIf(it -> it.startsWith("ETCD"));
     Process started = builder.start();
     process = Optional.of(started);
-    // Nobody else ends it if a test is cut short.
+    // Nothing else stops the process if a test is aborted.
     Runtime.getRuntime().addShutdownHook(new Thread(started::destroyForcibly));
   }
 
   public void awaitHealth() throws Exception {
-    long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (tryCtl(List.of("endpoint", "health")).isEmpty()) {
       if (!process.orElseThrow().isAlive() || System.nanoTime() - untilNanos > 0) {
-        throw new IllegalStateException("etcd did not start: see " + FOLDER + "/server.log");
+        throw new IllegalStateException("etcd did not start: see " + DIRECTORY + "/server.log");
       }
       TimeUnit.MILLISECONDS.sleep(50);
     }
   }
 
-  /** Runs {@code etcdctl} against this member; returns what it printed. */
+  /** Runs {@code etcdctl} against this member and returns its output. */
   public String ctl(String... arguments) throws Exception {
     return tryCtl(List.of(arguments))
         .orElseThrow(() -> new IllegalStateException("etcdctl failed: " + List.of(arguments)));
@@ -125,32 +125,32 @@ public final class EtcdServer implements StoreServer {
             List.of(ServerProgram.ETCDCTL.path().toString(), "--endpoints=127.0.0.1:" + port));
     command.addAll(setup.clientFlags());
     command.addAll(arguments);
-    Redirect log = Redirect.appendTo(FOLDER.resolve("etcdctl.log").toFile());
+    Redirect log = Redirect.appendTo(DIRECTORY.resolve("etcdctl.log").toFile());
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(log);
     builder.environment().keySet().removeIf(it -> it.startsWith("ETCD"));
     builder.environment().put("ETCDCTL_API", "3");
     Process run = builder.start();
-    String printed = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
-    return run.waitFor() == 0 ? Optional.of(printed.strip()) : Optional.empty();
+    String output = new String(run.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
+    return run.waitFor() == 0 ? Optional.of(output.strip()) : Optional.empty();
   }
 
-  /** Saves a snapshot; returns its file. */
+  /** Saves a snapshot and returns its file. */
   public Path save() throws Exception {
-    Path file = FOLDER.resolve("snapshot-" + UUID.randomUUID());
+    Path file = DIRECTORY.resolve("snapshot-" + UUID.randomUUID());
     ctl("snapshot", "save", file.toString());
     return file;
   }
 
-  /** Puts it back to that snapshot, in the place of what it has. */
+  /** Stops the member, replaces its data with the snapshot, and starts it again. */
   public void restore(Path snapshot) throws Exception {
     stop();
     putBack(snapshot);
     start();
   }
 
-  /** The same for one that is stopped, and stays so. */
+  /** Replaces a stopped member's data with the snapshot, and leaves the member stopped. */
   public void putBack(Path snapshot) throws Exception {
-    data = newFolder();
+    data = newDataDirectory();
     ctl(
         "snapshot",
         "restore",
@@ -161,7 +161,7 @@ public final class EtcdServer implements StoreServer {
         "--initial-advertise-peer-urls=http://127.0.0.1:" + peerPort);
   }
 
-  /** Stands still, as on a machine that hangs, until it goes on. */
+  /** Pauses the process until {@link #resume}, as if its machine hung. */
   public void pause() throws Exception {
     signal("STOP");
   }
@@ -182,8 +182,8 @@ public final class EtcdServer implements StoreServer {
   }
 
   @Override
-  public String url(int at) {
-    return "etcd://127.0.0.1:" + at + "/elections";
+  public String url(int clientPort) {
+    return "etcd://127.0.0.1:" + clientPort + "/elections";
   }
 
   @Override

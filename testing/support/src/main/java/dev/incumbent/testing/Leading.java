@@ -21,14 +21,14 @@ import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
-/** Candidates of the election {@link #ORDERS}, each of which leads until it is told to stop. */
+/** Candidates in the election {@link #ORDERS}, each of which leads until its stop signal is set. */
 public final class Leading {
   public static final ElectionName ORDERS = new ElectionName("orders");
 
   /** The default TTL of {@link #connect}. */
   public static final int TTL_SECONDS = 6;
 
-  private static final long PATIENCE_SECONDS = 120;
+  private static final long TIMEOUT_SECONDS = 120;
 
   private Leading() {}
 
@@ -73,13 +73,13 @@ public final class Leading {
   }
 
   public static Leadership within(CompletableFuture<Leadership> first) throws Exception {
-    return first.get(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    return first.get(TIMEOUT_SECONDS, TimeUnit.SECONDS);
   }
 
   public static Leadership next(BlockingQueue<Leadership> all) throws InterruptedException {
-    Leadership next = all.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    Leadership next = all.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (next == null) {
-      throw new AssertionError("no leadership within " + PATIENCE_SECONDS + " s");
+      throw new AssertionError("no leadership within " + TIMEOUT_SECONDS + " s");
     }
     return next;
   }
@@ -92,7 +92,7 @@ public final class Leading {
             coordinator
                 .elections()
                 .find(ORDERS, Freshness.LINEARIZABLE)
-                .get(PATIENCE_SECONDS, TimeUnit.SECONDS)
+                .get(TIMEOUT_SECONDS, TimeUnit.SECONDS)
                 .value()
                 .filter(it -> !it.view().queue().isEmpty())
                 .isPresent());
@@ -100,7 +100,7 @@ public final class Leading {
 
   /** Waits for a condition, and retries while the coordinator is unavailable. */
   public static void awaitThat(String what, Callable<Boolean> holds) throws Exception {
-    long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(PATIENCE_SECONDS);
+    long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
     while (System.nanoTime() - untilNanos < 0) {
       try {
         if (holds.call()) {
@@ -115,6 +115,6 @@ public final class Leading {
       }
       TimeUnit.MILLISECONDS.sleep(20);
     }
-    throw new AssertionError("not within " + PATIENCE_SECONDS + " s: " + what);
+    throw new AssertionError("not within " + TIMEOUT_SECONDS + " s: " + what);
   }
 }

@@ -14,19 +14,19 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A real MariaDB or MySQL, in a folder and on a port of its own. To stop it is to kill it: what it
- * has answered is on its disk.
+ * A real MariaDB or MySQL server with its own data directory and port. {@link #stop} kills it;
+ * acknowledged commits are already on disk.
  */
 public final class MysqlServer implements StoreServer {
-  /** Who may do everything there. */
+  /** The user with all privileges. */
   public static final String USER = "elector";
 
   public static final String PASSWORD = "not-to-be-shown";
 
-  private static final Path FOLDER = Path.of("target", "mysql").toAbsolutePath();
-  private static final int LOOKS = 1_200;
+  private static final Path DIRECTORY = Path.of("target", "mysql").toAbsolutePath();
+  private static final int MAX_POLLS = 1_200;
 
-  private static final String SET_UP =
+  private static final String INIT_SQL =
       """
       CREATE USER IF NOT EXISTS 'elector'@'%' IDENTIFIED BY 'not-to-be-shown';
       GRANT ALL ON *.* TO 'elector'@'%' WITH GRANT OPTION;
@@ -36,7 +36,7 @@ public final class MysqlServer implements StoreServer {
 
   private final Path program;
   private final String scheme;
-  private final Path data = FOLDER.resolve("data-" + UUID.randomUUID());
+  private final Path data = DIRECTORY.resolve("data-" + UUID.randomUUID());
   private final int port;
   private Process process;
 
@@ -44,28 +44,28 @@ public final class MysqlServer implements StoreServer {
     this.program = program;
     this.scheme = scheme;
     this.port = Ports.free();
-    Files.createDirectories(FOLDER);
-    Files.writeString(FOLDER.resolve("set-up.sql"), SET_UP);
-    makeData();
+    Files.createDirectories(DIRECTORY);
+    Files.writeString(DIRECTORY.resolve("set-up.sql"), INIT_SQL);
+    initializeData();
     this.process = serve();
   }
 
-  /** MariaDB, by its own driver. */
+  /** Starts MariaDB, with URLs for the MariaDB driver. */
   public static MysqlServer mariadb() throws Exception {
     return new MysqlServer(ServerProgram.MARIADBD.path(), "mariadb");
   }
 
-  /** MariaDB, by MySQL's driver. */
+  /** Starts MariaDB, with URLs for the MySQL driver. */
   public static MysqlServer mysql() throws Exception {
     return new MysqlServer(ServerProgram.MARIADBD.path(), "mysql");
   }
 
-  /** MySQL, by its own driver. */
+  /** Starts MySQL, with URLs for the MySQL driver. */
   public static MysqlServer realMysql() throws Exception {
     return new MysqlServer(ServerProgram.MYSQLD.path(), "mysql");
   }
 
-  private void makeData() throws Exception {
+  private void initializeData() throws Exception {
     List<String> command = new ArrayList<>();
     if (isMariadb()) {
       command.add("mariadb-install-db");
@@ -80,7 +80,7 @@ public final class MysqlServer implements StoreServer {
     command.add("--datadir=" + data);
     command.add("--user=" + System.getProperty("user.name"));
     if (start(command).waitFor() != 0) {
-      throw new IllegalStateException("no data folder could be made: see " + FOLDER);
+      throw new IllegalStateException("no data folder could be made: see " + DIRECTORY);
     }
   }
 
@@ -99,16 +99,16 @@ public final class MysqlServer implements StoreServer {
                 "--port=" + port,
                 "--bind-address=127.0.0.1",
                 "--skip-name-resolve",
-                // Beside the data: the path of a socket may not be long.
+                // Relative to the data directory, because socket paths are limited in length.
                 "--socket=socket",
                 "--pid-file=pid",
                 "--innodb-buffer-pool-size=16M",
                 "--loose-mysqlx=OFF",
                 "--skip-log-bin",
-                "--init-file=" + FOLDER.resolve("set-up.sql")));
+                "--init-file=" + DIRECTORY.resolve("set-up.sql")));
     command.addAll(List.of(options));
     Process started = start(command);
-    for (int i = 0; i < LOOKS && started.isAlive(); i++) {
+    for (int i = 0; i < MAX_POLLS && started.isAlive(); i++) {
       try {
         DriverManager.getConnection(url()).close();
         return started;
@@ -117,16 +117,16 @@ public final class MysqlServer implements StoreServer {
       }
     }
     started.destroyForcibly();
-    throw new IllegalStateException(program + " did not start: see " + FOLDER);
+    throw new IllegalStateException(program + " did not start: see " + DIRECTORY);
   }
 
   private static Process start(List<String> command) throws IOException {
     ProcessBuilder builder = new ProcessBuilder(command);
-    // A server deletes the temporary tables of others that it finds.
-    builder.environment().put("TMPDIR", Files.createTempDirectory(FOLDER, "tmp").toString());
+    // A server deletes other servers' temporary tables if it shares their directory.
+    builder.environment().put("TMPDIR", Files.createTempDirectory(DIRECTORY, "tmp").toString());
     return builder
         .redirectErrorStream(true)
-        .redirectOutput(Redirect.appendTo(FOLDER.resolve("server.log").toFile()))
+        .redirectOutput(Redirect.appendTo(DIRECTORY.resolve("server.log").toFile()))
         .start();
   }
 
@@ -136,20 +136,20 @@ public final class MysqlServer implements StoreServer {
   }
 
   @Override
-  public String url(int at) {
-    return url(at, "elections") + "&user=" + USER + "&password=" + PASSWORD;
+  public String url(int clientPort) {
+    return url(clientPort, "elections") + "&user=" + USER + "&password=" + PASSWORD;
   }
 
   /**
-   * The URL of a database, {@code elections} or the empty {@code nowhere}, for whoever gives a
-   * user. Without TLS: the tests look into what is sent.
+   * Returns the URL, without credentials, of the database {@code elections} or of the empty
+   * database {@code nowhere}. TLS is disabled because tests inspect the traffic.
    */
-  public String url(int at, String database) {
-    String plain =
+  public String url(int clientPort, String database) {
+    String withoutTls =
         scheme.equals("mariadb")
             ? "sslMode=disable"
             : "sslMode=DISABLED&allowPublicKeyRetrieval=true";
-    return "jdbc:" + scheme + "://127.0.0.1:" + at + "/" + database + "?" + plain;
+    return "jdbc:" + scheme + "://127.0.0.1:" + clientPort + "/" + database + "?" + withoutTls;
   }
 
   @Override

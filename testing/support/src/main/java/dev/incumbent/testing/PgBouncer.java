@@ -10,10 +10,10 @@ import java.nio.file.Path;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
-/** A real PgBouncer in transaction mode, with one connection to the server that all share. */
+/** A real PgBouncer in transaction mode, whose clients all share one server connection. */
 public final class PgBouncer implements AutoCloseable {
-  private static final Path FOLDER = Path.of("target", "pgbouncer").toAbsolutePath();
-  private static final int LOOKS = 600;
+  private static final Path DIRECTORY = Path.of("target", "pgbouncer").toAbsolutePath();
+  private static final int MAX_POLLS = 600;
 
   private final Process process;
   private final int port;
@@ -23,17 +23,13 @@ public final class PgBouncer implements AutoCloseable {
     this.port = port;
   }
 
-  /**
-   * Starts one.
-   *
-   * @param server the port of the PostgreSQL behind it
-   */
-  public static PgBouncer before(int server) throws Exception {
+  /** Starts a pooler in front of the PostgreSQL server on {@code serverPort}. */
+  public static PgBouncer before(int serverPort) throws Exception {
     Path program = ServerProgram.PGBOUNCER.path();
-    Files.createDirectories(FOLDER);
+    Files.createDirectories(DIRECTORY);
     int port = Ports.free();
-    Path settings = FOLDER.resolve(UUID.randomUUID() + ".ini");
-    // It refuses to serve as root.
+    Path settings = DIRECTORY.resolve(UUID.randomUUID() + ".ini");
+    // PgBouncer refuses to run as root.
     String user = System.getProperty("user.name").equals("root") ? "user = nobody\n" : "";
     Files.writeString(
         settings,
@@ -48,11 +44,11 @@ public final class PgBouncer implements AutoCloseable {
         pool_mode = transaction
         default_pool_size = 1
         %s"""
-            .formatted(server, port, user));
+            .formatted(serverPort, port, user));
     Process process =
         new ProcessBuilder(program.toString(), settings.toString())
             .redirectErrorStream(true)
-            .redirectOutput(Redirect.appendTo(FOLDER.resolve("pooler.log").toFile()))
+            .redirectOutput(Redirect.appendTo(DIRECTORY.resolve("pooler.log").toFile()))
             .start();
     PgBouncer pooler = new PgBouncer(process, port);
     pooler.awaitReady();
@@ -60,7 +56,7 @@ public final class PgBouncer implements AutoCloseable {
   }
 
   private void awaitReady() throws Exception {
-    for (int i = 0; i < LOOKS && process.isAlive(); i++) {
+    for (int i = 0; i < MAX_POLLS && process.isAlive(); i++) {
       try {
         new Socket(InetAddress.getLoopbackAddress(), port).close();
         return;
@@ -69,7 +65,7 @@ public final class PgBouncer implements AutoCloseable {
       }
     }
     close();
-    throw new IllegalStateException("PgBouncer did not start: see " + FOLDER);
+    throw new IllegalStateException("PgBouncer did not start: see " + DIRECTORY);
   }
 
   public int port() {

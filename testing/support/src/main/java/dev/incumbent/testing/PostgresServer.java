@@ -17,18 +17,18 @@ import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A real PostgreSQL, as the machine has it installed, in a folder and on a port of its own. It ends
- * with this JVM, however that ends.
+ * A real PostgreSQL server, run from the installed binaries with its own data directory and port.
+ * It stops when this JVM exits for any reason.
  */
 public final class PostgresServer implements StoreServer {
-  private static final Path FOLDER = Path.of("target", "postgres").toAbsolutePath();
-  private static final int LOOKS = 2_400;
+  private static final Path DIRECTORY = Path.of("target", "postgres").toAbsolutePath();
+  private static final int MAX_POLLS = 2_400;
 
   /**
-   * Ends the server by the signal that it is told, and at once when this JVM is gone: its stdin
-   * ends then. In a session of its own it outlives what ends the JVM.
+   * Stops the server with the signal named on stdin, or immediately when stdin closes because this
+   * JVM has exited. It runs in its own session, so that it survives whatever kills the JVM.
    */
-  private static final String GUARD =
+  private static final String WATCHDOG_SCRIPT =
       """
       exec 3<&0
       "$@" 3<&- &
@@ -42,9 +42,9 @@ public final class PostgresServer implements StoreServer {
       List.of(
           "max_connections=300",
           "shared_buffers=16MB",
-          // Whoever needs more asks for it.
+          // A test that needs durable commits overrides this.
           "synchronous_commit=off",
-          // Files of its folder, which are nobody's to clean up.
+          // Uses files in the data directory, so that no shared memory needs cleaning up.
           "dynamic_shared_memory_type=mmap");
 
   private static Optional<Path> template = Optional.empty();
@@ -52,13 +52,13 @@ public final class PostgresServer implements StoreServer {
   private final Path data;
   private final int port;
   private final List<String> settings;
-  private Process guard;
+  private Process watchdog;
 
   private PostgresServer(Path data, List<String> settings) throws Exception {
     this.data = data;
     this.port = Ports.free();
     this.settings = settings;
-    this.guard = serve();
+    this.watchdog = serve();
   }
 
   public static PostgresServer begin() throws Exception {
@@ -71,18 +71,19 @@ public final class PostgresServer implements StoreServer {
    * @param settings each as {@code name=value}
    */
   public static PostgresServer begin(List<String> settings) throws Exception {
-    return new PostgresServer(newData(), settings);
+    return new PostgresServer(copyOfTemplate(), settings);
   }
 
-  /** One that follows this one, which knows it by that name. */
+  /** Starts a streaming standby with {@code name} as its {@code application_name}. */
   public PostgresServer standby(String name) throws Exception {
-    Path copy = newData();
+    Path copy = copyOfTemplate();
     Files.createFile(copy.resolve("standby.signal"));
-    String way = "host=127.0.0.1 port=%d user=postgres application_name=%s".formatted(port, name);
-    return new PostgresServer(copy, List.of("primary_conninfo=" + way));
+    String primary =
+        "host=127.0.0.1 port=%d user=postgres application_name=%s".formatted(port, name);
+    return new PostgresServer(copy, List.of("primary_conninfo=" + primary));
   }
 
-  /** Another server, with all that this one has now and nothing that it is told later. */
+  /** Starts an independent server with this one's current data. It receives no later changes. */
   public PostgresServer lagging() throws Exception {
     return baseBackup();
   }
@@ -93,42 +94,42 @@ public final class PostgresServer implements StoreServer {
   }
 
   private PostgresServer baseBackup(String... options) throws Exception {
-    Path copy = newFolder();
-    String from = "host=127.0.0.1 port=%d user=postgres".formatted(port);
+    Path copy = newDataDirectory();
+    String source = "host=127.0.0.1 port=%d user=postgres".formatted(port);
     List<String> command =
-        program("pg_basebackup", "--pgdata=" + copy, "--dbname=" + from, "--checkpoint=fast");
+        program("pg_basebackup", "--pgdata=" + copy, "--dbname=" + source, "--checkpoint=fast");
     command.addAll(List.of(options));
     run(command);
     return new PostgresServer(copy, settings);
   }
 
-  private static Path newFolder() {
-    return FOLDER.resolve("data-" + UUID.randomUUID());
+  private static Path newDataDirectory() {
+    return DIRECTORY.resolve("data-" + UUID.randomUUID());
   }
 
-  /** All start from copies of one: to make another takes longer. */
-  private static synchronized Path newData() throws Exception {
+  /** Copies a template data directory, which is faster than running {@code initdb} again. */
+  private static synchronized Path copyOfTemplate() throws Exception {
     if (template.isEmpty()) {
-      Path made = newFolder();
+      Path initialized = newDataDirectory();
       run(
           program(
               "initdb",
-              "--pgdata=" + made,
+              "--pgdata=" + initialized,
               "--username=postgres",
               "--auth=trust",
               "--encoding=UTF8",
               "--no-locale",
               "--no-sync"));
-      template = Optional.of(made);
+      template = Optional.of(initialized);
     }
-    Path copy = newFolder();
+    Path copy = newDataDirectory();
     run(List.of("cp", "-a", template.orElseThrow().toString(), copy.toString()));
     return copy;
   }
 
   /**
-   * The command that runs one of its programs. PostgreSQL refuses to run as root: it is nobody
-   * then, with root's way through all folders.
+   * Returns the command for a PostgreSQL program. PostgreSQL refuses to run as root, so root runs
+   * it as {@code nobody}, with the capability to access every directory.
    */
   private static List<String> program(String name, String... arguments) {
     List<String> command = new ArrayList<>();
@@ -143,27 +144,27 @@ public final class PostgresServer implements StoreServer {
 
   private static void run(List<String> command) throws Exception {
     if (start(command).waitFor() != 0) {
-      throw new IllegalStateException(command + " failed: see " + FOLDER);
+      throw new IllegalStateException(command + " failed: see " + DIRECTORY);
     }
   }
 
   private static Process start(List<String> command) throws IOException {
-    Files.createDirectories(FOLDER);
+    Files.createDirectories(DIRECTORY);
     return new ProcessBuilder(command)
         .redirectErrorStream(true)
-        .redirectOutput(Redirect.appendTo(FOLDER.resolve("server.log").toFile()))
+        .redirectOutput(Redirect.appendTo(DIRECTORY.resolve("server.log").toFile()))
         .start();
   }
 
   private Process serve() throws Exception {
-    List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", GUARD, "guard"));
+    List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", WATCHDOG_SCRIPT, "guard"));
     command.addAll(program("postgres", "-D", data.toString(), "-p", Integer.toString(port)));
     command.addAll(List.of("-h", "127.0.0.1", "-k", ""));
     for (List<String> each : List.of(SETTINGS, settings)) {
       each.forEach(setting -> command.addAll(List.of("-c", setting)));
     }
     Process started = start(command);
-    for (int i = 0; i < LOOKS && started.isAlive(); i++) {
+    for (int i = 0; i < MAX_POLLS && started.isAlive(); i++) {
       try {
         DriverManager.getConnection(url()).close();
         return started;
@@ -172,7 +173,7 @@ public final class PostgresServer implements StoreServer {
       }
     }
     started.getOutputStream().close();
-    throw new IllegalStateException("PostgreSQL did not start: see " + FOLDER);
+    throw new IllegalStateException("PostgreSQL did not start: see " + DIRECTORY);
   }
 
   @Override
@@ -181,40 +182,42 @@ public final class PostgresServer implements StoreServer {
   }
 
   @Override
-  public String url(int at) {
-    return "jdbc:postgresql://127.0.0.1:" + at + "/postgres?user=postgres&password=not-to-be-shown";
+  public String url(int clientPort) {
+    return "jdbc:postgresql://127.0.0.1:"
+        + clientPort
+        + "/postgres?user=postgres&password=not-to-be-shown";
   }
 
-  /** In good order: it takes leave of its clients. */
+  /** Performs a fast shutdown, which disconnects clients cleanly. */
   @Override
   public void stop() throws Exception {
-    end("INT");
+    stopWith("INT");
   }
 
   @Override
   public void start() throws Exception {
-    guard = serve();
+    watchdog = serve();
   }
 
-  /** A crash: what it has answered is on its disk. */
+  /** Crashes the server and starts it again. Acknowledged commits are already on disk. */
   @Override
   public void restart() throws Exception {
-    end("QUIT");
+    stopWith("QUIT");
     start();
   }
 
   /** Crashes the server if it is running, and deletes its data. */
   public void destroy() throws Exception {
-    if (guard.isAlive()) {
-      end("QUIT");
+    if (watchdog.isAlive()) {
+      stopWith("QUIT");
     }
     run(List.of("rm", "-rf", data.toString()));
   }
 
-  private void end(String signal) throws Exception {
-    try (OutputStream orders = guard.getOutputStream()) {
-      orders.write((signal + "\n").getBytes(StandardCharsets.US_ASCII));
+  private void stopWith(String signal) throws Exception {
+    try (OutputStream stdin = watchdog.getOutputStream()) {
+      stdin.write((signal + "\n").getBytes(StandardCharsets.US_ASCII));
     }
-    guard.waitFor();
+    watchdog.waitFor();
   }
 }

@@ -49,10 +49,10 @@ public record BurstWorkload(int count, long firstSecond, int stepSeconds) {
   }
 
   /**
-   * Reports that the replica has started, and schedules each {@link #line} of the driver in place
-   * of the one before. Halts with the driver.
+   * Reports that the replica has started, and schedules each {@link #line} from the driver in place
+   * of the previous one. Halts when the driver exits.
    *
-   * @param schedule returns what removes the jobs again
+   * @param schedule schedules the jobs, and returns an action that unschedules them
    */
   public static void serve(Function<BurstWorkload, Runnable> schedule) throws IOException {
     System.out.println("started");
@@ -60,9 +60,9 @@ public record BurstWorkload(int count, long firstSecond, int stepSeconds) {
         new BufferedReader(new InputStreamReader(System.in, StandardCharsets.UTF_8));
     Runnable stop = () -> {};
     for (String line = input.readLine(); line != null; line = input.readLine()) {
-      long[] words = Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
+      long[] fields = Arrays.stream(line.split(" ", -1)).mapToLong(Long::parseLong).toArray();
       stop.run();
-      stop = schedule.apply(new BurstWorkload((int) words[0], words[1], (int) words[2]));
+      stop = schedule.apply(new BurstWorkload((int) fields[0], fields[1], (int) fields[2]));
       System.out.println("ready");
     }
     Runtime.getRuntime().halt(0);

@@ -5,15 +5,15 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.IntFunction;
 
-/** Threads that each do one thing after the other until a time is over. */
+/** A closed-loop load generator: threads that each repeat an operation until a deadline. */
 public final class BusyClients {
-  /** What one of them does, again and again. */
+  /** The operation that a client repeats. */
   public interface Work {
     /**
-     * Does it once; returns when it is acknowledged.
+     * Performs the operation once, and returns when it is acknowledged.
      *
-     * @throws IllegalStateException if a guarantee was broken
-     * @throws Exception if it was not acknowledged
+     * @throws IllegalStateException if a guarantee was violated
+     * @throws Exception if the operation was not acknowledged
      */
     void once() throws Exception;
   }
@@ -21,30 +21,31 @@ public final class BusyClients {
   private BusyClients() {}
 
   /**
-   * Lets that many work for so long; what the process says of it: {@code did COUNT NANOS}.
+   * Runs the clients for {@code millis}, and returns the result line {@code did COUNT NANOS}.
    *
-   * @param works makes the work of a client of that number, from 0
+   * @param workFactory creates the operation for a client index, starting at 0
    */
-  public static String run(int clients, long millis, IntFunction<? extends Work> works) {
-    long begin = System.nanoTime();
-    long end = begin + millis * 1_000_000;
+  public static String run(int clients, long millis, IntFunction<? extends Work> workFactory) {
+    long startNanos = System.nanoTime();
+    long deadlineNanos = startNanos + millis * 1_000_000;
     List<CompletableFuture<Long>> counts = new ArrayList<>();
     for (int i = 0; i < clients; i++) {
-      Work work = works.apply(i);
+      Work work = workFactory.apply(i);
       counts.add(
-          CompletableFuture.supplyAsync(() -> workUntil(end, work), r -> new Thread(r).start()));
+          CompletableFuture.supplyAsync(
+              () -> workUntil(deadlineNanos, work), r -> new Thread(r).start()));
     }
     long count = counts.stream().mapToLong(CompletableFuture::join).sum();
-    return "did " + count + " " + (System.nanoTime() - begin);
+    return "did " + count + " " + (System.nanoTime() - startNanos);
   }
 
-  private static long workUntil(long endNanos, Work work) {
+  private static long workUntil(long deadlineNanos, Work work) {
     long count = 0;
     try {
       do {
         work.once();
         count++;
-      } while (System.nanoTime() < endNanos);
+      } while (System.nanoTime() < deadlineNanos);
       return count;
     } catch (RuntimeException e) {
       throw e;

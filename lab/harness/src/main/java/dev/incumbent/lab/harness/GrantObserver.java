@@ -14,24 +14,24 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Tells each grant and each end once, in their order. After a resync it tells those that it was not
- * told one by one, from the election's own history.
+ * Reports each grant and each end of a leadership exactly once, in order. After a resync, it
+ * recovers the missed events from the election's history.
  *
- * <p>Threads: called by one at a time.
+ * <p>Not thread-safe.
  */
 public final class GrantObserver implements ElectionObserver {
   private final Listener listener;
   private final Set<String> granted = new TreeSet<>();
   private final Set<String> ended = new TreeSet<>();
 
-  /** Is told. */
+  /** Receives the grants and ends. */
   public interface Listener {
     void granted(String election, FencingToken token, GrantId grant, String candidate);
 
     /**
-     * A leadership is over.
+     * A leadership has ended.
      *
-     * @param reason as the command line writes it, {@code handed-over} for instance
+     * @param reason as the command line prints it, such as {@code handed-over}
      */
     void ended(String election, FencingToken token, GrantId grant, String reason);
   }
@@ -77,8 +77,8 @@ public final class GrantObserver implements ElectionObserver {
 
   private void end(String election, FencingToken token, GrantId grant, EndReason reason) {
     if (ended.add(election + "/" + token + "/" + grant)) {
-      String word = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
-      listener.ended(election, token, grant, word);
+      String reasonName = reason.name().toLowerCase(Locale.ROOT).replace('_', '-');
+      listener.ended(election, token, grant, reasonName);
     }
   }
 }

@@ -57,7 +57,7 @@ public record JobWorkload(String url, boolean idle) {
 
   public List<Job> jobs() {
     if (idle) {
-      // Months away.
+      // Not due for months.
       String cron = "0 0 0 1 " + LocalDate.now(ZoneOffset.UTC).plusMonths(6).getMonthValue() + " *";
       return IntStream.range(0, IDLE_JOBS).mapToObj(i -> new Job("idle-" + i, cron, 0)).toList();
     }

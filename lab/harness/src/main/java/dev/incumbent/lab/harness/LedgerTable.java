@@ -12,25 +12,25 @@ import java.sql.Statement;
 import javax.sql.DataSource;
 
 /**
- * A counter in a database behind the JDBC fence, and a row for each increment. The counter's row is
- * locked until the commit, so its numbers are the table's commit order.
+ * A database counter protected by the JDBC fence, with one row per increment. The counter's row
+ * stays locked until the commit, so its values give the commit order.
  *
- * <p>Threads: safe, as far as its data source is.
+ * <p>Thread-safe if the data source is.
  */
 public final class LedgerTable {
-  /** The storage's name in the history. */
+  /** The name of this store in the history. */
   public static final String STORAGE = "sql";
 
   private final DataSource dataSource;
   private final JdbcFence fence;
 
-  /** A ledger whose fence has that scope; nobody is asked yet. */
+  /** Creates a ledger whose fence has the given scope, without connecting to the database. */
   public LedgerTable(DataSource dataSource, String scope) {
     this.dataSource = dataSource;
     this.fence = JdbcFence.of(dataSource, scope, STORAGE);
   }
 
-  /** As the constructor does, with a new connection of the driver's each time. */
+  /** Creates a ledger that opens a new {@link DriverManager} connection for each use. */
   public static LedgerTable at(String url, String scope) {
     DataSource driver =
         (DataSource)
@@ -50,7 +50,7 @@ public final class LedgerTable {
     return fence;
   }
 
-  /** Makes the tables and the fence's row. */
+  /** Creates the tables and the fence's row. */
   public void create(TokenSpace space) throws SQLException {
     try (Connection connection = dataSource.getConnection();
         Statement statement = connection.createStatement()) {
@@ -64,14 +64,14 @@ public final class LedgerTable {
     var unused = fence.createScope(space);
   }
 
-  /** A connection whose transaction its caller ends. */
+  /** Opens a connection without auto-commit. The caller ends the transaction. */
   public Connection open() throws SQLException {
     Connection connection = dataSource.getConnection();
     connection.setAutoCommit(false);
     return connection;
   }
 
-  /** Increments in the connection's transaction, which has passed the fence's check. */
+  /** Increments the counter in a transaction that has already passed the fence's check. */
   public static void increment(Connection connection, long token, String label)
       throws SQLException {
     try (Statement statement = connection.createStatement();
@@ -84,10 +84,10 @@ public final class LedgerTable {
     }
   }
 
-  /** Is handed each increment. */
+  /** Receives each increment. */
   @FunctionalInterface
   public interface Increments {
-    void tell(long position, long token, String label);
+    void accept(long position, long token, String label);
   }
 
   /** Reads every committed increment, in commit order. */
@@ -97,7 +97,7 @@ public final class LedgerTable {
         ResultSet rows =
             statement.executeQuery("SELECT n, token, label FROM increment ORDER BY n")) {
       while (rows.next()) {
-        increments.tell(rows.getLong(1), rows.getLong(2), rows.getString(3));
+        increments.accept(rows.getLong(1), rows.getLong(2), rows.getString(3));
       }
     }
   }

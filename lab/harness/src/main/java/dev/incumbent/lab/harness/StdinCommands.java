@@ -7,43 +7,43 @@ import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
 
-/** What the driver says to a process, line by line, until it says {@code end} or nothing more. */
+/** Reads the driver's commands, one per line, until {@code end} or the end of the stream. */
 public final class StdinCommands {
   private static final String END = "end";
 
-  /** Does what it is told. */
+  /** Executes commands. */
   public interface Worker {
     /**
-     * Does one order, taken apart at its spaces, before the next is read.
+     * Executes one command, split at spaces. The next is not read until this returns.
      *
-     * @throws IllegalArgumentException if it is not one that it knows
+     * @throws IllegalArgumentException if the command is unknown
      */
-    void obey(String[] order) throws Exception;
+    void obey(String[] command) throws Exception;
   }
 
   private StdinCommands() {}
 
-  /** Has each order on stdin done. */
+  /** Executes each command from stdin. */
   public static void read(Worker worker) throws Exception {
     read(System.in, worker);
   }
 
-  /** Has each order of that stream done. */
+  /** Executes each command from a stream. */
   public static void read(InputStream in, Worker worker) throws Exception {
-    try (BufferedReader orders =
+    try (BufferedReader lines =
         new BufferedReader(new InputStreamReader(in, StandardCharsets.UTF_8))) {
-      String order = orders.readLine();
-      while (order != null && !order.equals(END)) {
-        worker.obey(order.split(" ", -1));
-        order = orders.readLine();
+      String command = lines.readLine();
+      while (command != null && !command.equals(END)) {
+        worker.obey(command.split(" ", -1));
+        command = lines.readLine();
       }
     }
   }
 
   /**
-   * Has each order done on a daemon thread of its own.
+   * Executes the commands from a stream on a new daemon thread.
    *
-   * @param end is run after the last one
+   * @param end runs after the last command
    */
   public static void readBeside(InputStream in, Worker worker, Runnable end) {
     Thread reader =
@@ -67,8 +67,8 @@ public final class StdinCommands {
     reader.start();
   }
 
-  /** The failure of a worker that does not know an order. */
-  public static IllegalArgumentException unknown(String order) {
-    return new IllegalArgumentException("order '" + order + "' is unknown");
+  /** Returns the exception that a worker throws for an unknown command. */
+  public static IllegalArgumentException unknown(String command) {
+    return new IllegalArgumentException("order '" + command + "' is unknown");
   }
 }

@@ -6,39 +6,37 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * A client that writes one thing after the other until it is told to rest, also while nothing is
- * acknowledged.
+ * A client that writes continuously until it is stopped, even while no write is acknowledged.
  *
- * <p>Threads: writes on one of its own; its methods are safe for any.
+ * <p>Thread-safe. It writes on its own thread.
  */
 public final class SteadyWriter {
-  /** How many acknowledged writes are remembered. */
-  static final int REMEMBERED = 10_000;
+  /** How many acknowledged writes are kept. */
+  static final int MAX_RECENT_WRITES = 10_000;
 
   private static final long PAUSE_MILLIS = 1;
 
-  /** A write that was acknowledged. */
-  private record Acknowledged(long beganNanos, long returnedNanos) {}
+  private record AcknowledgedWrite(long startNanos, long returnedNanos) {}
 
   private final BusyClients.Work work;
-  private final Consumer<String> told;
-  private final Deque<Acknowledged> newest = new ArrayDeque<>();
-  private Optional<Long> wanted = Optional.empty();
-  private volatile boolean rests;
+  private final Consumer<String> output;
+  private final Deque<AcknowledgedWrite> recentWrites = new ArrayDeque<>();
+  private Optional<Long> reportAfterNanos = Optional.empty();
+  private volatile boolean stopped;
 
-  private SteadyWriter(BusyClients.Work work, Consumer<String> told) {
+  private SteadyWriter(BusyClients.Work work, Consumer<String> output) {
     this.work = work;
-    this.told = told;
+    this.output = output;
   }
 
   /**
-   * Writes from now on.
+   * Starts writing.
    *
-   * @param work one write; it throws if that was not acknowledged
-   * @param told is handed the lines that it says
+   * @param work performs one write, and throws if it was not acknowledged
+   * @param output receives the writer's output lines
    */
-  public static SteadyWriter begin(BusyClients.Work work, Consumer<String> told) {
-    SteadyWriter writer = new SteadyWriter(work, told);
+  public static SteadyWriter begin(BusyClients.Work work, Consumer<String> output) {
+    SteadyWriter writer = new SteadyWriter(work, output);
     Thread thread = new Thread(writer::write, "steady-writer");
     thread.setDaemon(true);
     thread.start();
@@ -47,10 +45,10 @@ public final class SteadyWriter {
 
   private void write() {
     try {
-      while (!rests) {
-        long began = System.nanoTime();
-        if (isAcknowledged()) {
-          acknowledged(new Acknowledged(began, System.nanoTime()));
+      while (!stopped) {
+        long startNanos = System.nanoTime();
+        if (tryWrite()) {
+          remember(new AcknowledgedWrite(startNanos, System.nanoTime()));
         } else {
           Thread.sleep(PAUSE_MILLIS);
         }
@@ -60,8 +58,10 @@ public final class SteadyWriter {
     }
   }
 
-  /** A broken guarantee ends the writer, and is seen by its silence and on stderr. */
-  private boolean isAcknowledged() throws InterruptedException {
+  /**
+   * A violated guarantee kills the writer's thread, which shows as missing output and on stderr.
+   */
+  private boolean tryWrite() throws InterruptedException {
     try {
       work.once();
       return true;
@@ -72,32 +72,32 @@ public final class SteadyWriter {
     }
   }
 
-  private synchronized void acknowledged(Acknowledged write) {
-    if (newest.size() == REMEMBERED) {
-      newest.removeFirst();
+  private synchronized void remember(AcknowledgedWrite write) {
+    if (recentWrites.size() == MAX_RECENT_WRITES) {
+      recentWrites.removeFirst();
     }
-    newest.addLast(write);
-    tellIfWanted(write);
+    recentWrites.addLast(write);
+    reportIfRequested(write);
   }
 
-  private void tellIfWanted(Acknowledged write) {
-    if (wanted.map(after -> write.beganNanos() - after >= 0).orElse(false)) {
-      wanted = Optional.empty();
-      told.accept("first " + write.beganNanos() + " " + write.returnedNanos());
+  private void reportIfRequested(AcknowledgedWrite write) {
+    if (reportAfterNanos.map(after -> write.startNanos() - after >= 0).orElse(false)) {
+      reportAfterNanos = Optional.empty();
+      output.accept("first " + write.startNanos() + " " + write.returnedNanos());
     }
   }
 
   /**
-   * Says {@code first BEGAN RETURNED} of the first acknowledged write that began after that, once
-   * there is one.
+   * Prints {@code first START RETURN} for the first acknowledged write that started at or after
+   * {@code nanos}, as soon as there is one.
    */
   public synchronized void tellFirstAfter(long nanos) {
-    wanted = Optional.of(nanos);
-    newest.forEach(this::tellIfWanted);
+    reportAfterNanos = Optional.of(nanos);
+    recentWrites.forEach(this::reportIfRequested);
   }
 
-  /** Begins no other write. */
+  /** Stops after the current write. */
   public void rest() {
-    rests = true;
+    stopped = true;
   }
 }

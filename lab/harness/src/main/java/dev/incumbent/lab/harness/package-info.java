@@ -1,4 +1,4 @@
-/** What the processes of the demo, the benchmarks and the faults have in common. */
+/** Code shared by the processes of the demo, the benchmarks and the fault runs. */
 @NullMarked
 package dev.incumbent.lab.harness;
 

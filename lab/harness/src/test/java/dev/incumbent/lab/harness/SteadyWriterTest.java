@@ -13,19 +13,19 @@ import org.junit.jupiter.api.Test;
 
 @Tag("lab")
 class SteadyWriterTest {
-  private final BlockingQueue<String> told = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> output = new LinkedBlockingQueue<>();
   private final Semaphore writes = new Semaphore(0);
   private volatile boolean fails;
-  private final SteadyWriter writer = SteadyWriter.begin(this::write, told::add);
+  private final SteadyWriter writer = SteadyWriter.begin(this::write, output::add);
 
   @AfterEach
-  void rest() {
+  void stopWriter() {
     writer.rest();
     writes.release();
   }
 
   @Test
-  void tellsOfTheFirstWriteThatBeganLater() throws InterruptedException {
+  void reportsFirstWriteThatStartedAfterTheGivenTime() throws InterruptedException {
     writes.release();
     awaitWritten();
     long after = System.nanoTime();
@@ -33,14 +33,14 @@ class SteadyWriterTest {
 
     writes.release(2);
 
-    String[] words = take().split(" ", -1);
-    assertThat(words[0]).isEqualTo("first");
-    assertThat(Long.parseLong(words[1])).isGreaterThanOrEqualTo(after);
-    assertThat(Long.parseLong(words[2])).isGreaterThanOrEqualTo(Long.parseLong(words[1]));
+    String[] fields = take().split(" ", -1);
+    assertThat(fields[0]).isEqualTo("first");
+    assertThat(Long.parseLong(fields[1])).isGreaterThanOrEqualTo(after);
+    assertThat(Long.parseLong(fields[2])).isGreaterThanOrEqualTo(Long.parseLong(fields[1]));
   }
 
   @Test
-  void tellsOfAWriteThatWasAcknowledgedBeforeItWasAsked() throws InterruptedException {
+  void reportsWriteAcknowledgedBeforeTheRequest() throws InterruptedException {
     writer.tellFirstAfter(0);
     writes.release();
     String first = take();
@@ -51,12 +51,12 @@ class SteadyWriterTest {
   }
 
   @Test
-  void goesOnWhileNothingIsAcknowledged() throws InterruptedException {
+  void keepsWritingWhileNothingIsAcknowledged() throws InterruptedException {
     writer.tellFirstAfter(0);
     fails = true;
     writes.release(3);
     awaitWritten();
-    assertThat(told).isEmpty();
+    assertThat(output).isEmpty();
 
     fails = false;
     writes.release();
@@ -65,11 +65,11 @@ class SteadyWriterTest {
   }
 
   @Test
-  void remembersNoMoreThanItsBound() throws InterruptedException {
+  void keepsOnlyRecentWrites() throws InterruptedException {
     writer.tellFirstAfter(0);
     writes.release();
     String first = take();
-    writes.release(SteadyWriter.REMEMBERED + 1);
+    writes.release(SteadyWriter.MAX_RECENT_WRITES + 1);
     awaitWritten();
 
     writer.tellFirstAfter(0);
@@ -77,7 +77,7 @@ class SteadyWriterTest {
     assertThat(take()).startsWith("first ").isNotEqualTo(first);
   }
 
-  /** Until every write that was allowed has begun. */
+  /** Waits until every permitted write has started. */
   private void awaitWritten() throws InterruptedException {
     long deadline = System.nanoTime() + 10_000_000_000L;
     while (writes.availablePermits() > 0 && System.nanoTime() < deadline) {
@@ -94,7 +94,7 @@ class SteadyWriterTest {
   }
 
   private String take() throws InterruptedException {
-    String line = told.poll(10, TimeUnit.SECONDS);
+    String line = output.poll(10, TimeUnit.SECONDS);
     return line == null ? "nothing was told" : line;
   }
 }
