@@ -19,7 +19,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.breaks</module.name>
-    <!-- Its tests start real nodes and processes, for minutes: on one JDK. -->
+    <!-- The tests run real nodes for minutes, so they run on one JDK only. -->
     <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 
@@ -31,7 +31,7 @@
   </dependencies>
 
   <build>
-    <!-- Without a version: the launcher names this file. -->
+    <!-- No version in the name, because the launcher refers to this file. -->
     <finalName>incumbent-breaks</finalName>
   </build>
 </project>

@@ -1,9 +1,6 @@
 package dev.incumbent.client;
 
-/**
- * Broken on purpose: nobody waits for the work to return before the release. The checker must say
- * S-5.
- */
+/** Seeded bug: the release does not wait for the work to return. The checker must report S-5. */
 final class CallCounter {
   private boolean closed;
 

@@ -5,10 +5,10 @@ import dev.incumbent.error.Failure;
 import java.util.Optional;
 
 /**
- * Broken on purpose: the work begins, and no fence is claimed. The checker must say S-4.
+ * Seeded bug: the work starts without claiming any fence. The checker must report S-4.
  *
- * <p>Claims that only came late would race with the work, which a cold JVM can take a second to
- * begin.
+ * <p>Merely delaying the claims would race with the work, which can take a second to start on a
+ * cold JVM.
  */
 final class Promotion {
   Promotion(

@@ -1,10 +1,10 @@
 package dev.incumbent.fencing;
 
-/** Broken on purpose: every write is taken, whatever token it carries. The checker must say S-3. */
+/** Seeded bug: every write is accepted, whatever its token. The checker must report S-3. */
 public final class FenceRule {
   private FenceRule() {}
 
-  /** Always. */
+  /** Always returns true. */
   public static boolean admits(
       long claimedToken, String claimedGrant, FencingToken token, GrantId grant) {
     return true;

@@ -18,8 +18,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The whole command, from the packed jar, with one class broken: the checker names the rule. Where
- * this machine can make no lab it is skipped, or fails if {@code CI} is set.
+ * Runs {@code incumbent faults} from the packaged jar with one seeded bug, and expects the checker
+ * to report the violated rule. On a machine that does not support labs the test is skipped, or
+ * fails if {@code CI} is set.
  */
 @Tag("lab")
 @Timeout(value = 3, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
@@ -35,9 +36,9 @@ class RedGatesTest {
   private static final int VIOLATED = 1;
   private static final int BAD_INPUT = 2;
 
-  @TempDir private Path folder;
+  @TempDir private Path directory;
 
-  private record Ended(int code, String out, String err) {}
+  private record Result(int code, String out, String err) {}
 
   @ParameterizedTest
   @CsvSource({
@@ -48,42 +49,42 @@ class RedGatesTest {
     "elected-early, S-4",
     "idle-majority, S-10"
   })
-  void convicts(String gate, String rule) throws Exception {
+  void detectsSeededBug(String bug, String rule) throws Exception {
     requireLab();
 
-    String history = folder.resolve("history.jsonl").toString();
+    String history = directory.resolve("history.jsonl").toString();
 
-    Ended run =
-        faults(JARS + ":" + BREAKS, "--break", gate, "--json", "--history", history, "--seed", "1");
+    Result run =
+        faults(JARS + ":" + BREAKS, "--break", bug, "--json", "--history", history, "--seed", "1");
 
     assertThat(run.code()).as(run.err()).isEqualTo(VIOLATED);
     assertThat(run.out()).doesNotContain("EVIDENCE").contains("\"rule\":\"" + rule + "\"");
   }
 
   @Test
-  void theJarsAloneBreakNothing() throws Exception {
-    Ended run = faults(JARS, "--break", "fence");
+  void shippedJarsContainNoSeededBug() throws Exception {
+    Result run = faults(JARS, "--break", "fence");
 
     assertThat(run.code()).isEqualTo(BAD_INPUT);
     assertThat(run.err()).contains("requires the faulty implementations");
   }
 
   private void requireLab() throws Exception {
-    Ended check = faults(JARS, "--check");
+    Result check = faults(JARS, "--check");
     if (check.code() != CLEAN) {
       assertThat(System.getenv("CI")).as("CI is set, and %s", check.err()).isNull();
       abort("no gate was opened: " + check.err());
     }
   }
 
-  private Ended faults(String classPath, String... arguments)
+  private Result faults(String classPath, String... arguments)
       throws IOException, InterruptedException {
     List<String> command =
         new ArrayList<>(List.of(JAVA, "-XX:+UseSerialGC", "-XX:TieredStopAtLevel=1"));
     command.addAll(List.of("-cp", classPath, "dev.incumbent.cli.Main", "faults"));
     command.addAll(List.of(arguments));
-    Path out = folder.resolve("out");
-    Path err = folder.resolve("err");
+    Path out = directory.resolve("out");
+    Path err = directory.resolve("err");
     Process process =
         new ProcessBuilder(command)
             .redirectOutput(out.toFile())
@@ -91,7 +92,7 @@ class RedGatesTest {
             .start();
     try {
       int code = process.waitFor();
-      return new Ended(code, read(out), read(err));
+      return new Result(code, read(out), read(err));
     } finally {
       process.destroy();
     }

@@ -1,4 +1,4 @@
-/** Opens each red gate of the fault runs: what is broken must be convicted. */
+/** Checks that the fault runs detect each seeded bug. */
 @NullMarked
 package dev.incumbent.breaks;
 

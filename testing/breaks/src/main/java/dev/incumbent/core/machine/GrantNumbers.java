@@ -5,9 +5,9 @@ import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
 
 /**
- * Broken on purpose: the counter starts again at 1 with the process, for every entry that was
- * submitted since. What the log held before is numbered as it was, so that only grants after a
- * restart of all nodes go wrong. The checker must say S-1.
+ * Seeded bug: the token counter restarts at 1 with the process, for entries submitted since then.
+ * Older log entries keep their tokens, so only grants after a restart of all nodes are wrong. The
+ * checker must report S-1.
  */
 record GrantNumbers(FencingToken token, GrantId grant) {
   private static final long STARTED_AT_MILLIS = System.currentTimeMillis();

@@ -9,8 +9,8 @@ import java.util.Optional;
 import java.util.OptionalLong;
 
 /**
- * Broken on purpose: a linearizable read is answered from the state as it is, confirmed by nobody,
- * though a majority may be dead. The checker must say S-10.
+ * Seeded bug: a linearizable read is answered from local state without confirming a quorum, even if
+ * a majority is down. The checker must report S-10.
  */
 final class NodeReads {
   private final HostState state;

@@ -3,8 +3,8 @@ package dev.incumbent.core.session;
 import java.util.OptionalLong;
 
 /**
- * Broken on purpose: what was valid when it was acknowledged is not checked again, however long
- * anybody has waited since. The checker must say S-7.
+ * Seeded bug: a lease that was valid when acknowledged is never checked again, however much time
+ * has passed. The checker must report S-7.
  */
 public record RenewedLease(
     ClockReading sentAt, long deadlineNanos, OptionalLong maxWallGainMillis) {
