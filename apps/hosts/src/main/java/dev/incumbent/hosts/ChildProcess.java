@@ -22,14 +22,14 @@ import java.util.function.Consumer;
  * <p>Thread-safe. Lines are delivered in order on a dedicated thread.
  */
 public final class ChildProcess {
-  /** A process that has ended is gone for all others a moment before this JVM takes note of it. */
-  private static final Duration NOTICE = Duration.ofSeconds(2);
+  /** A signal to an exited process fails shortly before this JVM detects the exit. */
+  private static final Duration EXIT_DETECTION_DELAY = Duration.ofSeconds(2);
 
   private final String name;
   private final Process process;
   private final Watchdog watchdog;
   private final PrintStream input;
-  private final CompletableFuture<Void> silent = new CompletableFuture<>();
+  private final CompletableFuture<Void> stdoutClosed = new CompletableFuture<>();
   private volatile boolean endExpected;
 
   private ChildProcess(String name, Process process, Watchdog watchdog) {
@@ -40,12 +40,12 @@ public final class ChildProcess {
   }
 
   /**
-   * Starts it.
+   * Starts a process.
    *
-   * @param environment what it has beside this process's own
+   * @param environment variables added to this process's environment
    * @param errors the file that its stderr is appended to
-   * @param lines is handed each line of its stdout
-   * @throws UncheckedIOException if it cannot be started; the message says why
+   * @param lines receives each line of its stdout
+   * @throws UncheckedIOException if it cannot be started; the message gives the cause
    */
   public static ChildProcess start(
       String name,
@@ -92,9 +92,9 @@ public final class ChildProcess {
         }
       }
     } catch (IOException e) {
-      // The pipe broke with the process: there are no more lines.
+      // The pipe closed with the process, so there are no more lines.
     } finally {
-      silent.complete(null);
+      stdoutClosed.complete(null);
     }
   }
 
@@ -110,39 +110,39 @@ public final class ChildProcess {
     return process.isAlive();
   }
 
-  /** Writes a line to its stdin; nothing happens if it is gone. */
+  /** Writes a line to the process's stdin. Does nothing if the process has exited. */
   public void say(String line) {
     input.println(line);
   }
 
-  /** Ends its stdin. */
-  public void endInput() {
+  /** Closes the process's stdin. */
+  public void closeInput() {
     input.close();
   }
 
   /**
-   * Sends a signal by name: {@code KILL}, {@code STOP}, {@code CONT}, {@code TERM}. Nothing happens
-   * if it has ended.
+   * Sends a signal by name: {@code KILL}, {@code STOP}, {@code CONT} or {@code TERM}. Does nothing
+   * if the process has exited.
    */
   public void signal(String signal) {
     if (signal.equals("KILL") || signal.equals("TERM")) {
       expectEnd();
     }
-    if (!watchdog.signal(signal, process.pid()) && !endsNow()) {
+    if (!watchdog.signal(signal, process.pid()) && !hasJustExited()) {
       throw new IllegalStateException("cannot send SIG" + signal + " to " + name);
     }
   }
 
-  private boolean endsNow() {
+  private boolean hasJustExited() {
     try {
-      return awaitEnd(NOTICE);
+      return awaitEnd(EXIT_DETECTION_DELAY);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
       return true;
     }
   }
 
-  /** Kills it at once; a time at which it still lived. */
+  /** Kills the process, and returns {@link System#nanoTime} from just before the kill. */
   public long crash() {
     expectEnd();
     long before = System.nanoTime();
@@ -150,61 +150,61 @@ public final class ChildProcess {
     return before;
   }
 
-  /** Waits until it has ended, at most so long; whether it has. */
-  public boolean awaitEnd(Duration atMost) throws InterruptedException {
-    return process.waitFor(atMost.toNanos(), TimeUnit.NANOSECONDS);
+  /** Waits for the process to exit, and returns whether it did within the timeout. */
+  public boolean awaitEnd(Duration timeout) throws InterruptedException {
+    return process.waitFor(timeout.toNanos(), TimeUnit.NANOSECONDS);
   }
 
-  /** From now on its end is no surprise. */
+  /** Marks the process's exit as expected. */
   public void expectEnd() {
     endExpected = true;
   }
 
-  /** Whether this process has asked for its end, or said that it expects it. */
+  /** Whether this process has terminated the child or called {@link #expectEnd}. */
   public boolean isEndExpected() {
     return endExpected;
   }
 
   /**
-   * Completes when its last line was handed on: that is later than its end, and as late as that of
-   * whatever has inherited its stdout.
+   * Completes when the last line of stdout has been delivered. That is after the process, and every
+   * process that inherited its stdout, has exited.
    */
   public CompletableFuture<Void> onSilence() {
-    return silent.copy();
+    return stdoutClosed.copy();
   }
 
-  /** Completes when it has ended. */
+  /** Completes when the process has exited. */
   public CompletableFuture<Void> onEnd() {
     return process.onExit().thenApply(ended -> null);
   }
 
-  /** The exit code of a process that has ended. */
+  /** Returns the exit code of a process that has exited. */
   public int exitCode() {
     return process.exitValue();
   }
 
-  /** What its CPU clock shows, in the kernel's ticks. */
+  /** Returns the process's CPU time in kernel clock ticks. */
   public long cpuTicks() {
     return ProcessFile.cpuTicks(pid());
   }
 
-  /** What each of its threads has had of the CPUs, by the thread's id; empty if it is gone. */
+  /** Returns each thread's CPU times by thread id; empty if the process has exited. */
   public Map<String, CpuTime> cpuTimes() {
     return ProcessFile.cpuTimes(pid());
   }
 
-  /** The CPUs that it may run on, as {@code taskset} lists them. */
+  /** Returns the process's CPU affinity, in the list format of {@code taskset}. */
   public String cpus() {
-    String told = Shell.run("taskset", "-c", "-p", Long.toString(pid()));
-    return told.substring(told.lastIndexOf(' ') + 1);
+    String output = Shell.run("taskset", "-c", "-p", Long.toString(pid()));
+    return output.substring(output.lastIndexOf(' ') + 1);
   }
 
-  /** Lets all its threads, and those to come, run on these CPUs only; nothing if it is gone. */
+  /** Pins all current and future threads to these CPUs. Does nothing after the process exits. */
   public void runOn(String cpus) {
     var unused = Shell.ask(List.of("taskset", "-a", "-c", "-p", cpus, Long.toString(pid())));
   }
 
-  /** Whether the kernel calls it stopped. */
+  /** Whether the kernel reports the process as stopped by a signal. */
   public boolean isStopped() {
     return ProcessFile.state(pid()).equals("T");
   }

@@ -6,7 +6,7 @@ import java.util.Map;
 public record CpuTime(long ranNanos, long waitedNanos) {
   private static final CpuTime NONE = new CpuTime(0, 0);
 
-  /** What the threads that live have had since an earlier look at them, all together. */
+  /** Sums the time that the threads still alive have accumulated since an earlier sample. */
   public static CpuTime since(Map<String, CpuTime> before, Map<String, CpuTime> now) {
     long ran = 0;
     long waited = 0;

@@ -8,7 +8,7 @@ import java.util.function.Consumer;
 
 /** One host of a lab. Not thread-safe. */
 public final class Host {
-  /** The name of its one network interface. */
+  /** The name of the host's only network interface. */
   public static final String INTERFACE = "eth0";
 
   private final String name;
@@ -36,7 +36,7 @@ public final class Host {
   }
 
   /**
-   * Starts a process on this host, which ends with the lab.
+   * Starts a process on this host. It is killed when the lab closes.
    *
    * @see ChildProcess#start
    */
@@ -48,11 +48,11 @@ public final class Host {
     return started;
   }
 
-  /** The command that runs another on this host, with the process id that it starts with. */
+  /** Wraps a command so that it runs on this host, under the process id that it starts with. */
   public List<String> inside(List<String> command) {
-    List<String> whole = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
-    whole.addAll(command);
-    return whole;
+    List<String> wrapped = new ArrayList<>(List.of("ip", "netns", "exec", namespace));
+    wrapped.addAll(command);
+    return wrapped;
   }
 
   void ip(String... arguments) {

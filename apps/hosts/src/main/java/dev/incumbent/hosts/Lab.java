@@ -15,15 +15,15 @@ import java.util.stream.Stream;
  * <p>Not thread-safe.
  */
 public final class Lab implements AutoCloseable {
-  private static final String NETWORKS = "10.77.";
+  private static final String SUBNET_PREFIX = "10.77.";
 
-  /** Of labs that the machine does not reach: each has a bridge of its own, they may be alike. */
-  private static final int UNREACHABLE = 0;
+  /** The subnet of all labs that the machine cannot reach. Each has its own bridge. */
+  private static final int ISOLATED_SUBNET = 0;
 
-  /** Of the reachable ones there are 1 to this, by the third number of their addresses. */
-  private static final int REACHABLE = 254;
+  /** Reachable labs use the subnets from 1 to this, as the third octet of their addresses. */
+  private static final int REACHABLE_SUBNETS = 254;
 
-  private static final int MACHINE = 254;
+  private static final int MACHINE_OCTET = 254;
   private static final List<String> TOOLS =
       List.of("ip", "iptables", "tc", "setsid", "taskset", "mount");
 
@@ -35,24 +35,24 @@ public final class Lab implements AutoCloseable {
   private Lab(String run, LabRegistry registry, int network) {
     this.run = run;
     this.registry = registry;
-    this.network = NETWORKS + network + ".";
+    this.network = SUBNET_PREFIX + network + ".";
   }
 
   /**
-   * Makes the bridge.
+   * Creates the bridge.
    *
-   * @throws LabUnavailableException if this machine cannot
+   * @throws LabUnavailableException if this machine does not support labs
    */
   public static Lab open() throws LabUnavailableException {
     requirePossible();
-    return open(UNREACHABLE);
+    return open(ISOLATED_SUBNET);
   }
 
   /**
-   * As {@link #open}, and the processes of this machine reach the hosts, on addresses that nothing
-   * else here has a way to.
+   * Like {@link #open}, but this machine's processes can reach the hosts, on a subnet that has no
+   * other route here.
    *
-   * @throws LabUnavailableException if this machine cannot
+   * @throws LabUnavailableException if this machine does not support labs
    */
   public static Lab openReachable() throws LabUnavailableException {
     requirePossible();
@@ -61,18 +61,18 @@ public final class Lab implements AutoCloseable {
     return lab;
   }
 
-  /** The first one that is free, counted from a place of this process's own. */
+  /** Returns the first unused subnet, searching from an offset derived from the process id. */
   private static int freeNetwork() throws LabUnavailableException {
     String routes = Shell.run("ip", "-4", "route", "show", "table", "all");
     long first = ProcessHandle.current().pid();
-    for (int i = 0; i < REACHABLE; i++) {
-      int network = 1 + (int) ((first + i) % REACHABLE);
-      if (!routes.contains(NETWORKS + network + ".")) {
+    for (int i = 0; i < REACHABLE_SUBNETS; i++) {
+      int network = 1 + (int) ((first + i) % REACHABLE_SUBNETS);
+      if (!routes.contains(SUBNET_PREFIX + network + ".")) {
         return network;
       }
     }
     throw new LabUnavailableException(
-        "every subnet of " + NETWORKS + "0.0/16 is in use on this machine");
+        "every subnet of " + SUBNET_PREFIX + "0.0/16 is in use on this machine");
   }
 
   private static Lab open(int network) {
@@ -88,9 +88,9 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Returns if a lab can be made here.
+   * Checks that this machine supports labs.
    *
-   * @throws LabUnavailableException if not, with what is missing
+   * @throws LabUnavailableException if it does not; the message states what is missing
    */
   public static void requirePossible() throws LabUnavailableException {
     if (!System.getProperty("os.name").toLowerCase(Locale.ROOT).contains("linux")) {
@@ -104,33 +104,33 @@ public final class Lab implements AutoCloseable {
       }
     }
     String probe = "inc-probe-" + ProcessHandle.current().pid();
-    Shell.Output made = Shell.ask(List.of("ip", "netns", "add", probe));
-    if (!made.ok()) {
+    Shell.Output created = Shell.ask(List.of("ip", "netns", "add", probe));
+    if (!created.ok()) {
       throw new LabUnavailableException(
-          "root and permission to create namespaces are required: " + made.text());
+          "root and permission to create namespaces are required: " + created.text());
     }
     try {
-      requireFilter(probe);
+      requireNetworking(probe);
     } finally {
       var unused = Shell.ask(List.of("ip", "netns", "del", probe));
     }
   }
 
-  private static void requireFilter(String probe) throws LabUnavailableException {
-    List<List<String>> needed =
+  private static void requireNetworking(String probe) throws LabUnavailableException {
+    List<List<String>> commands =
         List.of(
             List.of("ip", "-n", probe, "link", "add", "br0", "type", "bridge"),
             List.of("ip", "-n", probe, "link", "add", "va", "type", "veth", "peer", "name", "vb"),
             List.of("ip", "netns", "exec", probe, "iptables", "-A", "INPUT", "-j", "DROP"));
-    for (List<String> command : needed) {
-      Shell.Output answer = Shell.ask(command);
-      if (!answer.ok()) {
-        throw new LabUnavailableException(String.join(" ", command) + ": " + answer.text());
+    for (List<String> command : commands) {
+      Shell.Output output = Shell.ask(command);
+      if (!output.ok()) {
+        throw new LabUnavailableException(String.join(" ", command) + ": " + output.text());
       }
     }
   }
 
-  /** Adds a host of that name, connected. */
+  /** Adds a host and connects it to the bridge. */
   public Host host(String name) {
     int number = hosts.size() + 1;
     String namespace = name(name);
@@ -147,24 +147,24 @@ public final class Lab implements AutoCloseable {
   }
 
   private void connect(String namespace, String port) {
-    plug(port, List.of("name", Host.INTERFACE, "netns", namespace));
+    attachVeth(port, List.of("name", Host.INTERFACE, "netns", namespace));
   }
 
-  /** The interface goes with the bridge's namespace, whoever removes that. */
+  /** The interface disappears with the bridge's namespace, whichever process removes that. */
   private void connectMachine() {
-    String own = "inc" + run;
-    plug("machine", List.of("name", own));
-    Shell.run("ip", "addr", "add", network + MACHINE + "/24", "dev", own);
-    Shell.run("ip", "link", "set", own, "up");
+    String device = "inc" + run;
+    attachVeth("machine", List.of("name", device));
+    Shell.run("ip", "addr", "add", network + MACHINE_OCTET + "/24", "dev", device);
+    Shell.run("ip", "link", "set", device, "up");
   }
 
-  /** Puts one end of a cable into the bridge. */
-  private void plug(String port, List<String> otherEnd) {
-    List<String> cable =
+  /** Creates a veth pair and attaches one end to the bridge. */
+  private void attachVeth(String port, List<String> peer) {
+    List<String> command =
         new ArrayList<>(List.of("ip", "link", "add", port, "netns", name("switch")));
-    cable.addAll(List.of("type", "veth", "peer"));
-    cable.addAll(otherEnd);
-    Shell.run(cable);
+    command.addAll(List.of("type", "veth", "peer"));
+    command.addAll(peer);
+    Shell.run(command);
     inSwitch("link", "set", port, "master", "br0");
     inSwitch("link", "set", port, "up");
   }
@@ -184,22 +184,22 @@ public final class Lab implements AutoCloseable {
   }
 
   /**
-   * Ends every process and removes every host and mount. Idempotent.
+   * Kills every process and removes every host and mount. Idempotent.
    *
-   * @throws IllegalStateException if something is left all the same
+   * @throws IllegalStateException if a namespace or mount remains
    */
   @Override
   public void close() {
     registry.close();
-    String left =
+    String leaked =
         Stream.concat(
                 Shell.run("ip", "netns", "list").lines().filter(l -> l.startsWith(name(""))),
                 Shell.run("cat", "/proc/mounts")
                     .lines()
                     .filter(l -> l.contains(registry.folder().toString())))
             .collect(Collectors.joining(", "));
-    if (!left.isEmpty()) {
-      throw new IllegalStateException("the run left behind: " + left);
+    if (!leaked.isEmpty()) {
+      throw new IllegalStateException("the run left behind: " + leaked);
     }
   }
 }

@@ -26,30 +26,30 @@ public final class LabRegistry implements AutoCloseable {
 
   private final Path directory;
   private final Path script;
-  private final Process companion;
+  private final Process teardown;
   private final Watchdog watchdog = new Watchdog();
 
-  private LabRegistry(Path directory, Path script, Process companion) {
+  private LabRegistry(Path directory, Path script, Process teardown) {
     this.directory = directory;
     this.script = script;
-    this.companion = companion;
+    this.teardown = teardown;
   }
 
-  /** Begins a run's folder, and starts its companion. */
+  /** Creates a run's directory and starts its teardown process. */
   static LabRegistry open(String run) {
     Path directory = root().resolve(run);
     try {
       Files.createDirectories(directory);
-      long own = ProcessHandle.current().pid();
-      Files.writeString(directory.resolve(OWNER), own + " " + startOf(own).orElse(""));
+      long ownPid = ProcessHandle.current().pid();
+      Files.writeString(directory.resolve(OWNER), ownPid + " " + startTime(ownPid).orElse(""));
       Files.writeString(directory.resolve(RESOURCES), "");
       Path script = writeScript();
-      Process companion =
+      Process teardown =
           new ProcessBuilder("setsid", "sh", script.toString(), directory.toString(), "watch")
               .redirectOutput(ProcessBuilder.Redirect.DISCARD)
               .redirectError(ProcessBuilder.Redirect.DISCARD)
               .start();
-      return new LabRegistry(directory, script, companion);
+      return new LabRegistry(directory, script, teardown);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot create the run's directory " + directory, e);
     }
@@ -59,25 +59,25 @@ public final class LabRegistry implements AutoCloseable {
     return directory;
   }
 
-  /** Sends signals to the processes on the hosts. */
+  /** Returns the watchdog that signals the processes on the hosts. */
   Watchdog watchdog() {
     return watchdog;
   }
 
   void host(String name) {
-    note("host " + name);
+    append("host " + name);
   }
 
   /** Records a mount point before it is mounted, so that it is unmounted with the lab. */
   public void mount(Path point) {
-    note("mount " + point);
+    append("mount " + point);
   }
 
   void process(long pid) {
-    startOf(pid).ifPresent(start -> note("process " + pid + " " + start));
+    startTime(pid).ifPresent(start -> append("process " + pid + " " + start));
   }
 
-  private synchronized void note(String line) {
+  private synchronized void append(String line) {
     try {
       Files.writeString(directory.resolve(RESOURCES), line + "\n", StandardOpenOption.APPEND);
     } catch (IOException e) {
@@ -85,13 +85,13 @@ public final class LabRegistry implements AutoCloseable {
     }
   }
 
-  /** Ends all of it, through the companion. Idempotent. */
+  /** Has the teardown process remove all recorded resources. Idempotent. */
   @Override
   public void close() {
     watchdog.close();
     try {
-      companion.getOutputStream().close();
-      var unused = companion.waitFor();
+      teardown.getOutputStream().close();
+      var unused = teardown.waitFor();
       Files.deleteIfExists(script);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
@@ -100,7 +100,7 @@ public final class LabRegistry implements AutoCloseable {
     }
   }
 
-  /** Ends what earlier runs left whose own process is gone; returns their names. */
+  /** Removes the resources of earlier runs whose owner has exited, and returns their names. */
   public static List<String> cleanAll() {
     List<String> cleaned = new ArrayList<>();
     if (!Files.isDirectory(root())) {
@@ -109,7 +109,7 @@ public final class LabRegistry implements AutoCloseable {
     try (Stream<Path> runs = Files.list(root())) {
       Path script = writeScript();
       for (Path run : runs.filter(Files::isDirectory).sorted().toList()) {
-        if (!ownerLives(run)) {
+        if (!isOwnerAlive(run)) {
           Shell.run("sh", script.toString(), run.toString());
           cleaned.add(run.getFileName().toString());
         }
@@ -121,19 +121,19 @@ public final class LabRegistry implements AutoCloseable {
     }
   }
 
-  private static boolean ownerLives(Path run) throws IOException {
+  private static boolean isOwnerAlive(Path run) throws IOException {
     Path owner = run.resolve(OWNER);
     if (Files.notExists(owner)) {
       return false;
     }
-    String[] words = Files.readString(owner).strip().split(" ", 2);
-    return words.length == 2
-        && startOf(Long.parseLong(words[0])).filter(words[1]::equals).isPresent();
+    String[] fields = Files.readString(owner).strip().split(" ", 2);
+    return fields.length == 2
+        && startTime(Long.parseLong(fields[0])).filter(fields[1]::equals).isPresent();
   }
 
-  /** When a process started, in the kernel's own count; empty if there is none of that id. */
-  static Optional<String> startOf(long pid) {
-    return ProcessFile.stat(pid).map(words -> words.get(ProcessFile.START));
+  /** Returns a process's start time in kernel ticks; empty if there is no such process. */
+  static Optional<String> startTime(long pid) {
+    return ProcessFile.stat(pid).map(fields -> fields.get(ProcessFile.START));
   }
 
   private static Path root() {

@@ -12,38 +12,36 @@ import java.util.ArrayDeque;
  * <p>Thread-safe.
  */
 final class PortClaims {
-  /** By then the first of them has long been listened at. */
-  private static final int MOST = 256;
+  /** The oldest reservation is dropped beyond this; its server has long been listening by then. */
+  private static final int MAX_CLAIMS = 256;
 
-  private static final String DESK = "127.73.78.67";
+  private static final String CLAIM_ADDRESS = "127.73.78.67";
   private static final ArrayDeque<DatagramSocket> CLAIMS = new ArrayDeque<>();
 
-  /**
-   * Some systems have no other address of loopback than the usual one: nothing is claimed there.
-   */
+  /** Some systems have only the usual loopback address. Nothing is reserved on those. */
   private static final boolean CAN_CLAIM = canClaim();
 
   private PortClaims() {}
 
-  /** Whether nobody has claimed it before. */
+  /** Reserves a port, and returns false if it is already reserved. */
   static synchronized boolean claim(int port) {
     if (!CAN_CLAIM) {
       return true;
     }
     try {
-      CLAIMS.add(new DatagramSocket(new InetSocketAddress(DESK, port)));
+      CLAIMS.add(new DatagramSocket(new InetSocketAddress(CLAIM_ADDRESS, port)));
     } catch (SocketException e) {
       return false;
     }
-    if (CLAIMS.size() > MOST) {
+    if (CLAIMS.size() > MAX_CLAIMS) {
       CLAIMS.remove().close();
     }
     return true;
   }
 
   private static boolean canClaim() {
-    try (DatagramSocket any = new DatagramSocket(new InetSocketAddress(DESK, 0))) {
-      return any.isBound();
+    try (DatagramSocket socket = new DatagramSocket(new InetSocketAddress(CLAIM_ADDRESS, 0))) {
+      return socket.isBound();
     } catch (SocketException e) {
       return false;
     }

@@ -32,7 +32,7 @@ public final class Ports {
     List<ServerSocket> sockets = new ArrayList<>();
     try {
       for (int i = 0; i < count; i++) {
-        sockets.add(listenAnywhere());
+        sockets.add(bindNextFreePort());
       }
       return sockets.stream().map(ServerSocket::getLocalPort).toList();
     } catch (IOException e) {
@@ -42,7 +42,7 @@ public final class Ports {
     }
   }
 
-  private static ServerSocket listenAnywhere() throws IOException {
+  private static ServerSocket bindNextFreePort() throws IOException {
     while (true) {
       int port = NEXT.getAndUpdate(last -> last < MAX ? last + 1 : MIN);
       try {
@@ -52,7 +52,7 @@ public final class Ports {
         }
         free.close();
       } catch (BindException e) {
-        // Somebody listens there: the next one, then.
+        // The port is in use. Try the next one.
       }
     }
   }

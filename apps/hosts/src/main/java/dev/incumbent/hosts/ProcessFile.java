@@ -11,7 +11,7 @@ import java.util.stream.Stream;
 
 /** Reads a process's state from {@code /proc/PID/stat}. */
 final class ProcessFile {
-  /** Places in {@link #stat}, which begins after the name: the state, the CPU time, the start. */
+  /** Indexes into {@link #stat}, whose fields start after the command name. */
   static final int STATE = 0;
 
   static final int USER_TICKS = 11;
@@ -29,14 +29,14 @@ final class ProcessFile {
     }
   }
 
-  /** The CPU time that a process has had, in the kernel's ticks; −1 if it is gone. */
+  /** Returns a process's CPU time in kernel ticks; −1 if it has exited. */
   static long cpuTicks(long pid) {
     return stat(pid)
         .map(s -> Long.parseLong(s.get(USER_TICKS)) + Long.parseLong(s.get(SYSTEM_TICKS)))
         .orElse(-1L);
   }
 
-  /** What each thread of a process has had of the CPUs, by its id; empty if the process is gone. */
+  /** Returns the CPU times of a process's threads by thread id; empty if it has exited. */
   static Map<String, CpuTime> cpuTimes(long pid) {
     Map<String, CpuTime> times = new TreeMap<>();
     try (Stream<Path> threads = Files.list(Path.of("/proc", Long.toString(pid), "task"))) {
@@ -51,14 +51,14 @@ final class ProcessFile {
 
   private static Optional<CpuTime> findCpuTime(Path thread) {
     try {
-      String[] words = Files.readString(thread.resolve("schedstat")).strip().split(" ", 3);
-      return Optional.of(new CpuTime(Long.parseLong(words[0]), Long.parseLong(words[1])));
+      String[] fields = Files.readString(thread.resolve("schedstat")).strip().split(" ", 3);
+      return Optional.of(new CpuTime(Long.parseLong(fields[0]), Long.parseLong(fields[1])));
     } catch (IOException e) {
       return Optional.empty();
     }
   }
 
-  /** {@code T} for a stopped one; empty if it is gone. */
+  /** Returns the state, such as {@code T} for a stopped process; empty if it has exited. */
   static String state(long pid) {
     return stat(pid).map(s -> s.get(STATE)).orElse("");
   }

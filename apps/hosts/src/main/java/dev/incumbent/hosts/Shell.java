@@ -9,14 +9,14 @@ import java.util.List;
 public final class Shell {
   private Shell() {}
 
-  /** What a command printed, on stderr too. */
+  /** A command's exit code, and its stdout and stderr combined. */
   public record Output(int code, String text) {
     public boolean ok() {
       return code == 0;
     }
   }
 
-  /** Runs it; returns what it printed. */
+  /** Runs a command and returns its result, whatever the exit code. */
   public static Output ask(List<String> command) {
     try {
       Process process = new ProcessBuilder(command).redirectErrorStream(true).start();
@@ -32,14 +32,14 @@ public final class Shell {
     }
   }
 
-  /** Runs it, and fails if it does. */
+  /** Runs a command and returns its output. Throws if the exit code is not 0. */
   public static String run(List<String> command) {
-    Output answer = ask(command);
-    if (!answer.ok()) {
+    Output output = ask(command);
+    if (!output.ok()) {
       throw new IllegalStateException(
-          String.join(" ", command) + " failed with " + answer.code() + ": " + answer.text());
+          String.join(" ", command) + " failed with " + output.code() + ": " + output.text());
     }
-    return answer.text();
+    return output.text();
   }
 
   public static String run(String... command) {

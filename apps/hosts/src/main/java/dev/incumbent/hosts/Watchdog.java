@@ -34,8 +34,8 @@ public final class Watchdog implements AutoCloseable {
       """;
 
   private final Process shell;
-  private final PrintStream orders;
-  private final BufferedReader answers;
+  private final PrintStream commands;
+  private final BufferedReader replies;
 
   public Watchdog() {
     try {
@@ -44,36 +44,36 @@ public final class Watchdog implements AutoCloseable {
       throw new UncheckedIOException(
           "cannot start /bin/sh to watch child processes: " + e.getMessage(), e);
     }
-    orders = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
-    answers =
+    commands = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
+    replies =
         new BufferedReader(
             new InputStreamReader(shell.getInputStream(), StandardCharsets.US_ASCII));
   }
 
-  /** From now on the process ends with this one. */
+  /** Registers a process to be killed when this one exits. */
   void watch(long pid) {
-    orders.println("watch " + pid);
+    commands.println("watch " + pid);
   }
 
-  /** The process has ended: its id may belong to another soon. */
+  /** Unregisters a process that has exited, because its id may be reused. */
   void forget(long pid) {
-    orders.println("forget " + pid);
+    commands.println("forget " + pid);
   }
 
-  /** Sends a signal by name; whether there was a process to take it. */
+  /** Sends a signal by name, and returns whether the process existed. */
   synchronized boolean signal(String signal, long pid) {
-    orders.println(signal + " " + pid);
+    commands.println(signal + " " + pid);
     try {
-      return "sent".equals(answers.readLine());
+      return "sent".equals(replies.readLine());
     } catch (IOException e) {
       throw new UncheckedIOException("the shell that sends signals does not respond", e);
     }
   }
 
-  /** Ends everything that is still watched. */
+  /** Kills every process that is still registered. */
   @Override
   public void close() {
-    orders.close();
+    commands.close();
     try {
       var unused = shell.waitFor();
     } catch (InterruptedException e) {

@@ -16,14 +16,14 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("lab")
 class ChildProcessTest {
-  private static final Duration PATIENCE = Duration.ofSeconds(20);
+  private static final Duration TIMEOUT = Duration.ofSeconds(20);
 
   @TempDir Path directory;
   private final Watchdog watchdog = new Watchdog();
   private final List<String> lines = new ArrayList<>();
 
   @AfterEach
-  void endAll() {
+  void killChildren() {
     watchdog.close();
   }
 
@@ -34,7 +34,7 @@ class ChildProcessTest {
   }
 
   private static void await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean() && System.nanoTime() < deadline) {
       Thread.sleep(1);
     }
@@ -42,7 +42,7 @@ class ChildProcessTest {
   }
 
   @Test
-  void stopsAndGoesOn() throws InterruptedException {
+  void pausesAndResumes() throws InterruptedException {
     ChildProcess sleeping = start("sleep", "60");
 
     sleeping.signal("STOP");
@@ -53,27 +53,27 @@ class ChildProcessTest {
   }
 
   @Test
-  void takesNoSignalOnceItHasEnded() throws InterruptedException {
-    ChildProcess ended = start("true");
-    assertThat(ended.awaitEnd(PATIENCE)).isTrue();
+  void ignoresSignalsAfterExit() throws InterruptedException {
+    ChildProcess exited = start("true");
+    assertThat(exited.awaitEnd(TIMEOUT)).isTrue();
 
-    assertThatCode(() -> ended.signal("STOP")).doesNotThrowAnyException();
+    assertThatCode(() -> exited.signal("STOP")).doesNotThrowAnyException();
   }
 
   @Test
-  void handsOnWholeLinesOnly() {
+  void deliversOnlyCompleteLines() {
     start("sh", "-c", "printf 'given %s\\n\\n  ä\\ncut o' $GIVEN").onSilence().join();
 
     assertThat(lines).containsExactly("given it", "", "  ä");
   }
 
   @Test
-  void endsWithItsWatchdogAlsoWhenStopped() throws InterruptedException {
+  void watchdogKillsEvenAPausedProcess() throws InterruptedException {
     ChildProcess sleeping = start("sleep", "60");
     sleeping.signal("STOP");
 
     watchdog.close();
 
-    assertThat(sleeping.awaitEnd(PATIENCE)).isTrue();
+    assertThat(sleeping.awaitEnd(TIMEOUT)).isTrue();
   }
 }

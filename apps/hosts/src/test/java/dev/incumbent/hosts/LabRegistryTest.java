@@ -17,13 +17,13 @@ class LabRegistryTest {
   private final Process process = start();
 
   @AfterEach
-  void end() {
+  void tearDown() {
     registry.close();
     process.destroyForcibly();
   }
 
   @Test
-  void endsWhatWasWrittenDownAndDeletesTheFolder() throws InterruptedException {
+  void killsRecordedProcessesAndDeletesTheDirectory() throws InterruptedException {
     registry.process(process.pid());
 
     registry.close();
@@ -33,7 +33,7 @@ class LabRegistryTest {
   }
 
   @Test
-  void sparesAProcessThatOnlyHasTheIdOfOneThatWasWrittenDown() throws IOException {
+  void sparesAProcessThatReusesARecordedId() throws IOException {
     Files.writeString(
         registry.folder().resolve("resources"),
         "process " + process.pid() + " 1\n",
@@ -46,13 +46,13 @@ class LabRegistryTest {
   }
 
   @Test
-  void sparesARunWhoseOwnProcessLives() {
+  void sparesARunWhoseOwnerIsAlive() {
     assertThat(LabRegistry.cleanAll()).doesNotContain(registry.folder().getFileName().toString());
     assertThat(registry.folder()).exists();
   }
 
   @Test
-  void cleansARunWhoseOwnProcessIsGone() throws IOException {
+  void cleansARunWhoseOwnerHasExited() throws IOException {
     Files.writeString(registry.folder().resolve("owner"), ProcessHandle.current().pid() + " 1");
 
     assertThat(LabRegistry.cleanAll()).contains(registry.folder().getFileName().toString());

@@ -5,9 +5,9 @@ import static org.assertj.core.api.Assertions.assertThat;
 import org.junit.jupiter.api.Test;
 
 final class PortsTest {
-  /** A claim of this process is refused as another's would be: both are sockets. */
+  /** A reservation is a socket, so one by this process conflicts just like another process's. */
   @Test
-  void givesNoPortThatWasClaimed() {
+  void skipsReservedPorts() {
     int last = Ports.free(1).get(0);
     var unused = PortClaims.claim(last + 1);
     assertThat(Ports.free(2)).doesNotContain(last, last + 1);

@@ -4,37 +4,37 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Judges a recorded history by the rules of {@code docs/spec.md}. It knows nothing of the program
- * that made it, nor of what was broken in it on purpose.
+ * Checks a recorded history against the rules of {@code docs/spec.md}. It knows nothing about the
+ * program that produced the history, or about bugs seeded in it.
  *
- * <p>Pure: no thread, clock or I/O; equal histories give equal verdicts.
+ * <p>Pure: it uses no thread, clock or I/O, and equal histories give equal verdicts.
  */
 public final class Checker {
   private static final List<Rule> RULES =
       List.of(
-          new TokensGrow(),
-          new StorageDecides(),
-          new ClaimBeforeServing(),
-          new StopBeforeRelease(),
-          new ExpiresByItself(),
-          new AcknowledgedIsDurable(),
-          new OnlyOnce(),
-          new NoQuorumNoChange(),
-          new ReadsAreCurrent(),
-          new RegistersAreLinearizable(),
-          new OneEndEach(),
-          new ObserversMissNothing(),
-          new OneValidAtATime(),
-          new CommandsEndInTime(),
-          new OneRaftLeaderATerm(),
-          new GoesOnAfterHealing(),
-          new NoChangeWithoutCause(),
-          new NoHerdNoLivelock(),
-          new FaultsHappened());
+          new MonotonicTokenRule(),
+          new FencingRule(),
+          new ClaimBeforeWorkRule(),
+          new StopBeforeReleaseRule(),
+          new LeaseExpiryRule(),
+          new DurabilityRule(),
+          new AtMostOnceRule(),
+          new QuorumRule(),
+          new ReadFreshnessRule(),
+          new LinearizabilityRule(),
+          new SingleEndRule(),
+          new ObserverOrderRule(),
+          new LeaseExclusionRule(),
+          new CommandTerminationRule(),
+          new RaftTermRule(),
+          new RecoveryRule(),
+          new StableLeadershipRule(),
+          new HerdAndLivelockRule(),
+          new FaultEvidenceRule());
 
   private Checker() {}
 
-  /** The verdict on a history. */
+  /** Checks every rule and returns the verdict. */
   public static Verdict judge(History history) {
     List<Violation> violations = new ArrayList<>();
     RULES.forEach(rule -> violations.addAll(rule.check(history)));
@@ -43,17 +43,12 @@ public final class Checker {
     long accepted = 0;
     long overlaps = 0;
     for (String storage : history.storages()) {
-      List<HistoryEvent.Write> stale = StorageDecides.staleWrites(history, storage);
+      List<HistoryEvent.Write> stale = FencingRule.staleWrites(history, storage);
       attempted += stale.size();
-      accepted += stale.stream().filter(w -> StorageDecides.tookEffect(history, w)).count();
-      overlaps += StorageDecides.outOfOrder(history, storage).size();
+      accepted += stale.stream().filter(w -> FencingRule.tookEffect(history, w)).count();
+      overlaps += FencingRule.outOfOrder(history, storage).size();
     }
     return new Verdict(
-        tokens,
-        attempted,
-        accepted,
-        AcknowledgedIsDurable.lost(history).size(),
-        overlaps,
-        violations);
+        tokens, attempted, accepted, DurabilityRule.lost(history).size(), overlaps, violations);
   }
 }

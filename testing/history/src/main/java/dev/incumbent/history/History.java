@@ -10,7 +10,7 @@ import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Predicate;
 
-/** A recorded history: events in the order in which they were collected, which means nothing. */
+/** A recorded history. The order of collection says nothing about the order of occurrence. */
 public final class History {
   private final Map<Class<?>, List<HistoryEvent>> byType = new LinkedHashMap<>();
 
@@ -18,19 +18,19 @@ public final class History {
     events.forEach(e -> byType.computeIfAbsent(e.getClass(), t -> new ArrayList<>()).add(e));
   }
 
-  /** All events of a type. */
-  @SuppressWarnings("unchecked") // each list has the events of its own type only
+  /** Returns all events of a type. */
+  @SuppressWarnings("unchecked") // Each list holds only events of its key's type.
   public <E extends HistoryEvent> List<E> all(Class<E> type) {
     return Collections.unmodifiableList((List<E>) byType.getOrDefault(type, List.of()));
   }
 
-  /** All grants, in log order. */
+  /** Returns all grants, in log order. */
   public List<HistoryEvent.Granted> grants() {
     return sorted(
         HistoryEvent.Granted.class, Comparator.comparingLong(HistoryEvent.Granted::position));
   }
 
-  /** The names of the storages that anything was written to. */
+  /** Returns the names of the stores that were written to. */
   public Set<String> storages() {
     Set<String> names = new TreeSet<>();
     all(HistoryEvent.Write.class).forEach(w -> names.add(w.storage()));
@@ -38,17 +38,17 @@ public final class History {
     return names;
   }
 
-  /** The writes to a storage that match. */
-  public List<HistoryEvent.Write> writes(String storage, Predicate<HistoryEvent.Write> wanted) {
+  /** Returns the writes to a store that match the filter. */
+  public List<HistoryEvent.Write> writes(String storage, Predicate<HistoryEvent.Write> filter) {
     return all(HistoryEvent.Write.class).stream()
         .filter(w -> w.storage().equals(storage))
-        .filter(wanted)
+        .filter(filter)
         .toList();
   }
 
   /**
-   * Every effect that is known to have taken place in a storage, in the storage's own order: what
-   * it was read to hold at the end, and what it acknowledged with a position.
+   * Returns every write known to have taken effect in a store, in commit order: those found by the
+   * final read, and those acknowledged with a position.
    */
   public List<HistoryEvent.Committed> effects(String storage) {
     List<HistoryEvent.Committed> effects = new ArrayList<>();

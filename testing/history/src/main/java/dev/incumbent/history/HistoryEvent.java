@@ -4,46 +4,47 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One thing that was seen happening. Times are readings of one machine's monotonic clock in
- * nanoseconds, which all its processes share; they are stamped by the process that names itself, or
- * by a collector that it asks for the time before a call and tells after it.
+ * An observed event. Times are nanoseconds on the monotonic clock that all processes of one machine
+ * share. They are taken by the named process itself, or by a recorder that the process notifies
+ * before and after each call.
+ *
+ * <p>The names of these records and their components are the history file's format.
  */
 public sealed interface HistoryEvent {
-  /** The coordinator granted an election: told by an observer, in log order. */
+  /** The coordinator granted an election. An observer reports these in log order. */
   record Granted(String election, long position, long token, String grant, String candidate)
       implements HistoryEvent {}
 
-  /** The coordinator ended a leadership: told by an observer, in log order. */
+  /** The coordinator ended a leadership. An observer reports these in log order. */
   record Ended(
       String election, long position, long token, String grant, String reason, long seenNanos)
       implements HistoryEvent {}
 
-  /** A candidate's fence was claimed: the claim was committed before {@code atNanos}. */
+  /** A candidate claimed a fence. The claim was committed before {@code atNanos}. */
   record Claimed(String process, String storage, String election, long token, long atNanos)
       implements HistoryEvent {}
 
-  /** A candidate's work began. */
+  /** A candidate's work started. */
   record Elected(String process, String election, long token, long atNanos)
       implements HistoryEvent {}
 
-  /** A candidate saw that its leadership must stop. */
+  /** A candidate saw its leadership's stop signal. */
   record StopSeen(String process, String election, long token, long atNanos)
       implements HistoryEvent {}
 
-  /** A candidate's work returned: nothing of it runs any more. */
+  /** A candidate's work returned, and no part of it is still running. */
   record WorkReturned(String process, String election, long token, long atNanos)
       implements HistoryEvent {}
 
-  /** A candidate was told that its leadership ended. */
+  /** A candidate was notified that its leadership ended. */
   record EndTold(String process, String election, long token, long atNanos)
       implements HistoryEvent {}
 
   /**
-   * A process tried to write.
+   * A process attempted a write.
    *
    * @param value unique among all writes
-   * @param position the place in its own order that the storage answered with; empty if it gave
-   *     none
+   * @param position the position in its commit order that the store returned; empty if it gave none
    */
   record Write(
       String process,
@@ -57,14 +58,14 @@ public sealed interface HistoryEvent {
       Optional<Long> position)
       implements HistoryEvent {}
 
-  /** A storage's own record of an effect, in its commit order, read at the very end. */
+  /** A write that a store had committed, according to the final read at the end of the run. */
   record Committed(String storage, String election, long position, long token, String value)
       implements HistoryEvent {}
 
   /**
    * A read.
    *
-   * @param linearizable it was presented as linearizable
+   * @param linearizable whether the result claimed to be linearizable
    */
   record Read(
       String process,
@@ -76,13 +77,13 @@ public sealed interface HistoryEvent {
       implements HistoryEvent {}
 
   /**
-   * A process used a register: a key that it and others read and write, with values that nobody
-   * writes twice.
+   * An operation on a register: a key that several processes read and write, and to which no value
+   * is written twice.
    *
-   * @param expected of a comparison, the value that is to be replaced; empty for none
-   * @param value what was read or was to be written; empty for none
-   * @param outcome {@code REFUSED} for a comparison that found another value, and for a write that
-   *     surely was not applied
+   * @param expected the value that a compare-and-set expects; empty for none
+   * @param value the value that was read or was to be written; empty for none
+   * @param outcome {@code REFUSED} for a compare-and-set that found another value, and for a write
+   *     that was definitely not applied
    */
   record RegisterUse(
       String process,
@@ -94,7 +95,7 @@ public sealed interface HistoryEvent {
       long returnNanos,
       Outcome outcome)
       implements HistoryEvent {
-    /** What was done; each read is one that was presented as linearizable. */
+    /** The kind of operation. Only reads that claimed to be linearizable are recorded. */
     public enum Action {
       READ,
       WRITE,
@@ -103,9 +104,10 @@ public sealed interface HistoryEvent {
   }
 
   /**
-   * A leadership called itself valid at some instant between the two readings.
+   * A leadership reported itself valid at some instant between the two times.
    *
-   * @param exclusive it is {@code AFTER_LEASE}: no two of its election may be valid at one time
+   * @param exclusive whether it is {@code AFTER_LEASE}, so that no two leaderships of its election
+   *     may be valid at once
    */
   record Valid(
       String process,
@@ -117,40 +119,39 @@ public sealed interface HistoryEvent {
       implements HistoryEvent {}
 
   /**
-   * An observer of all elections was told something, in the order in which it was told.
+   * An observer of all elections received an event. These are recorded in delivery order.
    *
-   * @param resync it was told the state as of that position, instead of one event
-   * @param index and {@code ordinal}: the position in the order of all events
+   * @param resync whether it received the state as of this position instead of a single event
+   * @param index with {@code ordinal}, the position in the total order of events
    * @param what the event; empty for a resync
    */
   record Observed(String observer, boolean resync, long index, int ordinal, String what)
       implements HistoryEvent {}
 
-  /** A node of the coordinator said which Raft term it is in, and whether it leads it. */
+  /** A coordinator node reported its Raft term, and whether it is the leader of that term. */
   record RaftTerm(String node, long term, boolean leads) implements HistoryEvent {}
 
   /**
-   * Everything was whole from {@code atNanos} on: an operation that begins later must succeed
-   * within the bound.
+   * All faults were healed at {@code atNanos}. An operation that starts later must succeed within
+   * the bound.
    */
   record Healed(long atNanos, long boundNanos) implements HistoryEvent {}
 
   /** A process started; {@code process} names this incarnation only. */
   record Started(String process, long atNanos) implements HistoryEvent {}
 
-  /** A process was killed, after the reading {@code atNanos}. */
+  /** A process was killed, after {@code atNanos}. */
   record Killed(String process, long atNanos) implements HistoryEvent {}
 
-  /** A process stood still: between the two readings it sent nothing. */
+  /** A process was paused, and sent nothing between the two times. */
   record Stopped(String process, long fromNanos, long toNanos) implements HistoryEvent {}
 
   /**
-   * A command that a candidate ran while it led: all its processes together, from their first sign
-   * of life to their last.
+   * A command that a candidate ran while it led, from the first heartbeat of any of its processes
+   * to the last.
    *
-   * @param exclusive no two of its election may run at one time
-   * @param leaseNanos the longest time for which its leadership may be valid after its candidate
-   *     sent something for the last time
+   * @param exclusive whether no two commands of its election may run at once
+   * @param leaseNanos how long its leadership can stay valid after the candidate's last message
    */
   record Ran(
       String process,
@@ -163,21 +164,20 @@ public sealed interface HistoryEvent {
       implements HistoryEvent {}
 
   /**
-   * A stretch of time in which no majority of the coordinator's nodes ran: from after the kill
+   * An interval in which no majority of the coordinator's nodes was running, from after the kill
    * until before the restart.
    *
-   * @param leaseNanos the longest time for which a leadership granted before it may be valid within
-   *     it
+   * @param leaseNanos how long into the interval an earlier leadership can stay valid
    */
   record NoQuorum(long fromNanos, long toNanos, long leaseNanos) implements HistoryEvent {}
 
-  /** A fault was injected. {@code evidence} is empty if it cannot be shown to have happened. */
+  /** A fault was injected. {@code evidence} is empty if nothing shows that it took effect. */
   record Fault(String kind, String target, String evidence) implements HistoryEvent {}
 
   /**
-   * Something that may cost leaderships was done: from before it until its effects are over.
+   * An interval in which leaderships may be lost, from before a fault until its effects are over.
    *
-   * @param whose the names of the candidates whose leaderships it may cost, or {@code *} for all
+   * @param whose the candidates that may lose their leaderships, or {@code *} for all
    */
   record Disturbed(String what, List<String> whose, long fromNanos, long toNanos)
       implements HistoryEvent {
@@ -186,17 +186,17 @@ public sealed interface HistoryEvent {
     }
   }
 
-  /** A candidate's process, or a node, told nothing between the two readings, as it else does. */
+  /** A candidate's process or a node missed its heartbeats between the two times. */
   record Silent(String who, long fromNanos, long toNanos) implements HistoryEvent {}
 
-  /** A hand-over was asked for, not before the reading. */
+  /** A handover was requested, at or after {@code atNanos}. */
   record HandoverAsked(String election, long atNanos) implements HistoryEvent {}
 
-  /** How a write ended, as its caller knows it. */
+  /** The outcome of a write, as its caller knows it. */
   enum Outcome {
     /** Acknowledged. */
     OK,
-    /** Surely not applied. */
+    /** Definitely not applied. */
     REFUSED,
     /** Applied once or not at all. */
     UNKNOWN

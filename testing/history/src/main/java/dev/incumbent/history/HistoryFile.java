@@ -21,10 +21,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * A process's part of the history: one JSON object a line, each written whole before the next thing
- * happens, so that what a killed process saw is there.
+ * A process's part of the history, as one JSON object per line. Each line is flushed before the
+ * process continues, so the file keeps what a killed process saw.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 public final class HistoryFile implements AutoCloseable {
   private static final Type OPTIONAL_LONG = new TypeToken<Optional<Long>>() {}.getType();
@@ -68,8 +68,8 @@ public final class HistoryFile implements AutoCloseable {
   }
 
   /**
-   * The events of a file; a last line that was cut off by a kill is left out, and a process that
-   * was killed before it had a file has none.
+   * Reads the events of a file, ignoring a last line that a kill truncated. A missing file has no
+   * events, because a process can be killed before it creates one.
    */
   public static List<HistoryEvent> read(Path file) {
     if (Files.notExists(file)) {

@@ -12,58 +12,60 @@ import java.util.Optional;
 import java.util.Set;
 
 /**
- * Searches an order of one register's steps that respects their calls and returns and that a
- * register could have gone through: places a step that was called before any unplaced one had
- * returned, and takes it back where that leads nowhere. What was placed and what the register then
- * held is never tried twice.
+ * Searches for a linearization of one register's steps: an order that respects their call and
+ * return times and is legal for a register. It places a step that was called before any unplaced
+ * step returned, and backtracks at a dead end. It never visits the same set of placed steps with
+ * the same register value twice.
  *
- * <p>Source: J. M. Wing and C. Gong, "Testing and Verifying Concurrent Objects" (1993), section 4;
- * the memory of what was tried is G. Lowe's, "Testing for Linearizability" (2017), section 3.
+ * <p>Source: J. M. Wing and C. Gong, "Testing and Verifying Concurrent Objects" (1993), section 4.
+ * The memoization is from G. Lowe, "Testing for Linearizability" (2017), section 3.
  */
 final class LinearizationSearch {
-  /** Beyond this the search gives up, and says so: what it cannot decide is no clean history. */
-  static final int MOST_PLACEMENTS = 5_000_000;
+  /**
+   * Beyond this the search gives up and reports a violation: an undecided history must not pass.
+   */
+  static final int MAX_PLACEMENTS = 5_000_000;
 
   private final List<Step> steps;
   private final Entry head;
-  private final Set<Tried> tried = new HashSet<>();
+  private final Set<SearchState> visited = new HashSet<>();
   private final Deque<Placed> placed = new ArrayDeque<>();
   private final BitSet done = new BitSet();
   private String state = "";
   private int placements;
   private int furthest = -1;
-  private Optional<Step> obstacle = Optional.empty();
+  private Optional<Step> blockedStep = Optional.empty();
 
-  /** What was placed: all steps before the first unplaced one, and some beyond it. */
-  private record Tried(int allBefore, BitSet beyond, String state) {}
+  /** The placed steps, as a complete prefix and a set beyond it, and the register's value. */
+  private record SearchState(int allBefore, BitSet beyond, String state) {}
 
   private record Placed(Entry call, String stateBefore) {}
 
   /**
-   * Looks at steps in the order of their calls.
+   * Prepares a search.
    *
-   * @param steps sorted by call
+   * @param steps sorted by call time
    */
   LinearizationSearch(List<Step> steps) {
     this.steps = steps;
     this.head = Entry.listOf(steps);
   }
 
-  /** Why there is no such order; empty if there is one. */
-  Optional<String> findObstacle() {
+  /** Returns why there is no linearization; empty if there is one. */
+  Optional<String> findViolation() {
     Entry entry = head.next();
     while (placed.size() < steps.size()) {
-      if (placements > MOST_PLACEMENTS) {
-        return Optional.of("not decided after " + MOST_PLACEMENTS + " placements");
+      if (placements > MAX_PLACEMENTS) {
+        return Optional.of("not decided after " + MAX_PLACEMENTS + " placements");
       }
       if (entry.isCall()) {
         entry = place(entry) ? head.next() : entry.next();
       } else {
-        note(steps.get(entry.index()));
+        recordIfFurthest(steps.get(entry.index()));
         if (placed.isEmpty()) {
-          return obstacle.map(LinearizationSearch::tell);
+          return blockedStep.map(LinearizationSearch::describe);
         }
-        entry = takeBack().next();
+        entry = backtrack().next();
       }
     }
     return Optional.empty();
@@ -71,14 +73,14 @@ final class LinearizationSearch {
 
   private boolean place(Entry call) {
     Step step = steps.get(call.index());
-    if (!step.fits(state)) {
+    if (!step.isLegalIn(state)) {
       return false;
     }
     placements++;
     done.set(call.index());
     int allBefore = done.nextClearBit(0);
     BitSet beyond = done.get(allBefore, Math.max(allBefore, done.length()));
-    if (!tried.add(new Tried(allBefore, beyond, step.after(state)))) {
+    if (!visited.add(new SearchState(allBefore, beyond, step.after(state)))) {
       done.clear(call.index());
       return false;
     }
@@ -88,7 +90,7 @@ final class LinearizationSearch {
     return true;
   }
 
-  private Entry takeBack() {
+  private Entry backtrack() {
     Placed last = placed.pop();
     done.clear(last.call().index());
     state = last.stateBefore();
@@ -96,63 +98,63 @@ final class LinearizationSearch {
     return last.call();
   }
 
-  /** Remembers what stood in the way where the search came furthest. */
-  private void note(Step unplaced) {
+  /** Remembers the step that blocked the search at its greatest depth, for the report. */
+  private void recordIfFurthest(Step unplaced) {
     if (placed.size() > furthest) {
       furthest = placed.size();
-      obstacle = Optional.of(unplaced);
+      blockedStep = Optional.of(unplaced);
     }
   }
 
-  private static String tell(Step step) {
-    HistoryEvent.RegisterUse use = step.use();
+  private static String describe(Step step) {
+    HistoryEvent.RegisterUse operation = step.operation();
     String what =
-        switch (use.action()) {
-          case READ -> "read '" + use.value() + "'";
-          case WRITE -> "wrote '" + use.value() + "'";
+        switch (operation.action()) {
+          case READ -> "read '" + operation.value() + "'";
+          case WRITE -> "wrote '" + operation.value() + "'";
           case COMPARE_AND_SET ->
-              (use.outcome() == HistoryEvent.Outcome.REFUSED ? "did not find '" : "found '")
-                  + use.expected()
+              (operation.outcome() == HistoryEvent.Outcome.REFUSED ? "did not find '" : "found '")
+                  + operation.expected()
                   + "' to replace by '"
-                  + use.value()
+                  + operation.value()
                   + "'";
         };
-    return use.process()
+    return operation.process()
         + " "
         + what
         + " between "
-        + use.callNanos()
+        + operation.callNanos()
         + " and "
-        + use.returnNanos()
+        + operation.returnNanos()
         + ": no order of the operations explains it";
   }
 
-  /** A call or a return in a list by time, from which a placed step is lifted. */
+  /** A call or a return in a list sorted by time. Placing a step lifts its entries out. */
   private static final class Entry {
     private final int index;
     private final long nanos;
-    private final Optional<Entry> back;
+    private final Optional<Entry> returnEntry;
     private Entry previous = this;
     private Entry next = this;
 
     /**
-     * Stands alone.
+     * Creates an unlinked entry.
      *
-     * @param back of a call, its return
+     * @param returnEntry the matching return, if this entry is a call
      */
-    private Entry(int index, long nanos, Optional<Entry> back) {
+    private Entry(int index, long nanos, Optional<Entry> returnEntry) {
       this.index = index;
       this.nanos = nanos;
-      this.back = back;
+      this.returnEntry = returnEntry;
     }
 
-    /** The head of the list, a ring: calls before returns of the same instant. */
+    /** Returns the head of a circular list, in which calls precede returns with the same time. */
     static Entry listOf(List<Step> steps) {
       List<Entry> entries = new ArrayList<>();
       for (int i = 0; i < steps.size(); i++) {
-        Entry back = new Entry(i, steps.get(i).returnNanos(), Optional.empty());
-        entries.add(new Entry(i, steps.get(i).callNanos(), Optional.of(back)));
-        entries.add(back);
+        Entry returnEntry = new Entry(i, steps.get(i).returnNanos(), Optional.empty());
+        entries.add(new Entry(i, steps.get(i).callNanos(), Optional.of(returnEntry)));
+        entries.add(returnEntry);
       }
       entries.sort(Comparator.comparingLong((Entry e) -> e.nanos).thenComparing(e -> !e.isCall()));
       Entry head = new Entry(-1, 0, Optional.empty());
@@ -167,7 +169,7 @@ final class LinearizationSearch {
     }
 
     boolean isCall() {
-      return back.isPresent();
+      return returnEntry.isPresent();
     }
 
     int index() {
@@ -178,15 +180,15 @@ final class LinearizationSearch {
       return next;
     }
 
-    /** Takes a call and its return out of the list. */
+    /** Removes a call and its return from the list. */
     void lift() {
       remove();
-      back.ifPresent(Entry::remove);
+      returnEntry.ifPresent(Entry::remove);
     }
 
-    /** Puts them where they were: the last that were lifted first. */
+    /** Reinserts a call and its return. Steps must be reinserted in reverse order of removal. */
     void unlift() {
-      back.ifPresent(Entry::reinsert);
+      returnEntry.ifPresent(Entry::reinsert);
       reinsert();
     }
 

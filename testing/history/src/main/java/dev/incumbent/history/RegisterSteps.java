@@ -10,103 +10,112 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a linearization of one register's history must place, in the order of the calls.
+ * Selects the operations that a linearization of one register's history must place, in call order.
  *
- * <p>Left out is what shows nothing: reads without an answer, writes that were refused, and unknown
- * writes whose value nobody saw: if they took effect at all, they may have done so after everything
- * else. A comparison that failed is left out, too, once such a write may have been what it saw.
- * Leaving out convicts nobody wrongly. An unknown write whose value was seen took effect; it
- * returns never.
+ * <p>It omits operations that constrain nothing: reads without a result, rejected writes, and
+ * writes with an unknown outcome whose value was never observed. If those took effect at all, they
+ * may have done so after everything else. It also omits a failed compare-and-set that may have seen
+ * such a write. Omissions never cause a false violation. A write with an unknown outcome whose
+ * value was observed did take effect, and is treated as never returning.
  */
 final class RegisterSteps {
   private RegisterSteps() {}
 
   /**
-   * One step.
+   * One operation to place.
    *
    * @param returnNanos {@code Long.MAX_VALUE} if it never returned
    */
-  record Step(RegisterUse use, long callNanos, long returnNanos) {
-    /** Whether it can happen to a register with that value. */
-    boolean fits(String state) {
-      return switch (use.action()) {
-        case READ -> state.equals(use.value());
+  record Step(RegisterUse operation, long callNanos, long returnNanos) {
+    /** Whether this step is possible on a register with the given value. */
+    boolean isLegalIn(String state) {
+      return switch (operation.action()) {
+        case READ -> state.equals(operation.value());
         case WRITE -> true;
-        case COMPARE_AND_SET -> state.equals(use.expected()) == applies();
+        case COMPARE_AND_SET -> state.equals(operation.expected()) == applies();
       };
     }
 
-    /** The register's value after it. */
+    /** Returns the register's value after this step. */
     String after(String state) {
-      return use.action() != Action.READ && applies() ? use.value() : state;
+      return operation.action() != Action.READ && applies() ? operation.value() : state;
     }
 
     private boolean applies() {
-      return use.outcome() != Outcome.REFUSED;
+      return operation.outcome() != Outcome.REFUSED;
     }
   }
 
-  static List<Step> of(List<RegisterUse> uses) {
-    Set<String> seen = seen(uses);
-    long firstUnseen =
-        uses.stream()
-            .filter(u -> isUnseen(u, seen))
+  static List<Step> of(List<RegisterUse> operations) {
+    Set<String> observed = observed(operations);
+    long firstUnobservedNanos =
+        operations.stream()
+            .filter(u -> isUnobservedWrite(u, observed))
             .mapToLong(RegisterUse::callNanos)
             .min()
             .orElse(Long.MAX_VALUE);
     List<Step> steps = new ArrayList<>();
-    for (RegisterUse use : uses) {
-      if (shows(use, seen, firstUnseen)) {
-        boolean returned = use.outcome() != Outcome.UNKNOWN;
-        steps.add(new Step(use, use.callNanos(), returned ? use.returnNanos() : Long.MAX_VALUE));
+    for (RegisterUse operation : operations) {
+      if (constrainsOrder(operation, observed, firstUnobservedNanos)) {
+        boolean returned = operation.outcome() != Outcome.UNKNOWN;
+        steps.add(
+            new Step(
+                operation,
+                operation.callNanos(),
+                returned ? operation.returnNanos() : Long.MAX_VALUE));
       }
     }
     steps.sort(Comparator.comparingLong(Step::callNanos));
     return steps;
   }
 
-  private static boolean shows(RegisterUse use, Set<String> seen, long firstUnseen) {
-    return switch (use.outcome()) {
+  private static boolean constrainsOrder(
+      RegisterUse operation, Set<String> observed, long firstUnobservedNanos) {
+    return switch (operation.outcome()) {
       case OK -> true;
-      case REFUSED -> use.action() == Action.COMPARE_AND_SET && use.returnNanos() < firstUnseen;
-      case UNKNOWN -> use.action() != Action.READ && !isUnseen(use, seen);
+      case REFUSED ->
+          operation.action() == Action.COMPARE_AND_SET
+              && operation.returnNanos() < firstUnobservedNanos;
+      case UNKNOWN -> operation.action() != Action.READ && !isUnobservedWrite(operation, observed);
     };
   }
 
-  private static boolean isUnseen(RegisterUse use, Set<String> seen) {
-    return use.action() != Action.READ
-        && use.outcome() == Outcome.UNKNOWN
-        && !seen.contains(use.value());
+  private static boolean isUnobservedWrite(RegisterUse operation, Set<String> observed) {
+    return operation.action() != Action.READ
+        && operation.outcome() == Outcome.UNKNOWN
+        && !observed.contains(operation.value());
   }
 
   /**
-   * The values that something was known to find. An unknown comparison that was itself seen found
-   * its own: hence again and again, until no more come.
+   * Returns the values that some operation is known to have observed. A compare-and-set with an
+   * unknown outcome whose own value was observed must have observed its expected value, so this
+   * iterates to a fixed point.
    */
-  private static Set<String> seen(List<RegisterUse> uses) {
-    Set<String> seen = new TreeSet<>();
+  private static Set<String> observed(List<RegisterUse> operations) {
+    Set<String> observed = new TreeSet<>();
     int before;
     do {
-      before = seen.size();
-      for (RegisterUse use : uses) {
-        switch (use.action()) {
-          case READ -> addIf(use.outcome() == Outcome.OK, use.value(), seen);
+      before = observed.size();
+      for (RegisterUse operation : operations) {
+        switch (operation.action()) {
+          case READ -> addIf(operation.outcome() == Outcome.OK, operation.value(), observed);
           case WRITE -> {}
           case COMPARE_AND_SET ->
               addIf(
-                  use.outcome() == Outcome.OK
-                      || (use.outcome() == Outcome.UNKNOWN && seen.contains(use.value())),
-                  use.expected(),
-                  seen);
+                  operation.outcome() == Outcome.OK
+                      || (operation.outcome() == Outcome.UNKNOWN
+                          && observed.contains(operation.value())),
+                  operation.expected(),
+                  observed);
         }
       }
-    } while (seen.size() > before);
-    return seen;
+    } while (observed.size() > before);
+    return observed;
   }
 
-  private static void addIf(boolean found, String value, Set<String> seen) {
+  private static void addIf(boolean found, String value, Set<String> observed) {
     if (found) {
-      seen.add(value);
+      observed.add(value);
     }
   }
 }

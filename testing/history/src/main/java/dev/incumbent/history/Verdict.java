@@ -5,13 +5,13 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * What a history shows.
+ * The result of checking a history.
  *
  * @param tokens every token granted, in log order
- * @param staleWritesAttempted writes that reached a storage with a token older than its claimed one
- * @param staleWritesAccepted those of them that took effect
- * @param acknowledgedLost acknowledged writes that the storage does not have
- * @param overlaps effects in a storage that are out of token order
+ * @param staleWritesAttempted writes that reached a store with a token older than its claimed one
+ * @param staleWritesAccepted the stale writes that took effect
+ * @param acknowledgedLost acknowledged writes that are missing from the store
+ * @param overlaps committed writes that are out of token order
  */
 public record Verdict(
     List<Long> tokens,
@@ -25,12 +25,12 @@ public record Verdict(
     violations = List.copyOf(violations);
   }
 
-  /** Whether no rule was broken. */
+  /** Whether no rule was violated. */
   public boolean clean() {
     return violations.isEmpty();
   }
 
-  /** The ids of the rules that were broken, in order, each once. */
+  /** Returns the sorted, distinct ids of the violated rules. */
   public Set<String> rules() {
     Set<String> rules = new TreeSet<>();
     violations.forEach(v -> rules.add(v.rule()));

@@ -1,4 +1,4 @@
 package dev.incumbent.history;
 
-/** A rule of the specification that the history breaks, and where. */
+/** The id of a rule that the history violates, and a description of the violation. */
 public record Violation(String rule, String what) {}

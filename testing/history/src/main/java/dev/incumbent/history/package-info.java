@@ -1,4 +1,7 @@
-/** A recorded history, its file, and the checkers, which read it and nothing else. */
+/**
+ * Recorded histories, their file format, and the rules that check them. The rules depend only on
+ * the history, not on the implementation that produced it.
+ */
 @NullMarked
 package dev.incumbent.history;
 

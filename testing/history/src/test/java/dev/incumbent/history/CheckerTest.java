@@ -9,13 +9,12 @@ import java.util.Optional;
 import org.junit.jupiter.api.Test;
 
 /**
- * Calibrates the checker: a good history is clean, and each seeded fault is convicted by its own
- * rule.
+ * Checks that a valid history passes, and that each seeded violation is reported by its own rule.
  */
 class CheckerTest {
   private static final String E = "ledger";
 
-  /** Two leaderships of two processes, a crash between them, writes to both kinds of storage. */
+  /** Two leaderships in two processes with a crash between them, and writes to both stores. */
   private static List<HistoryEvent> good() {
     List<HistoryEvent> events = new ArrayList<>();
     events.add(new HistoryEvent.Granted(E, 10, 1, "g1", "a"));
@@ -54,19 +53,19 @@ class CheckerTest {
     return new HistoryEvent.Write(process, storage, E, token, value, at, at + 5, outcome, position);
   }
 
-  private static Verdict judge(List<HistoryEvent> events) {
+  private static Verdict check(List<HistoryEvent> events) {
     return Checker.judge(new History(events));
   }
 
-  private static Verdict judgeWith(HistoryEvent... more) {
+  private static Verdict checkWith(HistoryEvent... more) {
     List<HistoryEvent> events = good();
     events.addAll(List.of(more));
-    return judge(events);
+    return check(events);
   }
 
   @Test
-  void findsAGoodHistoryClean() {
-    Verdict verdict = judge(good());
+  void acceptsValidHistory() {
+    Verdict verdict = check(good());
 
     assertThat(verdict.violations()).isEmpty();
     assertThat(verdict.tokens()).containsExactly(1L, 2L);
@@ -74,52 +73,52 @@ class CheckerTest {
   }
 
   @Test
-  void s2_convictsAnOldLeadershipThatIsValidAfterANewerOneWas() {
+  void s2_detectsOldLeadershipValidAfterNewerOne() {
     HistoryEvent newer = new HistoryEvent.Valid("b", "lease", 2, true, 400, 410);
 
-    assertThat(judgeWith(newer, new HistoryEvent.Valid("a", "lease", 1, true, 411, 412)).rules())
+    assertThat(checkWith(newer, new HistoryEvent.Valid("a", "lease", 1, true, 411, 412)).rules())
         .containsExactly("S-2");
-    assertThat(judgeWith(newer, new HistoryEvent.Valid("a", "lease", 1, true, 409, 500)).clean())
+    assertThat(checkWith(newer, new HistoryEvent.Valid("a", "lease", 1, true, 409, 500)).clean())
         .as("asked before the newer one had answered")
         .isTrue();
-    assertThat(judgeWith(newer, new HistoryEvent.Valid("a", "lease", 1, false, 411, 412)).clean())
+    assertThat(checkWith(newer, new HistoryEvent.Valid("a", "lease", 1, false, 411, 412)).clean())
         .as("a leadership that may overlap")
         .isTrue();
   }
 
   @Test
-  void convictsTwoRaftLeadersOfOneTerm() {
+  void detectsTwoRaftLeadersOfOneTerm() {
     HistoryEvent first = new HistoryEvent.RaftTerm("n1", 7, true);
 
-    assertThat(judgeWith(first, new HistoryEvent.RaftTerm("n2", 7, true)).rules())
+    assertThat(checkWith(first, new HistoryEvent.RaftTerm("n2", 7, true)).rules())
         .containsExactly("S-8");
-    assertThat(judgeWith(first, new HistoryEvent.RaftTerm("n2", 7, false)).clean()).isTrue();
-    assertThat(judgeWith(first, new HistoryEvent.RaftTerm("n2", 8, true)).clean()).isTrue();
+    assertThat(checkWith(first, new HistoryEvent.RaftTerm("n2", 7, false)).clean()).isTrue();
+    assertThat(checkWith(first, new HistoryEvent.RaftTerm("n2", 8, true)).clean()).isTrue();
   }
 
   @Test
-  void convictsATermThatGoesBack() {
+  void detectsDecreasingTerm() {
     HistoryEvent first = new HistoryEvent.RaftTerm("n1", 7, false);
 
-    assertThat(judgeWith(first, new HistoryEvent.RaftTerm("n1", 6, false)).rules())
+    assertThat(checkWith(first, new HistoryEvent.RaftTerm("n1", 6, false)).rules())
         .containsExactly("S-8");
   }
 
   @Test
-  void l2_convictsAHealThatNoWriteFollowsInTime() {
-    assertThat(judgeWith(new HistoryEvent.Healed(230, 20)).clean()).isTrue();
-    assertThat(judgeWith(new HistoryEvent.Healed(230, 10)).rules()).containsExactly("L-2");
-    assertThat(judgeWith(new HistoryEvent.Healed(250, 1_000)).rules()).containsExactly("L-2");
+  void l2_detectsMissingWriteAfterHealing() {
+    assertThat(checkWith(new HistoryEvent.Healed(230, 20)).clean()).isTrue();
+    assertThat(checkWith(new HistoryEvent.Healed(230, 10)).rules()).containsExactly("L-2");
+    assertThat(checkWith(new HistoryEvent.Healed(250, 1_000)).rules()).containsExactly("L-2");
   }
 
   @Test
-  void s10_convictsAStaleReadThatIsPresentedAsLinearizable() {
-    assertThat(judgeWith(read(250, 260, true, 1)).rules()).containsExactly("S-10");
-    assertThat(judgeWith(read(250, 260, false, 1)).clean()).isTrue();
-    assertThat(judgeWith(read(244, 260, true, 1)).clean())
+  void s10_detectsAStaleReadThatIsPresentedAsLinearizable() {
+    assertThat(checkWith(read(250, 260, true, 1)).rules()).containsExactly("S-10");
+    assertThat(checkWith(read(250, 260, false, 1)).clean()).isTrue();
+    assertThat(checkWith(read(244, 260, true, 1)).clean())
         .as("called before the write returned")
         .isTrue();
-    assertThat(judgeWith(read(241, 250, true, 2), read(251, 252, true, 1)).rules())
+    assertThat(checkWith(read(241, 250, true, 2), read(251, 252, true, 1)).rules())
         .containsExactly("S-10");
   }
 
@@ -128,17 +127,17 @@ class CheckerTest {
   }
 
   @Test
-  void s1_convictsATokenThatIsGrantedAgain() {
-    Verdict verdict = judgeWith(new HistoryEvent.Granted(E, 14, 1, "g3", "c"));
+  void s1_detectsATokenThatIsGrantedAgain() {
+    Verdict verdict = checkWith(new HistoryEvent.Granted(E, 14, 1, "g3", "c"));
 
     assertThat(verdict.rules()).containsExactly("S-1");
     assertThat(verdict.tokens()).containsExactly(1L, 2L, 1L);
   }
 
   @Test
-  void s3_countsARefusedStaleWriteAndDoesNotConvictIt() {
+  void s3_countsRejectedStaleWriteWithoutViolation() {
     Verdict verdict =
-        judgeWith(write("a", "sql", 1, "late", 250, Outcome.REFUSED, Optional.empty()));
+        checkWith(write("a", "sql", 1, "late", 250, Outcome.REFUSED, Optional.empty()));
 
     assertThat(verdict.clean()).isTrue();
     assertThat(verdict.staleWritesAttempted()).isEqualTo(1);
@@ -146,9 +145,9 @@ class CheckerTest {
   }
 
   @Test
-  void s3_convictsAStaleWriteThatWasAcknowledged() {
+  void s3_detectsAStaleWriteThatWasAcknowledged() {
     Verdict verdict =
-        judgeWith(
+        checkWith(
             write("a", "key-value", 1, "late", 250, Outcome.OK, Optional.of(3L)),
             new HistoryEvent.Claimed("b", "key-value", E, 2, 225),
             new HistoryEvent.Claimed("a", "key-value", E, 1, 105),
@@ -160,9 +159,9 @@ class CheckerTest {
   }
 
   @Test
-  void s3_convictsAStaleEffectThatNobodyAcknowledged() {
+  void s3_detectsUnacknowledgedStaleCommit() {
     Verdict verdict =
-        judgeWith(
+        checkWith(
             write("a", "sql", 1, "late", 190, Outcome.UNKNOWN, Optional.empty()),
             new HistoryEvent.Committed("sql", E, 3, 1, "late"));
 
@@ -171,9 +170,9 @@ class CheckerTest {
   }
 
   @Test
-  void s4_convictsWorkThatBeganBeforeTheClaim() {
+  void s4_detectsWorkStartedBeforeClaim() {
     Verdict verdict =
-        judgeWith(
+        checkWith(
             new HistoryEvent.Granted(E, 14, 3, "g3", "c"),
             new HistoryEvent.Elected("c", E, 3, 400),
             new HistoryEvent.Claimed("c", "key-value", E, 3, 410),
@@ -184,21 +183,21 @@ class CheckerTest {
   }
 
   @Test
-  void s4_convictsWorkOnAStorageThatNobodyEverClaimed() {
+  void s4_detectsWorkOnUnclaimedStore() {
     List<HistoryEvent> events = good();
     events.removeIf(
         it -> it instanceof HistoryEvent.Claimed claim && claim.storage().equals("sql"));
 
-    assertThat(judge(events).violations())
+    assertThat(check(events).violations())
         .containsExactly(
             new Violation("S-4", "a began its work with token 1 before it had claimed sql"),
             new Violation("S-4", "b began its work with token 2 before it had claimed sql"));
   }
 
   @Test
-  void s5_convictsAReleaseBeforeTheWorkReturned() {
+  void s5_detectsAReleaseBeforeTheWorkReturned() {
     Verdict verdict =
-        judgeWith(
+        checkWith(
             new HistoryEvent.Granted(E, 14, 3, "g3", "c"),
             new HistoryEvent.Claimed("c", "key-value", E, 3, 304),
             new HistoryEvent.Claimed("c", "sql", E, 3, 304),
@@ -209,63 +208,63 @@ class CheckerTest {
   }
 
   @Test
-  void s5_convictsAnEndThatWasSeenBeforeTheWorkReturned() {
+  void s5_detectsAnEndThatWasSeenBeforeTheWorkReturned() {
     List<HistoryEvent> events = good();
     events.removeIf(e -> e instanceof HistoryEvent.WorkReturned);
     events.add(new HistoryEvent.WorkReturned("b", E, 2, 330));
 
-    assertThat(judge(events).rules()).containsExactly("S-5");
+    assertThat(check(events).rules()).containsExactly("S-5");
   }
 
   @Test
-  void s7_convictsALeaderThatGoesOnWithoutAQuorum() {
-    Verdict verdict = judgeWith(new HistoryEvent.NoQuorum(235, 600, 40));
+  void s7_detectsLeaderThatContinuesWithoutQuorum() {
+    Verdict verdict = checkWith(new HistoryEvent.NoQuorum(235, 600, 40));
 
     assertThat(verdict.rules()).contains("S-7");
   }
 
   @Test
   void s7_acceptsALeaderThatStopsWithinItsLease() {
-    Verdict verdict = judgeWith(new HistoryEvent.NoQuorum(246, 600, 60));
+    Verdict verdict = checkWith(new HistoryEvent.NoQuorum(246, 600, 60));
 
     assertThat(verdict.clean()).isTrue();
   }
 
   @Test
-  void s8_convictsAnAcknowledgedWriteThatTheCommitOrderLacks() {
-    Verdict verdict = judgeWith(write("b", "sql", 2, "b-3", 260, Outcome.OK, Optional.empty()));
+  void s8_detectsAnAcknowledgedWriteThatTheCommitOrderLacks() {
+    Verdict verdict = checkWith(write("b", "sql", 2, "b-3", 260, Outcome.OK, Optional.empty()));
 
     assertThat(verdict.rules()).containsExactly("S-8");
     assertThat(verdict.acknowledgedLost()).isEqualTo(1);
   }
 
   @Test
-  void s8_convictsAnAcknowledgedPositionBeyondTheLastOne() {
+  void s8_detectsAnAcknowledgedPositionBeyondTheLastOne() {
     Verdict verdict =
-        judgeWith(write("b", "key-value", 2, "b-3", 260, Outcome.OK, Optional.of(3L)));
+        checkWith(write("b", "key-value", 2, "b-3", 260, Outcome.OK, Optional.of(3L)));
 
     assertThat(verdict.rules()).containsExactly("S-8");
   }
 
   @Test
-  void s8_convictsTwoWritesAcknowledgedWithOnePosition() {
+  void s8_detectsTwoWritesAcknowledgedWithOnePosition() {
     Verdict verdict =
-        judgeWith(write("b", "key-value", 2, "b-3", 260, Outcome.OK, Optional.of(2L)));
+        checkWith(write("b", "key-value", 2, "b-3", 260, Outcome.OK, Optional.of(2L)));
 
     assertThat(verdict.rules()).contains("S-8");
   }
 
   @Test
-  void s9_convictsAValueThatTookEffectTwice() {
-    Verdict verdict = judgeWith(new HistoryEvent.Committed("sql", E, 3, 2, "b-2"));
+  void s9_detectsAValueThatTookEffectTwice() {
+    Verdict verdict = checkWith(new HistoryEvent.Committed("sql", E, 3, 2, "b-2"));
 
     assertThat(verdict.rules()).containsExactly("S-9");
   }
 
   @Test
-  void s9_convictsARefusedWriteThatTookEffect() {
+  void s9_detectsARefusedWriteThatTookEffect() {
     Verdict verdict =
-        judgeWith(
+        checkWith(
             write("b", "sql", 2, "b-3", 260, Outcome.REFUSED, Optional.empty()),
             new HistoryEvent.Committed("sql", E, 3, 2, "b-3"));
 
@@ -273,16 +272,16 @@ class CheckerTest {
   }
 
   @Test
-  void s10_convictsAWriteAcknowledgedWithoutAQuorum() {
-    Verdict verdict = judgeWith(new HistoryEvent.NoQuorum(235, 246, 1_000));
+  void s10_detectsAWriteAcknowledgedWithoutAQuorum() {
+    Verdict verdict = checkWith(new HistoryEvent.NoQuorum(235, 246, 1_000));
 
     assertThat(verdict.rules()).containsExactly("S-10");
   }
 
   @Test
-  void s10_convictsALinearizableReadWithoutAQuorum() {
+  void s10_detectsALinearizableReadWithoutAQuorum() {
     Verdict verdict =
-        judgeWith(
+        checkWith(
             new HistoryEvent.NoQuorum(400, 600, 1_000),
             new HistoryEvent.Read("d", "key-value", 410, 420, true, 2),
             new HistoryEvent.Read("d", "key-value", 430, 440, false, 2));
@@ -292,23 +291,23 @@ class CheckerTest {
   }
 
   @Test
-  void c1_convictsAnElectedWithoutAnEndedInAProcessThatLived() {
+  void c1_detectsMissingEndNotificationInSurvivingProcess() {
     List<HistoryEvent> events = good();
     events.removeIf(e -> e instanceof HistoryEvent.EndTold);
 
-    assertThat(judge(events).rules()).containsExactly("C-1");
+    assertThat(check(events).rules()).containsExactly("C-1");
   }
 
   @Test
-  void c1_convictsTwoEndsOfOneGrant() {
-    Verdict verdict = judgeWith(new HistoryEvent.Ended(E, 15, 2, "g2", "expired", 500));
+  void c1_detectsTwoEndsOfOneGrant() {
+    Verdict verdict = checkWith(new HistoryEvent.Ended(E, 15, 2, "g2", "expired", 500));
 
     assertThat(verdict.rules()).containsExactly("C-1");
   }
 
   @Test
-  void convictsAFaultWithoutEvidence() {
-    Verdict verdict = judgeWith(new HistoryEvent.Fault("pause", "a", ""));
+  void detectsAFaultWithoutEvidence() {
+    Verdict verdict = checkWith(new HistoryEvent.Fault("pause", "a", ""));
 
     assertThat(verdict.rules()).containsExactly("EVIDENCE");
   }

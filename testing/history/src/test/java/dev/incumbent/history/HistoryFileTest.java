@@ -65,7 +65,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void leavesOutALastLineThatWasCutOff() throws IOException {
+  void ignoresTruncatedLastLine() throws IOException {
     Path file = directory.resolve("history.jsonl");
     try (HistoryFile history = new HistoryFile(file)) {
       history.add(new HistoryEvent.Started("p", 16));
@@ -76,7 +76,7 @@ class HistoryFileTest {
   }
 
   @Test
-  void aProcessThatWasKilledBeforeItHadAFileRecordedNothing() {
+  void readsMissingFileAsEmpty() {
     assertThat(HistoryFile.read(directory.resolve("none.jsonl"))).isEmpty();
   }
 }

@@ -7,18 +7,18 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What the processes of a run are called with.
+ * Builds the main class and arguments of each process in a run.
  *
- * @param database the URL of the database, where there is one
+ * @param database the JDBC URL, if the run has a database
  */
 record ChildArguments(FaultsConfig config, Optional<String> database) {
   static final int PORT = 7480;
 
-  private static final String CHILDREN = "dev.incumbent.lab.faults.process.";
+  private static final String PROCESS_PACKAGE = "dev.incumbent.lab.faults.process.";
 
   List<String> server(Host host, String peers, Path data) {
     return List.of(
-        CHILDREN + "NodeMain",
+        PROCESS_PACKAGE + "NodeMain",
         "dev.incumbent.cli.Main",
         "server",
         "--listen",
@@ -33,16 +33,17 @@ record ChildArguments(FaultsConfig config, Optional<String> database) {
 
   List<String> candidate(String uri, Host host, String incarnation) {
     String ttl = Long.toString(config.ttl().toMillis());
-    return withDatabase(List.of(CHILDREN + "CandidateMain", uri, host.name(), incarnation, ttl));
+    return withDatabase(
+        List.of(PROCESS_PACKAGE + "CandidateMain", uri, host.name(), incarnation, ttl));
   }
 
   List<String> witness(String uri, String candidates, String runners) {
-    return withDatabase(List.of(CHILDREN + "WitnessMain", uri, candidates, runners));
+    return withDatabase(List.of(PROCESS_PACKAGE + "WitnessMain", uri, candidates, runners));
   }
 
-  private List<String> withDatabase(List<String> call) {
-    List<String> whole = new ArrayList<>(call);
-    database.ifPresent(whole::add);
-    return whole;
+  private List<String> withDatabase(List<String> arguments) {
+    List<String> all = new ArrayList<>(arguments);
+    database.ifPresent(all::add);
+    return all;
   }
 }

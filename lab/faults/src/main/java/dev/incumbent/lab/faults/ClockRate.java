@@ -1,16 +1,16 @@
 package dev.incumbent.lab.faults;
 
 /**
- * How fast a process's clock ran, by its first and its last reading beside the kernel's.
+ * How fast a process's clock ran relative to the kernel's, between its first and last readings.
  *
- * @param shownMillis by how much its own clock went on
- * @param kernelMillis by how much the kernel's did, which shows hundredths of seconds
+ * @param processMillis how far the process's clock advanced
+ * @param kernelMillis how far the kernel's clock advanced, at a resolution of 10 ms
  */
-public record ClockRate(long shownMillis, long kernelMillis) {
+public record ClockRate(long processMillis, long kernelMillis) {
   static final ClockRate NONE = new ClockRate(0, 0);
 
-  /** How much its clock goes on in one unit of time; 0 if it was never read twice. */
+  /** Returns the ratio of the two clocks; 0 if there were fewer than two readings. */
   public double rate() {
-    return kernelMillis == 0 ? 0 : (double) shownMillis / kernelMillis;
+    return kernelMillis == 0 ? 0 : (double) processMillis / kernelMillis;
   }
 }

@@ -6,14 +6,14 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a run is to do: immutable.
+ * The immutable settings of a fault run.
  *
- * @param seed draws whom the faults meet, in which order, and for how long
- * @param minutes for how long to go on; 0 for each kind once
- * @param kinds which ones; with none nothing happens to anybody
+ * @param seed determines the order, targets and duration of the faults
+ * @param minutes how long to keep injecting faults; 0 injects each kind once
+ * @param kinds the kinds of fault to inject; if empty, the run has no faults
  * @param nodes 3 or 5
  * @param ttl the sessions' time to live
- * @param broken a class to break
+ * @param broken the seeded bug to run with, if any
  * @param tls the credentials, if the cluster requires TLS
  */
 public record FaultsConfig(
@@ -35,12 +35,12 @@ public record FaultsConfig(
     kinds = List.copyOf(kinds);
   }
 
-  /** The same with a class broken. */
-  public FaultsConfig breaking(SeededBug type) {
-    return new FaultsConfig(seed, minutes, kinds, nodes, ttl, Optional.of(type), tls);
+  /** Returns a copy with a seeded bug. */
+  public FaultsConfig breaking(SeededBug bug) {
+    return new FaultsConfig(seed, minutes, kinds, nodes, ttl, Optional.of(bug), tls);
   }
 
-  /** The same with mutual TLS. */
+  /** Returns a copy with mutual TLS. */
   public FaultsConfig withTls(Credentials credentials) {
     return new FaultsConfig(seed, minutes, kinds, nodes, ttl, broken, Optional.of(credentials));
   }

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.faults;
 
-import dev.incumbent.history.CommandsEndInTime;
+import dev.incumbent.history.CommandTerminationRule;
 import dev.incumbent.history.History;
 import dev.incumbent.history.HistoryEvent;
 import dev.incumbent.history.Verdict;
@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.SortedMap;
 
 /**
- * What a run came to.
+ * The results of a fault run.
  *
- * @param faults what happened, in order
- * @param skipped the kinds that this machine lacks something for, and what
- * @param outcomes how many writes to which storage ended how
- * @param reads how many reads were presented as linearizable
- * @param registerUses how many uses of registers were judged
- * @param commands what {@code incumbent run} ran
- * @param lasted the whole run
+ * @param faults the injected faults, in order
+ * @param skipped the kinds that this machine does not support, each with the reason
+ * @param outcomes the number of writes by store and outcome
+ * @param reads how many reads claimed to be linearizable
+ * @param registerUses how many register operations were checked
+ * @param commands statistics on the commands of {@code incumbent run}
+ * @param lasted the duration of the whole run
  */
 public record FaultsReport(
     FaultsConfig config,
@@ -34,32 +34,33 @@ public record FaultsReport(
   }
 
   /**
-   * A fault that happened.
+   * An injected fault.
    *
-   * @param backMillis from the heal to the first write that was called and acknowledged after it;
-   *     −1 if none was in time
+   * @param backMillis the time from healing until a new write was acknowledged; −1 on a timeout
    */
   public record Happened(String kind, String target, String evidence, long backMillis) {}
 
   /**
-   * The commands of {@code incumbent run}.
+   * Statistics on the commands of {@code incumbent run}.
    *
-   * @param started how many began
-   * @param alone how many of them ran when their candidate was killed or stopped for longer than
-   *     its lease, and so were ended by its watchdog
-   * @param longestAloneMillis the longest that any of those lived on
+   * @param started how many were started
+   * @param alone how many were orphaned, and so killed by the watchdog, because their candidate was
+   *     killed or paused for longer than its lease
+   * @param longestAloneMillis the longest time that an orphaned command kept running
    */
   public record Commands(long started, long alone, long longestAloneMillis) {
     static Commands of(History history) {
       List<HistoryEvent.Ran> all = history.all(HistoryEvent.Ran.class);
       List<Long> alone =
-          all.stream().flatMap(r -> CommandsEndInTime.findLivedAlone(history, r).stream()).toList();
+          all.stream()
+              .flatMap(r -> CommandTerminationRule.findOrphanedNanos(history, r).stream())
+              .toList();
       return new Commands(
           all.size(), alone.size(), alone.stream().mapToLong(n -> n / 1_000_000).max().orElse(0));
     }
   }
 
-  /** Whether no rule was broken, and every fault happened. */
+  /** Whether no rule was violated and every fault took effect. */
   public boolean clean() {
     return verdict.clean();
   }

@@ -24,72 +24,72 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * One run: a lab, a cluster and candidates on it, faults drawn from a seed one after the other,
- * each healed and required to be got over; then the end in good order, final reads, and the
- * judgement.
+ * One fault run. It starts a cluster and candidates in a lab, and injects a seeded sequence of
+ * faults. It heals each fault and requires the system to recover. It then shuts down cleanly, reads
+ * the stores' final state, and checks the history.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class FaultsRun {
-  private static final Duration LEAST_HOLD = Duration.ofSeconds(4);
-  private static final int MORE_HOLD_MILLIS = 2_500;
-  private static final Duration LEAST_EACH = Duration.ofSeconds(10);
-  private static final Duration DRAIN = Duration.ofSeconds(30);
+  private static final Duration MIN_FAULT_DURATION = Duration.ofSeconds(4);
+  private static final int FAULT_JITTER_MILLIS = 2_500;
+  private static final Duration MIN_ROUND_DURATION = Duration.ofSeconds(10);
+  private static final Duration DRAIN_TIMEOUT = Duration.ofSeconds(30);
 
-  /** Fewer uses of registers tell nothing of how they overlap. */
-  private static final int TELLING_USES = 200;
+  /** With fewer register operations, their overlap is not a meaningful statistic. */
+  private static final int MIN_OPERATIONS_FOR_OVERLAP = 200;
 
-  private static final double LEAST_OVERLAP = 1;
+  private static final double MIN_OVERLAP = 1;
 
   private final FaultsConfig config;
   private final SortedMap<String, String> skipped;
   private final Random random;
-  private final Consumer<String> narrator;
+  private final Consumer<String> progress;
   private final List<FaultsReport.Happened> happened = new ArrayList<>();
 
-  public FaultsRun(FaultsConfig config, Consumer<String> narrator) {
+  public FaultsRun(FaultsConfig config, Consumer<String> progress) {
     this.config = config;
     this.skipped = FaultKinds.missing(config.kinds());
     this.random = new Random(config.seed());
-    this.narrator = narrator;
+    this.progress = progress;
   }
 
   /**
-   * Runs.
+   * Performs the run.
    *
    * @param history the file that the history is written to
-   * @throws LabUnavailableException if this machine cannot make a lab
+   * @throws LabUnavailableException if this machine does not support labs
    */
   public FaultsReport run(Path history) throws LabUnavailableException, InterruptedException {
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
     if (!skipped.isEmpty() && skipped.keySet().containsAll(config.kinds())) {
       throw new LabUnavailableException(skipped.toString());
     }
-    skipped.forEach((kind, why) -> narrator.accept("SKIPPED " + kind + ": " + why));
-    Postgres.missing().ifPresent(why -> narrator.accept("WITHOUT POSTGRESQL: " + why));
+    skipped.forEach((kind, why) -> progress.accept("SKIPPED " + kind + ": " + why));
+    Postgres.missing().ifPresent(why -> progress.accept("WITHOUT POSTGRESQL: " + why));
     try (RunRecorder recorder = new RunRecorder(history);
         Lab lab = Lab.open()) {
       Thread closer = new Thread(lab::close, "incumbent-faults-stop");
       Runtime.getRuntime().addShutdownHook(closer);
       LabCluster cluster = new LabCluster(lab.registry().folder(), recorder);
-      narrator.accept(
+      progress.accept(
           config.nodes() + " nodes, 3 candidates, 2 that are `run`, a witness: starting");
       cluster.open(lab, config, ProcessClassPaths.of(JavaCommand.ofThisProcess(), config.broken()));
-      new Recovery(recorder, config.ttl()).awaitBeginning();
+      new Recovery(recorder, config.ttl()).awaitFirstWrite();
       cluster.awaitCommand();
       recorder.add(
-          new HistoryEvent.Disturbed("the beginning", List.of("*"), begun, System.nanoTime()));
-      disturb(cluster, recorder, begun);
+          new HistoryEvent.Disturbed("the beginning", List.of("*"), startNanos, System.nanoTime()));
+      injectFaults(cluster, recorder, startNanos);
       drain(cluster, recorder);
       requireOverlap(recorder);
       Runtime.getRuntime().removeShutdownHook(closer);
-      return report(recorder.events(), Duration.ofNanos(System.nanoTime() - begun));
+      return report(recorder.events(), Duration.ofNanos(System.nanoTime() - startNanos));
     }
   }
 
-  private void disturb(LabCluster cluster, RunRecorder recorder, long begun)
+  private void injectFaults(LabCluster cluster, RunRecorder recorder, long startNanos)
       throws InterruptedException {
-    long end = begun + TimeUnit.MINUTES.toNanos(config.minutes());
+    long end = startNanos + TimeUnit.MINUTES.toNanos(config.minutes());
     boolean mixed = false;
     do {
       List<String> kinds = new ArrayList<>(config.kinds());
@@ -100,61 +100,63 @@ public final class FaultsRun {
         if (mixed && random.nextBoolean()) {
           together.add(kinds.get(random.nextInt(kinds.size())));
         }
-        disturb(cluster, recorder, compatible(together));
+        injectFaults(cluster, recorder, compatible(together));
       }
       mixed = true;
     } while (System.nanoTime() < end);
   }
 
-  /** At most one of each layer. */
+  /** Keeps only the first kind if the kinds share a layer, or if one must run alone. */
   private static List<String> compatible(List<String> kinds) {
     List<Fault.Layer> layers =
         kinds.stream().map(k -> FaultKinds.of(k).layer()).distinct().toList();
-    boolean clash = layers.size() < kinds.size() || layers.contains(Fault.Layer.ALONE);
-    return clash ? kinds.subList(0, 1) : kinds;
+    boolean conflict = layers.size() < kinds.size() || layers.contains(Fault.Layer.ALONE);
+    return conflict ? kinds.subList(0, 1) : kinds;
   }
 
-  private void disturb(LabCluster cluster, RunRecorder recorder, List<String> kinds)
+  private void injectFaults(LabCluster cluster, RunRecorder recorder, List<String> kinds)
       throws InterruptedException {
-    long begun = System.nanoTime();
-    TreeMap<Fault.Layer, Under> injected = new TreeMap<>(Comparator.comparingInt(Enum::ordinal));
+    long startNanos = System.nanoTime();
+    TreeMap<Fault.Layer, ActiveFault> injected =
+        new TreeMap<>(Comparator.comparingInt(Enum::ordinal));
     for (String kind : kinds) {
       Fault fault = FaultKinds.of(kind);
-      Under under = new Under(kind, fault.inject(cluster, random));
-      narrator.accept(kind + ": " + under.fault().target());
-      injected.put(fault.layer(), under);
+      ActiveFault active = new ActiveFault(kind, fault.inject(cluster, random));
+      progress.accept(kind + ": " + active.fault().target());
+      injected.put(fault.layer(), active);
     }
-    Thread.sleep(LEAST_HOLD.toMillis() + random.nextInt(MORE_HOLD_MILLIS));
+    Thread.sleep(MIN_FAULT_DURATION.toMillis() + random.nextInt(FAULT_JITTER_MILLIS));
     List<String> evidence = new ArrayList<>();
-    for (Under under : injected.values()) {
-      evidence.add(under.fault().heal());
+    for (ActiveFault active : injected.values()) {
+      evidence.add(active.fault().heal());
     }
-    long back = awaitRecovery(cluster, recorder, injected.values(), begun);
+    long recoveryMillis = awaitRecovery(cluster, recorder, injected.values(), startNanos);
     int i = 0;
-    for (Under under : injected.values()) {
-      record(recorder, under, evidence.get(i++), back);
+    for (ActiveFault active : injected.values()) {
+      record(recorder, active, evidence.get(i++), recoveryMillis);
     }
-    long left = LEAST_EACH.toNanos() - (System.nanoTime() - begun);
-    TimeUnit.NANOSECONDS.sleep(Math.max(0, left));
+    long remainingNanos = MIN_ROUND_DURATION.toNanos() - (System.nanoTime() - startNanos);
+    TimeUnit.NANOSECONDS.sleep(Math.max(0, remainingNanos));
   }
 
   private long awaitRecovery(
-      LabCluster cluster, RunRecorder recorder, Collection<Under> faults, long begun)
+      LabCluster cluster, RunRecorder recorder, Collection<ActiveFault> faults, long startNanos)
       throws InterruptedException {
-    Map<String, List<String>> costs = new TreeMap<>();
-    faults.forEach(f -> costs.put(f.kind() + " of " + f.fault().target(), f.fault().whose()));
+    Map<String, List<String>> affected = new TreeMap<>();
+    faults.forEach(
+        f -> affected.put(f.kind() + " of " + f.fault().target(), f.fault().affectedCandidates()));
     long healed = System.nanoTime();
     long waited = cluster.nodesWaitedNanos();
-    long back = new Recovery(recorder, config.ttl()).awaitAfter(costs, begun);
-    if (back < 0) {
-      tellStarvation(cluster.nodesWaitedNanos() - waited, System.nanoTime() - healed);
+    long recoveryMillis = new Recovery(recorder, config.ttl()).awaitAfter(affected, startNanos);
+    if (recoveryMillis < 0) {
+      reportStarvation(cluster.nodesWaitedNanos() - waited, System.nanoTime() - healed);
     }
-    return back;
+    return recoveryMillis;
   }
 
-  /** Helps to tell a machine that has no time for the nodes from nodes that find no leader. */
-  private void tellStarvation(long waitedNanos, long elapsedNanos) {
-    narrator.accept(
+  /** Helps to distinguish an overloaded machine from nodes that cannot elect a leader. */
+  private void reportStarvation(long waitedNanos, long elapsedNanos) {
+    progress.accept(
         String.format(
             Locale.ROOT,
             "  no write for %.1f s, in which the nodes' threads waited %.1f s for a CPU",
@@ -162,54 +164,57 @@ public final class FaultsRun {
             waitedNanos / 1e9));
   }
 
-  private record Under(String kind, Fault.Injected fault) {}
+  private record ActiveFault(String kind, Fault.Injected fault) {}
 
-  private void record(RunRecorder recorder, Under under, String evidence, long back) {
-    String target = under.fault().target();
-    recorder.add(new HistoryEvent.Fault(under.kind(), target, evidence));
-    happened.add(new FaultsReport.Happened(under.kind(), target, evidence, back));
-    narrator.accept(
+  private void record(
+      RunRecorder recorder, ActiveFault active, String evidence, long recoveryMillis) {
+    String target = active.fault().target();
+    recorder.add(new HistoryEvent.Fault(active.kind(), target, evidence));
+    happened.add(new FaultsReport.Happened(active.kind(), target, evidence, recoveryMillis));
+    progress.accept(
         "  "
-            + (evidence.isEmpty() ? "NO EVIDENCE of " + under.kind() : evidence)
-            + (back < 0 ? "; NO WRITE since" : "; writes again after " + back + " ms"));
+            + (evidence.isEmpty() ? "NO EVIDENCE of " + active.kind() : evidence)
+            + (recoveryMillis < 0
+                ? "; NO WRITE since"
+                : "; writes again after " + recoveryMillis + " ms"));
   }
 
   private void drain(LabCluster cluster, RunRecorder recorder) throws InterruptedException {
-    narrator.accept("draining");
+    progress.accept("draining");
     recorder.add(
         new HistoryEvent.Disturbed("the end", List.of("*"), System.nanoTime(), Long.MAX_VALUE));
     cluster.candidates().forEach(c -> c.process().say("end"));
     cluster.runners().forEach(r -> r.process().signal("TERM"));
     for (LabProcess candidate : cluster.clients()) {
-      if (!candidate.process().awaitEnd(DRAIN)) {
+      if (!candidate.process().awaitEnd(DRAIN_TIMEOUT)) {
         throw new IllegalStateException(candidate + " did not end when asked to");
       }
     }
     cluster.recordCommands();
     cluster.witness().process().say("drain");
-    if (!recorder.awaitDrained(DRAIN.toNanos())) {
+    if (!recorder.awaitDrained(DRAIN_TIMEOUT.toNanos())) {
       throw new IllegalStateException("the storage cannot be read in the end");
     }
-    if (!recorder.awaitLastWords(DRAIN.toNanos())) {
+    if (!recorder.awaitFinalOutput(DRAIN_TIMEOUT.toNanos())) {
       throw new IllegalStateException("processes that have ended still tell something");
     }
   }
 
-  /** What was used by one at a time shows nothing: a run like that must not pass. */
+  /** Fails a run whose register operations barely overlap, because it proves nothing. */
   private void requireOverlap(RunRecorder recorder) {
-    List<HistoryEvent.RegisterUse> uses =
+    List<HistoryEvent.RegisterUse> operations =
         new History(recorder.events()).all(HistoryEvent.RegisterUse.class);
-    double overlap = RegisterOverlap.of(uses);
-    narrator.accept(
+    double overlap = RegisterOverlap.of(operations);
+    progress.accept(
         String.format(
             Locale.ROOT, "during a use of a register there were %.1f others of it", overlap));
-    if (uses.size() >= TELLING_USES && overlap < LEAST_OVERLAP) {
+    if (operations.size() >= MIN_OPERATIONS_FOR_OVERLAP && overlap < MIN_OVERLAP) {
       recorder.add(new HistoryEvent.Fault("concurrency", "the registers", ""));
     }
   }
 
-  private FaultsReport report(List<HistoryEvent> events, Duration lasted) {
-    narrator.accept("judging " + events.size() + " recorded events");
+  private FaultsReport report(List<HistoryEvent> events, Duration duration) {
+    progress.accept("judging " + events.size() + " recorded events");
     History history = new History(events);
     TreeMap<String, Long> outcomes = new TreeMap<>();
     for (HistoryEvent.Write write : history.all(HistoryEvent.Write.class)) {
@@ -220,9 +225,17 @@ public final class FaultsRun {
         history.all(HistoryEvent.Read.class).stream()
             .filter(HistoryEvent.Read::linearizable)
             .count();
-    long uses = history.all(HistoryEvent.RegisterUse.class).size();
+    long operations = history.all(HistoryEvent.RegisterUse.class).size();
     FaultsReport.Commands commands = FaultsReport.Commands.of(history);
     return new FaultsReport(
-        config, happened, skipped, outcomes, reads, uses, commands, lasted, Checker.judge(history));
+        config,
+        happened,
+        skipped,
+        outcomes,
+        reads,
+        operations,
+        commands,
+        duration,
+        Checker.judge(history));
   }
 }

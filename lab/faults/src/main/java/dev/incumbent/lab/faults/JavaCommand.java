@@ -4,21 +4,21 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 
-/** How this program starts others like itself: the same Java, the same class path. */
+/** Builds commands that start a JVM with this process's Java installation and class path. */
 record JavaCommand(String classPath) {
-  /** The launcher's option for the archive of the jar's classes. */
+  /** The property in which the launcher passes its JVM option for the class data archive. */
   private static final String ARCHIVE_PROPERTY = "incumbent.archive";
 
   static JavaCommand ofThisProcess() {
     return new JavaCommand(System.getProperty("java.class.path"));
   }
 
-  /** The same with an entry before all others. */
+  /** Returns a copy with an entry prepended to the class path. */
   JavaCommand classPathFirst(Path entry) {
     return new JavaCommand(entry + System.getProperty("path.separator") + classPath);
   }
 
-  List<String> command(List<String> call) {
+  List<String> command(List<String> arguments) {
     List<String> command =
         new ArrayList<>(
             List.of(
@@ -34,7 +34,7 @@ record JavaCommand(String classPath) {
                 System.getProperty(ARCHIVE_PROPERTY, "-Xshare:auto"),
                 "-cp",
                 classPath));
-    command.addAll(call);
+    command.addAll(arguments);
     return command;
   }
 }

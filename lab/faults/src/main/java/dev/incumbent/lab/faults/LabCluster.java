@@ -18,21 +18,21 @@ import java.util.stream.IntStream;
 import java.util.stream.Stream;
 
 /**
- * The processes in their lab: a cluster, candidates, and a witness that no fault touches.
+ * The processes of a run: the cluster's nodes, the candidates, and a witness that no fault targets.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class LabCluster {
   private static final int CANDIDATES = 3;
   private static final int RUNNERS = 2;
 
-  /** A command whose last sign of life is no older than this runs. */
-  private static final long FRESH_NANOS = 200_000_000L;
+  /** A command counts as running if its last heartbeat is more recent than this. */
+  private static final long HEARTBEAT_FRESH_NANOS = 200_000_000L;
 
-  private static final long PATIENCE_NANOS = 30_000_000_000L;
+  private static final long TIMEOUT_NANOS = 30_000_000_000L;
 
-  /** What a candidate on a busy machine may take to tell that it stops. */
-  private static final Duration TO_SAY_SO = Duration.ofSeconds(1);
+  /** How long a candidate on a busy machine may take to report that it is stopping. */
+  private static final Duration STOP_REPORT_ALLOWANCE = Duration.ofSeconds(1);
 
   private static final String COUNTER = "counter";
   private static final String LEDGER = "ledger";
@@ -43,7 +43,7 @@ public final class LabCluster {
   private final RunRecorder recorder;
   private final Path directory;
   private long leaseNanos;
-  private boolean excused;
+  private boolean exempt;
   private List<String> commandLine = List.of();
   private Optional<LabProcess> witness = Optional.empty();
   private Optional<RunCandidates> commands = Optional.empty();
@@ -53,42 +53,43 @@ public final class LabCluster {
     this.recorder = recorder;
   }
 
-  /** Starts everything and waits until the cluster serves. */
+  /** Starts all processes and waits until the cluster is ready. */
   void open(Lab lab, FaultsConfig config, ProcessClassPaths classPaths)
       throws InterruptedException {
-    leaseNanos = config.ttl().plus(TO_SAY_SO).toNanos();
+    leaseNanos = config.ttl().plus(STOP_REPORT_ALLOWANCE).toNanos();
     Optional<String> database =
         Postgres.missing().isEmpty()
             ? Optional.of(Postgres.start(lab.host("db")))
             : Optional.empty();
-    ChildArguments calls = new ChildArguments(config, database);
+    ChildArguments arguments = new ChildArguments(config, database);
     String uri =
         "incumbent://"
-            + openNodes(lab, calls, classPaths)
+            + openNodes(lab, arguments, classPaths)
             + config.tls().map(FaultsConfig.Credentials::clientQuery).orElse("");
     commandLine =
-        classPaths.sound().command(List.of("dev.incumbent.cli.Main", "--coordinator", uri));
-    openWitness(lab, classPaths, calls.witness(uri, names("c", CANDIDATES), names("r", RUNNERS)));
+        classPaths.correct().command(List.of("dev.incumbent.cli.Main", "--coordinator", uri));
+    openWitness(
+        lab, classPaths, arguments.witness(uri, names("c", CANDIDATES), names("r", RUNNERS)));
     for (int i = 1; i <= CANDIDATES; i++) {
       Host host = lab.host("c" + i);
       candidates.add(
           new LabProcess(
               host,
               directory,
-              name -> classPaths.command(name, calls.candidate(uri, host, name)),
+              name -> classPaths.command(name, arguments.candidate(uri, host, name)),
               recorder));
     }
     openRunners(lab, config, classPaths, uri);
   }
 
-  /** The first one: it makes the tables that candidates write to. */
-  private void openWitness(Lab lab, ProcessClassPaths classPaths, List<String> call)
+  /** The witness starts before the candidates, because it creates the tables that they write to. */
+  private void openWitness(Lab lab, ProcessClassPaths classPaths, List<String> arguments)
       throws InterruptedException {
-    LabProcess first =
+    LabProcess process =
         new LabProcess(
-            lab.host("w"), directory, name -> classPaths.sound().command(call), recorder);
-    witness = Optional.of(first);
-    first.awaitReady();
+            lab.host("w"), directory, name -> classPaths.correct().command(arguments), recorder);
+    witness = Optional.of(process);
+    process.awaitReady();
   }
 
   private static String names(String prefix, int count) {
@@ -106,16 +107,16 @@ public final class LabCluster {
           new LabProcess(
               host,
               directory,
-              name -> classPaths.command(name, run.call(uri, host.name(), name)),
+              name -> classPaths.command(name, run.arguments(uri, host.name(), name)),
               recorder));
     }
   }
 
-  /** Returns their addresses. */
-  private String openNodes(Lab lab, ChildArguments calls, ProcessClassPaths classPaths)
+  /** Starts the nodes and returns their addresses. */
+  private String openNodes(Lab lab, ChildArguments arguments, ProcessClassPaths classPaths)
       throws InterruptedException {
     List<Host> nodeHosts = new ArrayList<>();
-    for (int i = 1; i <= calls.config().nodes(); i++) {
+    for (int i = 1; i <= arguments.config().nodes(); i++) {
       nodeHosts.add(lab.host("n" + i));
     }
     String peers =
@@ -127,7 +128,7 @@ public final class LabCluster {
           new LabProcess(
               host,
               directory,
-              name -> classPaths.command(name, calls.server(host, peers, dataFolder(host))),
+              name -> classPaths.command(name, arguments.server(host, peers, dataDirectory(host))),
               recorder));
     }
     for (LabProcess node : nodes) {
@@ -136,8 +137,8 @@ public final class LabCluster {
     return peers;
   }
 
-  /** Where a node keeps its data. */
-  public Path dataFolder(Host host) {
+  /** Returns the data directory of the node on a host. */
+  public Path dataDirectory(Host host) {
     return directory.resolve("data-" + host.name());
   }
 
@@ -149,19 +150,19 @@ public final class LabCluster {
     return candidates;
   }
 
-  /** The candidates that are {@code incumbent run}. */
+  /** Returns the candidates that are {@code incumbent run} processes. */
   public List<LabProcess> runners() {
     return runners;
   }
 
-  /** All that use the cluster, and that faults may meet. */
+  /** Returns the cluster's clients that faults can target: the candidates and the runners. */
   public List<LabProcess> clients() {
     List<LabProcess> all = new ArrayList<>(candidates);
     all.addAll(runners);
     return all;
   }
 
-  /** All that faults may meet. */
+  /** Returns every process that faults can target: the nodes and the clients. */
   public List<LabProcess> members() {
     List<LabProcess> all = new ArrayList<>(nodes);
     all.addAll(clients());
@@ -172,20 +173,20 @@ public final class LabCluster {
   public ChildProcess startMemberCommand(String action, LabProcess node) {
     List<String> command = new ArrayList<>(commandLine);
     command.addAll(List.of("member", action, node.host().address() + ":" + ChildArguments.PORT));
-    return startBeside(witness().host(), command);
+    return startHelper(witness().host(), command);
   }
 
   public LabProcess witness() {
     return witness.orElseThrow();
   }
 
-  /** Starts a helper of a fault on a host, whose lines nobody reads. */
-  public ChildProcess startBeside(Host host, List<String> command) {
+  /** Starts a fault's helper process on a host, and discards its stdout. */
+  public ChildProcess startHelper(Host host, List<String> command) {
     Path log = directory.resolve(host.name() + ".helper.log");
     return host.start(command, Map.of(), log, line -> {});
   }
 
-  /** For how long the nodes' threads have had to wait for a CPU, all together. */
+  /** Returns the total time that the nodes' threads have waited for a CPU. */
   long nodesWaitedNanos() {
     return nodes.stream()
         .flatMap(n -> n.process().cpuTimes().values().stream())
@@ -193,53 +194,53 @@ public final class LabCluster {
         .sum();
   }
 
-  /** How fast a member's clock has run since it was started. */
+  /** Returns how fast a member's clock has run since the member started. */
   public ClockRate clockRate(LabProcess member) {
     return recorder.clockRate(member.incarnationName());
   }
 
-  /** Its clock is beyond the bound: what this incarnation says of leases counts for nothing. */
-  public void excuse(LabProcess member) {
-    excused = true;
-    recorder.excuse(member.incarnationName());
+  /** Exempts the member's current incarnation, because clock drift exceeds the assumed bound. */
+  public void exemptFromLeaseChecks(LabProcess member) {
+    exempt = true;
+    recorder.exemptFromLeaseChecks(member.incarnationName());
   }
 
-  /** Waits until a write that is called from now on is acknowledged; whether one was. */
-  public boolean awaitWrite(Duration atMost) throws InterruptedException {
-    return recorder.awaitAcknowledged(System.nanoTime(), atMost.toNanos());
+  /** Waits for a new write to be acknowledged, and returns whether one was within the timeout. */
+  public boolean awaitWrite(Duration timeout) throws InterruptedException {
+    return recorder.awaitAcknowledged(System.nanoTime(), timeout.toNanos());
   }
 
-  /** A member stood still: it sent nothing between the two readings. */
-  public void stoodStill(LabProcess member, long fromNanos, long toNanos) {
+  /** Records that a member was paused and sent nothing between the two times. */
+  public void recordPause(LabProcess member, long fromNanos, long toNanos) {
     recorder.add(new HistoryEvent.Stopped(member.incarnationName(), fromNanos, toNanos));
   }
 
-  /** The one of {@link #runners} whose command runs, waiting for one; else the last that did. */
+  /** Waits for a runner whose command is running. On a timeout, returns the last that ran one. */
   public LabProcess runner() throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE_NANOS;
+    long deadline = System.nanoTime() + TIMEOUT_NANOS;
     while (true) {
       long now = System.nanoTime();
       LabProcess last =
-          runners.stream().max(Comparator.comparingLong(this::commandSeenNanos)).orElseThrow();
-      if (now - commandSeenNanos(last) < FRESH_NANOS || now > deadline) {
+          runners.stream().max(Comparator.comparingLong(this::lastHeartbeatNanos)).orElseThrow();
+      if (now - lastHeartbeatNanos(last) < HEARTBEAT_FRESH_NANOS || now > deadline) {
         return last;
       }
       Thread.sleep(20);
     }
   }
 
-  /** Waits, for a bounded time, until a command runs. */
+  /** Waits, with a timeout, until a command is running. */
   void awaitCommand() throws InterruptedException {
     LabProcess unused = runner();
   }
 
-  private long commandSeenNanos(LabProcess runner) {
-    return commands.orElseThrow().lastSeenNanos(runner.incarnationName());
+  private long lastHeartbeatNanos(LabProcess runner) {
+    return commands.orElseThrow().lastHeartbeatNanos(runner.incarnationName());
   }
 
-  /** Writes down every command that was run, once nothing runs any more. */
+  /** Records every command that ran. Call it after all commands have exited. */
   void recordCommands() {
-    List<HistoryEvent> ran = commands.orElseThrow().all(recorder::isJudged);
+    List<HistoryEvent> ran = commands.orElseThrow().all(recorder::isLeaseChecked);
     ran.forEach(recorder::add);
     if (ran.isEmpty()) {
       recorder.add(new HistoryEvent.Fault("run", "its command was never started", ""));
@@ -247,18 +248,18 @@ public final class LabCluster {
   }
 
   /**
-   * So long no majority of the nodes ran, while every candidate did. Where a clock was beyond the
-   * bound, nobody's lease is judged by that.
+   * Records an interval in which every candidate ran but no majority of the nodes did. If a clock
+   * has exceeded the drift bound, the interval puts no limit on leases.
    */
-  public void noQuorum(long fromNanos, long toNanos) {
-    long most = excused ? toNanos - fromNanos : leaseNanos;
-    recorder.add(new HistoryEvent.NoQuorum(fromNanos, toNanos, most));
+  public void recordQuorumLoss(long fromNanos, long toNanos) {
+    long maxLeaseNanos = exempt ? toNanos - fromNanos : leaseNanos;
+    recorder.add(new HistoryEvent.NoQuorum(fromNanos, toNanos, maxLeaseNanos));
   }
 
-  /** The node that leads in Raft and serves, waiting for one. */
+  /** Waits for a Raft leader that is ready, and returns it. */
   public LabProcess raftLeader() throws InterruptedException {
     long since = System.nanoTime();
-    if (!recorder.await(c -> c.findReadyNode(since).isPresent(), PATIENCE_NANOS)) {
+    if (!recorder.await(c -> c.findReadyNode(since).isPresent(), TIMEOUT_NANOS)) {
       throw new IllegalStateException("no node leads and serves");
     }
     String address = recorder.findReadyNode(since).orElseThrow().address();
@@ -268,18 +269,18 @@ public final class LabCluster {
         .orElseThrow();
   }
 
-  /** The nodes that do not lead, in order. */
+  /** Returns the Raft followers, in node order. */
   public List<LabProcess> followers() throws InterruptedException {
     LabProcess leader = raftLeader();
     return nodes.stream().filter(n -> n != leader).toList();
   }
 
-  /** The candidates whose work on the counter, and on the ledger, began last: one, or two. */
+  /** Returns the one or two candidates that last started work on the counter and on the ledger. */
   public List<LabProcess> leaders() {
     return Stream.of(COUNTER, LEDGER).map(this::leader).distinct().toList();
   }
 
-  /** The candidate whose work on the counter began last. */
+  /** Returns the candidate that last started work on the counter. */
   public LabProcess leader() {
     return leader(COUNTER);
   }

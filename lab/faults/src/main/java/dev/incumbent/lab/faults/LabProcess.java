@@ -20,16 +20,16 @@ import java.util.function.Function;
 import java.util.stream.Stream;
 
 /**
- * A process with a place of its own in the lab, which is started again after each crash; each start
- * is an incarnation with a name of its own.
+ * A process on its own lab host, which is restarted after each crash. Each start is an incarnation
+ * with a unique name.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class LabProcess {
-  /** What a busy machine may take to start a process. */
-  static final Duration STARTING = Duration.ofMinutes(3);
+  /** How long a busy machine may take to start a process. */
+  static final Duration START_TIMEOUT = Duration.ofMinutes(3);
 
-  private static final Duration DYING = Duration.ofSeconds(10);
+  private static final Duration KILL_TIMEOUT = Duration.ofSeconds(10);
 
   private final Host host;
   private final Path log;
@@ -41,12 +41,12 @@ public final class LabProcess {
   private int incarnation;
   private ChildProcess process;
   private volatile boolean ready;
-  private long saidBefore;
+  private long logOffset;
 
   /**
-   * Starts it for the first time.
+   * Starts the first incarnation.
    *
-   * @param command by the incarnation's name
+   * @param command returns the command for an incarnation name
    */
   LabProcess(
       Host host, Path directory, Function<String, List<String>> command, RunRecorder recorder) {
@@ -62,7 +62,7 @@ public final class LabProcess {
     this.process = launch();
   }
 
-  /** Starts it again, after it has ended. */
+  /** Starts a new incarnation after the previous one has exited. */
   public void restart() {
     process = launch();
   }
@@ -70,7 +70,7 @@ public final class LabProcess {
   private ChildProcess launch() {
     incarnation++;
     ready = false;
-    saidBefore = log.toFile().length();
+    logOffset = log.toFile().length();
     String name = incarnationName();
     recorder.add(new HistoryEvent.Started(name, System.nanoTime()));
     ChildProcess[] self = new ChildProcess[1];
@@ -79,7 +79,7 @@ public final class LabProcess {
             Stream.concat(command.apply(name).stream(), options.stream()).toList(),
             environment,
             log,
-            line -> said(name, line, self));
+            line -> onStdoutLine(name, line, self));
     synchronized (self) {
       self[0] = started;
       self.notifyAll();
@@ -87,12 +87,12 @@ public final class LabProcess {
     return started;
   }
 
-  private void said(String name, String line, ChildProcess[] self) {
+  private void onStdoutLine(String name, String line, ChildProcess[] self) {
     if (line.startsWith("ready ")) {
       ready = true;
       return;
     }
-    recorder.heard(name, line);
+    recorder.receive(name, line);
     synchronized (self) {
       while (self[0] == null) {
         try {
@@ -106,7 +106,7 @@ public final class LabProcess {
     self[0].say("ok");
   }
 
-  /** Further arguments for its next starts. */
+  /** Returns the mutable list of additional arguments for later starts. */
   public List<String> options() {
     return options;
   }
@@ -119,81 +119,81 @@ public final class LabProcess {
     return process;
   }
 
-  /** The name of what runs now. */
+  /** Returns the name of the current incarnation. */
   public String incarnationName() {
     return host.name() + "." + incarnation;
   }
 
-  /** Whether that name is a first start's. */
+  /** Whether the name is that of a process's first incarnation. */
   static boolean isFirst(String incarnationName) {
     return incarnationName.endsWith(".1");
   }
 
-  /** What it is started with from now on, beside this process's own. */
+  /** Returns the mutable map of additional environment variables for later starts. */
   public Map<String, String> environment() {
     return environment;
   }
 
-  /** Loads a library into it before all others, from its next start on. */
-  public void preload(Path library, Map<String, String> with) {
+  /** Adds a library to the front of {@code LD_PRELOAD} for later starts. */
+  public void preload(Path library, Map<String, String> variables) {
     environment.merge("LD_PRELOAD", library.toString(), (others, own) -> own + ":" + others);
-    environment.putAll(with);
+    environment.putAll(variables);
   }
 
-  /** What it sees of its machine; there is one where {@link LabRequirement#COMPILER} is met. */
-  public SystemCallShim bend() {
+  /** Returns the system call shim, which exists only if {@link LabRequirement#COMPILER} is met. */
+  public SystemCallShim shim() {
     return shim.orElseThrow();
   }
 
-  /** Ends it at once; the exit code. */
+  /** Kills the process and returns its exit code. */
   public int crash() throws InterruptedException {
     var unused = process.crash();
-    if (!process.awaitEnd(DYING)) {
+    if (!process.awaitEnd(KILL_TIMEOUT)) {
       throw new IllegalStateException(host + " has not ended after SIGKILL");
     }
-    ended();
+    recordExit();
     return process.exitCode();
   }
 
-  /** Waits until a node has said that it is ready. */
+  /** Waits until the process has reported that it is ready. */
   public void awaitReady() throws InterruptedException {
-    long deadline = System.nanoTime() + STARTING.toNanos();
+    long deadline = System.nanoTime() + START_TIMEOUT.toNanos();
     while (!ready) {
       if (!process.isAlive() || System.nanoTime() > deadline) {
         String why = process.isAlive() ? " did not become ready" : " ended before it was ready";
-        throw new IllegalStateException(host + why + ": " + lastWords());
+        throw new IllegalStateException(host + why + ": " + lastStderrLine());
       }
       Thread.sleep(20);
     }
   }
 
-  /** Waits until it has ended by itself, at most so long; empty if it goes on. */
-  public Optional<ProcessExit> findEnding(Duration atMost) throws InterruptedException {
-    if (!process.awaitEnd(atMost)) {
+  /** Waits for the process to exit by itself; empty if it is still running after the timeout. */
+  public Optional<ProcessExit> awaitExit(Duration timeout) throws InterruptedException {
+    if (!process.awaitEnd(timeout)) {
       return Optional.empty();
     }
-    ended();
-    return Optional.of(new ProcessExit(process.exitCode(), said()));
+    recordExit();
+    return Optional.of(new ProcessExit(process.exitCode(), stderr()));
   }
 
-  /** What it told before its end may still be on its way. */
-  private void ended() {
+  /** Lines that the process wrote before it exited may still be in the pipe. */
+  private void recordExit() {
     String name = incarnationName();
     recorder.killed(name);
-    var unused = process.onSilence().thenRun(() -> recorder.silent(name));
+    var unused = process.onSilence().thenRun(() -> recorder.outputClosed(name));
   }
 
-  /** The last line that it has said on its stderr; the log itself goes with the run. */
-  private String lastWords() {
-    String last = said().strip();
+  /** Error messages quote this, because the log is deleted with the run's directory. */
+  private String lastStderrLine() {
+    String last = stderr().strip();
     return last.isEmpty() ? "it said nothing" : last.substring(last.lastIndexOf('\n') + 1);
   }
 
-  /** What it has said on its stderr since it was started. */
-  public String said() {
+  /** Returns what the current incarnation has written to stderr. */
+  public String stderr() {
     try {
       byte[] all = Files.readAllBytes(log);
-      int from = (int) Math.min(saidBefore, all.length);
+      int from = (int) Math.min(logOffset, all.length);
       return new String(all, from, all.length - from, StandardCharsets.UTF_8);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + log, e);

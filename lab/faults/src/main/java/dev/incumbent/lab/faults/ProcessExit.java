@@ -1,9 +1,9 @@
 package dev.incumbent.lab.faults;
 
 /**
- * How a process ended by itself.
+ * The result of a process that exited by itself.
  *
  * @param code its exit code
- * @param said what it said on its stderr since it was started
+ * @param stderr what it wrote to stderr since it started
  */
-public record ProcessExit(int code, String said) {}
+public record ProcessExit(int code, String stderr) {}

@@ -10,48 +10,48 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The uses of registers that are under way.
+ * Tracks the register operations in flight, from these lines:
  *
  * <pre>
  * using CALL REGISTER ACTION EXPECTED VALUE
- * used  CALL OK|REFUSED|UNEQUAL|UNKNOWN VALUE
+ * used CALL OK|REFUSED|UNEQUAL|UNKNOWN VALUE
  * </pre>
  *
- * Threads: for use by one at a time.
+ * <p>Not thread-safe.
  */
 final class RegisterCalls {
-  /** A call of a process that has not returned. */
-  record OpenCall(String process, List<String> words, long callNanos) {}
+  /** A call that has not returned yet. */
+  record OpenCall(String process, List<String> fields, long callNanos) {}
 
   private final Map<String, OpenCall> open = new TreeMap<>();
 
-  /** A use began. */
-  void began(String process, String[] words, long now) {
-    open.put(process + "/" + words[1], new OpenCall(process, List.of(words), now));
+  /** Records the start of an operation. */
+  void called(String process, String[] fields, long now) {
+    open.put(process + "/" + fields[1], new OpenCall(process, List.of(fields), now));
   }
 
-  /** A use returned; empty if it shows nothing. */
-  Optional<RegisterUse> returned(String process, String[] words, long now) {
-    OpenCall call = open.remove(process + "/" + words[1]);
+  /** Completes an operation; empty for a read without a result. */
+  Optional<RegisterUse> returned(String process, String[] fields, long now) {
+    OpenCall call = open.remove(process + "/" + fields[1]);
     if (call == null) {
       throw new IllegalStateException(process + " returned from a use that it never began");
     }
-    Action action = Action.valueOf(call.words().get(3));
-    return switch (words[2]) {
-      case "OK" -> Optional.of(use(call, action, words[3], now, Outcome.OK));
-      case "UNEQUAL" -> Optional.of(use(call, action, words[3], now, Outcome.REFUSED));
-      // Not compared at all: as a write that was refused.
-      case "REFUSED" -> Optional.of(use(call, Action.WRITE, words[3], now, Outcome.REFUSED));
+    Action action = Action.valueOf(call.fields().get(3));
+    return switch (fields[2]) {
+      case "OK" -> Optional.of(operation(call, action, fields[3], now, Outcome.OK));
+      case "UNEQUAL" -> Optional.of(operation(call, action, fields[3], now, Outcome.REFUSED));
+      // No comparison took place, so this is recorded as a rejected write.
+      case "REFUSED" -> Optional.of(operation(call, Action.WRITE, fields[3], now, Outcome.REFUSED));
       default -> unknown(call);
     };
   }
 
-  /** A process is gone: what it had begun returns never. */
+  /** Completes a killed process's pending writes with an unknown outcome. */
   List<RegisterUse> killed(String process) {
     List<RegisterUse> unknown = new ArrayList<>();
     for (OpenCall call : List.copyOf(open.values())) {
       if (call.process().equals(process)) {
-        open.remove(process + "/" + call.words().get(1));
+        open.remove(process + "/" + call.fields().get(1));
         unknown(call).ifPresent(unknown::add);
       }
     }
@@ -59,19 +59,20 @@ final class RegisterCalls {
   }
 
   private static Optional<RegisterUse> unknown(OpenCall call) {
-    Action action = Action.valueOf(call.words().get(3));
+    Action action = Action.valueOf(call.fields().get(3));
     return action == Action.READ
         ? Optional.empty()
-        : Optional.of(use(call, action, call.words().get(5), Long.MAX_VALUE, Outcome.UNKNOWN));
+        : Optional.of(
+            operation(call, action, call.fields().get(5), Long.MAX_VALUE, Outcome.UNKNOWN));
   }
 
-  private static RegisterUse use(
+  private static RegisterUse operation(
       OpenCall call, Action action, String value, long returnNanos, Outcome outcome) {
     return new RegisterUse(
         call.process(),
-        call.words().get(2),
+        call.fields().get(2),
         action,
-        call.words().get(4),
+        call.fields().get(4),
         value,
         call.callNanos(),
         returnNanos,

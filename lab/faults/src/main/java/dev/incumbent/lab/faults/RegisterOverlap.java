@@ -8,36 +8,37 @@ import java.util.Map;
 import java.util.TreeMap;
 
 /**
- * How many other uses of the same register were under way during a use of it, on average. Uses one
- * after the other have one order only, and a judge that looks for one finds little.
+ * Measures how many other operations on the same register overlap an operation, on average.
+ * Sequential operations have only one possible order, so checking them for linearizability finds
+ * few bugs.
  */
 final class RegisterOverlap {
   private RegisterOverlap() {}
 
-  /** Of those that returned; 0 if none did. */
-  static double of(List<RegisterUse> uses) {
+  /** Returns the mean overlap of the operations that returned; 0 if none did. */
+  static double of(List<RegisterUse> operations) {
     Map<String, List<RegisterUse>> byRegister = new TreeMap<>();
-    for (RegisterUse use : uses) {
-      if (use.outcome() != Outcome.UNKNOWN) {
-        byRegister.computeIfAbsent(use.register(), r -> new ArrayList<>()).add(use);
+    for (RegisterUse operation : operations) {
+      if (operation.outcome() != Outcome.UNKNOWN) {
+        byRegister.computeIfAbsent(operation.register(), r -> new ArrayList<>()).add(operation);
       }
     }
     long returned = byRegister.values().stream().mapToLong(List::size).sum();
-    long overlapping = byRegister.values().stream().mapToLong(RegisterOverlap::pairs).sum();
-    return returned == 0 ? 0 : 2.0 * overlapping / returned;
+    long overlappingPairs = byRegister.values().stream().mapToLong(RegisterOverlap::pairs).sum();
+    return returned == 0 ? 0 : 2.0 * overlappingPairs / returned;
   }
 
-  /** How many pairs of them overlap. */
-  private static long pairs(List<RegisterUse> uses) {
-    long[] calls = uses.stream().mapToLong(RegisterUse::callNanos).sorted().toArray();
-    long[] returns = uses.stream().mapToLong(RegisterUse::returnNanos).sorted().toArray();
+  /** Counts the pairs of operations that overlap. */
+  private static long pairs(List<RegisterUse> operations) {
+    long[] calls = operations.stream().mapToLong(RegisterUse::callNanos).sorted().toArray();
+    long[] returns = operations.stream().mapToLong(RegisterUse::returnNanos).sorted().toArray();
     long pairs = 0;
-    int over = 0;
-    for (int begun = 0; begun < calls.length; begun++) {
-      while (returns[over] < calls[begun]) {
-        over++;
+    int returnedBefore = 0;
+    for (int i = 0; i < calls.length; i++) {
+      while (returns[returnedBefore] < calls[i]) {
+        returnedBefore++;
       }
-      pairs += begun - over;
+      pairs += i - returnedBefore;
     }
     return pairs;
   }

@@ -15,11 +15,11 @@ import java.util.TreeMap;
 import java.util.function.Predicate;
 
 /**
- * Candidates that are {@code incumbent run}, and the command that they run: its processes write
- * down again and again that they live ({@code command.pl}), which nothing of a candidate stands
- * between.
+ * The candidates that are {@code incumbent run} processes, and the command that they run. The
+ * command's processes ({@code command.pl}) write heartbeats directly to a file, so the record does
+ * not depend on the candidate.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class RunCandidates {
   static final String ELECTION = "command";
@@ -46,8 +46,8 @@ final class RunCandidates {
     }
   }
 
-  /** What a candidate is called with, by the incarnation's name. */
-  List<String> call(String uri, String candidate, String incarnation) {
+  /** Registers an incarnation, and returns its main class and arguments. */
+  List<String> arguments(String uri, String candidate, String incarnation) {
     incarnations.add(incarnation);
     return List.of(
         "dev.incumbent.cli.Main",
@@ -71,12 +71,12 @@ final class RunCandidates {
     return directory.resolve(incarnation + ".command.log");
   }
 
-  /** When a command of this incarnation last lived; 0 if none ever did. */
-  long lastSeenNanos(String incarnation) {
+  /** Returns the time of the last heartbeat of this incarnation's commands; 0 if there is none. */
+  long lastHeartbeatNanos(String incarnation) {
     return read(incarnation).values().stream().mapToLong(s -> s.lastNanos).max().orElse(0);
   }
 
-  /** Every command that was run; {@code exclusive} tells whose leases must not overlap. */
+  /** Returns every command that ran. {@code exclusive} selects those that must not overlap. */
   List<HistoryEvent> all(Predicate<String> exclusive) {
     List<HistoryEvent> all = new ArrayList<>();
     for (String incarnation : incarnations) {
@@ -101,16 +101,16 @@ final class RunCandidates {
     private long lastNanos;
   }
 
-  /** By token. */
+  /** Returns the first and last heartbeat for each token. */
   private Map<Long, Span> read(String incarnation) {
     Map<Long, Span> spans = new TreeMap<>();
     Path log = log(incarnation);
     try {
       String text = Files.exists(log) ? Files.readString(log, StandardCharsets.US_ASCII) : "";
       for (String line : text.substring(0, text.lastIndexOf('\n') + 1).lines().toList()) {
-        String[] words = line.split(" ", 3);
-        Span span = spans.computeIfAbsent(Long.parseLong(words[0]), t -> new Span());
-        long nanos = Long.parseLong(words[2]);
+        String[] fields = line.split(" ", 3);
+        Span span = spans.computeIfAbsent(Long.parseLong(fields[0]), t -> new Span());
+        long nanos = Long.parseLong(fields[2]);
         span.firstNanos = Math.min(span.firstNanos, nanos);
         span.lastNanos = Math.max(span.lastNanos, nanos);
       }

@@ -16,133 +16,139 @@ import java.util.TreeSet;
 import java.util.function.Predicate;
 
 /**
- * The collector: stamps what the processes tell, by its own clock, which no fault bends.
+ * Records the history. It timestamps the lines that processes report with its own clock, which no
+ * fault affects.
  *
- * <p>An operation that never returned is unknown, and returns never. Threads: safe.
+ * <p>An operation that never returned has an unknown outcome and an infinite return time.
+ * Thread-safe.
  */
 final class RunRecorder implements AutoCloseable {
-  /** The storage that is the coordinator's own. */
+  /** The name of the coordinator's key-value store in the history. */
   private static final String COORDINATOR_STORAGE = "key-value";
 
   private final HistoryFile file;
   private final List<HistoryEvent> events = new ArrayList<>();
   private final Map<String, OpenCall> open = new TreeMap<>();
   private final RegisterCalls registers = new RegisterCalls();
-  private final SilenceFinder silences = new SilenceFinder();
-  private final TreeMap<String, NodeSaid> nodes = new TreeMap<>();
+  private final HeartbeatGapDetector gaps = new HeartbeatGapDetector();
+  private final TreeMap<String, NodeStatus> nodes = new TreeMap<>();
   private final TreeMap<String, Holder> holders = new TreeMap<>();
   private final Set<HistoryEvent.RaftTerm> terms = new LinkedHashSet<>();
   private final Map<String, ClockReadings> clocks = new TreeMap<>();
-  private final Set<String> excused = new TreeSet<>();
-  private final Set<String> lastWords = new TreeSet<>();
+  private final Set<String> exempt = new TreeSet<>();
+  private final Set<String> awaitingOutput = new TreeSet<>();
   private long lastAcknowledgedCall;
   private long position;
   private boolean drained;
   private boolean closed;
 
-  /** What a node said last. */
-  record NodeSaid(String address, long term, boolean ready, long atNanos) {}
+  /** A node's latest reported status. */
+  record NodeStatus(String address, long term, boolean ready, long atNanos) {}
 
-  /** Whose work began last in an election. */
+  /** The process that last started work in an election. */
   record Holder(String process, long token, long atNanos) {}
 
-  /** A process's first and last reading of its clock, and of the kernel's beside it. */
+  /** The first and last readings of a process's clock, each with the kernel's at the same time. */
   private record ClockReadings(long first, long firstKernel, long last, long lastKernel) {}
 
   RunRecorder(Path path) {
     file = new HistoryFile(path);
   }
 
-  /** A process told a line; nothing happens once this is closed. */
-  synchronized void heard(String process, String line) {
+  /** Records a line from a process. Does nothing after {@link #close}. */
+  synchronized void receive(String process, String line) {
     if (closed) {
       return;
     }
     long now = System.nanoTime();
-    String[] words = line.split("\t", -1);
-    switch (words[0]) {
+    String[] fields = line.split("\t", -1);
+    switch (fields[0]) {
       case "call", "reading", "asking" ->
-          open.put(process + "/" + words[1], new OpenCall(process, List.of(words), now));
-      case "done", "read", "unread", "valid", "invalid" -> returned(process, words, now);
-      case "using" -> registers.began(process, words, now);
-      case "used" -> registers.returned(process, words, now).ifPresent(this::add);
-      case "observed" -> observed(process, words);
-      case "node" -> node(words, now);
-      case "granted", "finished", "committed" -> coordinator(words, now);
+          open.put(process + "/" + fields[1], new OpenCall(process, List.of(fields), now));
+      case "done", "read", "unread", "valid", "invalid" -> returned(process, fields, now);
+      case "using" -> registers.called(process, fields, now);
+      case "used" -> registers.returned(process, fields, now).ifPresent(this::add);
+      case "observed" -> observed(process, fields);
+      case "node" -> node(fields, now);
+      case "granted", "finished", "committed" -> coordinator(fields, now);
       case "clock" -> {
-        silences.heard(process, now).ifPresent(this::add);
-        clock(process, Long.parseLong(words[1]), Long.parseLong(words[2]));
+        gaps.receive(process, now).ifPresent(this::add);
+        clock(process, Long.parseLong(fields[1]), Long.parseLong(fields[2]));
       }
-      case "handing-over" -> add(new HistoryEvent.HandoverAsked(words[1], now));
+      case "handing-over" -> add(new HistoryEvent.HandoverAsked(fields[1], now));
       case "drained" -> drained = true;
       case "resync", "closed" -> {}
-      default -> candidate(process, words, now);
+      default -> candidate(process, fields, now);
     }
     notifyAll();
   }
 
-  private void candidate(String process, String[] w, long now) {
-    switch (w[0]) {
+  private void candidate(String process, String[] fields, long now) {
+    switch (fields[0]) {
       case "claimed" ->
-          add(new HistoryEvent.Claimed(process, w[1], w[2], Long.parseLong(w[3]), now));
+          add(
+              new HistoryEvent.Claimed(
+                  process, fields[1], fields[2], Long.parseLong(fields[3]), now));
       case "elected" -> {
-        long token = Long.parseLong(w[2]);
-        holders.put(w[1], new Holder(process, token, now));
-        add(new HistoryEvent.Elected(process, w[1], token, now));
+        long token = Long.parseLong(fields[2]);
+        holders.put(fields[1], new Holder(process, token, now));
+        add(new HistoryEvent.Elected(process, fields[1], token, now));
       }
-      case "stop" -> add(new HistoryEvent.StopSeen(process, w[1], Long.parseLong(w[2]), now));
+      case "stop" ->
+          add(new HistoryEvent.StopSeen(process, fields[1], Long.parseLong(fields[2]), now));
       case "returned" ->
-          add(new HistoryEvent.WorkReturned(process, w[1], Long.parseLong(w[2]), now));
-      case "ended" -> add(new HistoryEvent.EndTold(process, w[1], Long.parseLong(w[2]), now));
+          add(new HistoryEvent.WorkReturned(process, fields[1], Long.parseLong(fields[2]), now));
+      case "ended" ->
+          add(new HistoryEvent.EndTold(process, fields[1], Long.parseLong(fields[2]), now));
       default -> {}
     }
   }
 
-  private void returned(String process, String[] words, long now) {
-    OpenCall call = open.remove(process + "/" + words[1]);
+  private void returned(String process, String[] fields, long now) {
+    OpenCall call = open.remove(process + "/" + fields[1]);
     if (call == null) {
       throw new IllegalStateException(process + " returned from a call that it never made");
     }
-    switch (words[0]) {
-      case "done" -> write(call, HistoryEvent.Outcome.valueOf(words[2]), words[3], now);
-      case "read" -> add(read(call, words, now));
+    switch (fields[0]) {
+      case "done" -> write(call, HistoryEvent.Outcome.valueOf(fields[2]), fields[3], now);
+      case "read" -> add(read(call, fields, now));
       case "valid" -> add(valid(call, now));
       default -> {}
     }
   }
 
-  private static HistoryEvent read(OpenCall call, String[] words, long now) {
+  private static HistoryEvent read(OpenCall call, String[] fields, long now) {
     return new HistoryEvent.Read(
         call.process(),
-        call.words().get(2),
+        call.fields().get(2),
         call.callNanos(),
         now,
-        Boolean.parseBoolean(words[2]),
-        Long.parseLong(words[3]));
+        Boolean.parseBoolean(fields[2]),
+        Long.parseLong(fields[3]));
   }
 
   private HistoryEvent valid(OpenCall call, long now) {
     return new HistoryEvent.Valid(
         call.process(),
-        call.words().get(2),
-        Long.parseLong(call.words().get(3)),
-        !excused.contains(call.process()),
+        call.fields().get(2),
+        Long.parseLong(call.fields().get(3)),
+        !exempt.contains(call.process()),
         call.callNanos(),
         now);
   }
 
   private void write(OpenCall call, HistoryEvent.Outcome outcome, String version, long returned) {
-    List<String> w = call.words();
-    if (outcome == HistoryEvent.Outcome.OK && w.get(2).equals(COORDINATOR_STORAGE)) {
+    List<String> fields = call.fields();
+    if (outcome == HistoryEvent.Outcome.OK && fields.get(2).equals(COORDINATOR_STORAGE)) {
       lastAcknowledgedCall = Math.max(lastAcknowledgedCall, call.callNanos());
     }
     add(
         new HistoryEvent.Write(
             call.process(),
-            w.get(2),
-            w.get(3),
-            Long.parseLong(w.get(4)),
-            w.get(5),
+            fields.get(2),
+            fields.get(3),
+            Long.parseLong(fields.get(4)),
+            fields.get(5),
             call.callNanos(),
             returned,
             outcome,
@@ -156,82 +162,92 @@ final class RunRecorder implements AutoCloseable {
         process, new ClockReadings(first.first(), first.firstKernel(), millis, kernelMillis));
   }
 
-  /** How fast a process's clock has run, as it told. */
+  /** Returns how fast a process's clock has run, according to its reports. */
   synchronized ClockRate clockRate(String process) {
-    ClockReadings told = clocks.get(process);
-    return told == null
+    ClockReadings readings = clocks.get(process);
+    return readings == null
         ? ClockRate.NONE
-        : new ClockRate(told.last() - told.first(), told.lastKernel() - told.firstKernel());
+        : new ClockRate(
+            readings.last() - readings.first(), readings.lastKernel() - readings.firstKernel());
   }
 
-  /** What this process says of its leases is not held against it: its clock is beyond the bound. */
-  synchronized void excuse(String process) {
-    excused.add(process);
+  /** Exempts a process from the lease checks, because clock drift exceeds the assumed bound. */
+  synchronized void exemptFromLeaseChecks(String process) {
+    exempt.add(process);
   }
 
-  /** Whether what this process says of its leases is judged. */
-  synchronized boolean isJudged(String process) {
-    return !excused.contains(process);
+  /** Whether the lease checks apply to a process. */
+  synchronized boolean isLeaseChecked(String process) {
+    return !exempt.contains(process);
   }
 
-  private void observed(String process, String[] w) {
-    boolean resync = w[1].equals("resync");
+  private void observed(String process, String[] fields) {
+    boolean resync = fields[1].equals("resync");
     add(
         new HistoryEvent.Observed(
-            process, resync, Long.parseLong(w[2]), Integer.parseInt(w[3]), w[4]));
+            process, resync, Long.parseLong(fields[2]), Integer.parseInt(fields[3]), fields[4]));
   }
 
-  private void node(String[] w, long now) {
-    NodeSaid said = new NodeSaid(w[1], Long.parseLong(w[2]), Boolean.parseBoolean(w[4]), now);
-    NodeSaid before = nodes.put(w[1], said);
-    silences.heard(w[1], now).ifPresent(this::add);
-    boolean leads = Boolean.parseBoolean(w[3]);
-    HistoryEvent.RaftTerm term = new HistoryEvent.RaftTerm(w[1], said.term(), leads);
-    boolean moved = before != null && before.term() != said.term();
-    if (terms.add(term) || moved) {
+  private void node(String[] fields, long now) {
+    NodeStatus status =
+        new NodeStatus(fields[1], Long.parseLong(fields[2]), Boolean.parseBoolean(fields[4]), now);
+    NodeStatus before = nodes.put(fields[1], status);
+    gaps.receive(fields[1], now).ifPresent(this::add);
+    boolean leads = Boolean.parseBoolean(fields[3]);
+    HistoryEvent.RaftTerm term = new HistoryEvent.RaftTerm(fields[1], status.term(), leads);
+    boolean termChanged = before != null && before.term() != status.term();
+    if (terms.add(term) || termChanged) {
       add(term);
     }
   }
 
-  private void coordinator(String[] w, long now) {
+  private void coordinator(String[] fields, long now) {
     position++;
-    switch (w[0]) {
+    switch (fields[0]) {
       case "granted" ->
-          add(new HistoryEvent.Granted(w[1], position, Long.parseLong(w[2]), w[3], w[4]));
+          add(
+              new HistoryEvent.Granted(
+                  fields[1], position, Long.parseLong(fields[2]), fields[3], fields[4]));
       case "finished" ->
-          add(new HistoryEvent.Ended(w[1], position, Long.parseLong(w[2]), w[3], w[4], now));
+          add(
+              new HistoryEvent.Ended(
+                  fields[1], position, Long.parseLong(fields[2]), fields[3], fields[4], now));
       default ->
           add(
               new HistoryEvent.Committed(
-                  w[1], w[2], Long.parseLong(w[3]), Long.parseLong(w[4]), w[5]));
+                  fields[1],
+                  fields[2],
+                  Long.parseLong(fields[3]),
+                  Long.parseLong(fields[4]),
+                  fields[5]));
     }
   }
 
-  /** A process is gone; what it told before is heard until it is {@link #silent}. */
+  /** Records a process's exit. Its remaining lines are accepted until {@link #outputClosed}. */
   synchronized void killed(String process) {
     add(new HistoryEvent.Killed(process, System.nanoTime()));
-    lastWords.add(process);
+    awaitingOutput.add(process);
   }
 
-  /** A process that is gone has told its last: what it had called is unknown for good. */
-  synchronized void silent(String process) {
+  /** Handles the end of a dead process's output: its pending writes stay unknown permanently. */
+  synchronized void outputClosed(String process) {
     registers.killed(process).forEach(this::add);
     for (String key : List.copyOf(open.keySet())) {
       OpenCall call = open.get(key);
       if (call != null && call.process().equals(process)) {
         open.remove(key);
-        if (call.words().get(0).equals("call")) {
+        if (call.fields().get(0).equals("call")) {
           write(call, HistoryEvent.Outcome.UNKNOWN, "-", Long.MAX_VALUE);
         }
       }
     }
-    lastWords.remove(process);
+    awaitingOutput.remove(process);
     notifyAll();
   }
 
-  /** Waits until all that are gone have told their last; whether they have. */
-  boolean awaitLastWords(long atMostNanos) throws InterruptedException {
-    return await(c -> c.lastWords.isEmpty(), atMostNanos);
+  /** Waits for the remaining output of all dead processes, and returns false on a timeout. */
+  boolean awaitFinalOutput(long timeoutNanos) throws InterruptedException {
+    return await(c -> c.awaitingOutput.isEmpty(), timeoutNanos);
   }
 
   synchronized void add(HistoryEvent event) {
@@ -242,36 +258,41 @@ final class RunRecorder implements AutoCloseable {
     file.add(event);
   }
 
-  /** The node that last said that it leads in the newest term and serves. */
-  synchronized Optional<NodeSaid> findReadyNode(long sinceNanos) {
+  /**
+   * Returns the ready Raft leader with the highest term, among the reports since the given time.
+   */
+  synchronized Optional<NodeStatus> findReadyNode(long sinceNanos) {
     return nodes.values().stream()
         .filter(n -> n.ready() && n.atNanos() >= sinceNanos)
-        .max(Comparator.comparingLong(NodeSaid::term));
+        .max(Comparator.comparingLong(NodeStatus::term));
   }
 
   synchronized Optional<Holder> findHolder(String election) {
     return Optional.ofNullable(holders.get(election));
   }
 
-  /** Waits until the coordinator acknowledged a write that was called later than that; whether. */
-  boolean awaitAcknowledged(long afterNanos, long atMostNanos) throws InterruptedException {
-    return await(c -> c.lastAcknowledgedCall > afterNanos, atMostNanos);
+  /**
+   * Waits until the coordinator has acknowledged a write that was called after the given time.
+   * Returns false on a timeout.
+   */
+  boolean awaitAcknowledged(long afterNanos, long timeoutNanos) throws InterruptedException {
+    return await(c -> c.lastAcknowledgedCall > afterNanos, timeoutNanos);
   }
 
-  boolean awaitDrained(long atMostNanos) throws InterruptedException {
-    return await(c -> c.drained, atMostNanos);
+  boolean awaitDrained(long timeoutNanos) throws InterruptedException {
+    return await(c -> c.drained, timeoutNanos);
   }
 
-  /** Waits for something that changes with a line. */
-  synchronized boolean await(Predicate<RunRecorder> wanted, long atMostNanos)
+  /** Waits for a condition that is re-evaluated after each line. Returns false on a timeout. */
+  synchronized boolean await(Predicate<RunRecorder> condition, long timeoutNanos)
       throws InterruptedException {
-    long deadline = System.nanoTime() + atMostNanos;
-    while (!wanted.test(this)) {
-      long left = deadline - System.nanoTime();
-      if (left <= 0) {
+    long deadline = System.nanoTime() + timeoutNanos;
+    while (!condition.test(this)) {
+      long remainingNanos = deadline - System.nanoTime();
+      if (remainingNanos <= 0) {
         return false;
       }
-      wait(left / 1_000_000 + 1);
+      wait(remainingNanos / 1_000_000 + 1);
     }
     return true;
   }

@@ -3,10 +3,10 @@ package dev.incumbent.lab.faults;
 import java.nio.file.Path;
 
 /**
- * A class that is broken on purpose, which nodes and candidates are started with instead of the
- * real one, so that the checker shows that it convicts it.
+ * A deliberately faulty class that replaces the real one in nodes and candidates, to show that the
+ * checker detects the bug.
  *
- * @param entry the class path entry that has it
- * @param onlyAfterRestart only what is started again has it
+ * @param entry the class path entry that contains it
+ * @param onlyAfterRestart whether only restarted processes use it
  */
 public record SeededBug(Path entry, boolean onlyAfterRestart) {}

@@ -1,4 +1,7 @@
-/** Real faults on real processes: the run, what it records, and how it is judged. */
+/**
+ * Fault injection on real processes. {@link dev.incumbent.lab.faults.FaultsRun} starts a cluster
+ * and its candidates in network namespaces, injects faults, records the history and checks it.
+ */
 @NullMarked
 package dev.incumbent.lab.faults;
 

@@ -1,7 +1,7 @@
 # The command that `incumbent run` runs under faults: perl command.pl LOG
 #
-# Two processes of one group append a line to LOG again and again, TOKEN PID NANOS, by the monotonic
-# clock of the machine. On SIGTERM the first one ends; the second one ignores it.
+# Two processes of one group each append a heartbeat line, TOKEN PID NANOS, to LOG, using the
+# machine's monotonic clock. On SIGTERM the parent exits; the child ignores the signal.
 use strict;
 use warnings;
 use Config ();
@@ -22,10 +22,10 @@ sub nanos {
 }
 
 open my $log, '>>', $ARGV[0] or die "$ARGV[0]: $!\n";
-my $told = 0;
+my $terminated = 0;
 my $parent = fork // die "fork: $!\n";
-$SIG{TERM} = $parent ? sub { $told = 1 } : 'IGNORE';
-until ($told) {
+$SIG{TERM} = $parent ? sub { $terminated = 1 } : 'IGNORE';
+until ($terminated) {
     syswrite $log, "$ENV{INCUMBENT_TOKEN} $$ " . nanos() . "\n";
     select undef, undef, undef, PAUSE;
 }

@@ -18,32 +18,31 @@ class RecoveryTest {
   private static final Duration TTL = Duration.ofSeconds(2);
   private static final Duration SETTLING = Duration.ofSeconds(6);
 
-  /** A node that reads a long log first leads late, and the sessions of the dead expire later. */
+  /** A node that replays a long log leads late, so the sessions of dead clients expire late too. */
   @Test
-  void i12_countsWhatAFaultMayCostFromTheFirstWriteAfterIt(@TempDir Path directory)
-      throws Exception {
+  void i12_startsSettlingTimeAtFirstWriteAfterFault(@TempDir Path directory) throws Exception {
     try (RunRecorder recorder = new RunRecorder(directory.resolve("history"))) {
       Recovery recovery = new Recovery(recorder, TTL);
-      long begun = System.nanoTime();
-      FutureTask<Long> back =
-          new FutureTask<>(() -> recovery.awaitAfter(Map.of("a crash", List.of("c1")), begun));
-      new Thread(back).start();
+      long startNanos = System.nanoTime();
+      FutureTask<Long> recoveryMillis =
+          new FutureTask<>(() -> recovery.awaitAfter(Map.of("a crash", List.of("c1")), startNanos));
+      new Thread(recoveryMillis).start();
       while (recorder.events().isEmpty()) {
         Thread.sleep(1);
       }
 
       long written = System.nanoTime();
-      recorder.heard("c2.1", "call\t1\tkey-value\tcounter\t5\tc2.1#1");
-      recorder.heard("c2.1", "done\t1\tOK\t1");
+      recorder.receive("c2.1", "call\t1\tkey-value\tcounter\t5\tc2.1#1");
+      recorder.receive("c2.1", "done\t1\tOK\t1");
 
-      assertThat(back.get()).isNotNegative();
+      assertThat(recoveryMillis.get()).isNotNegative();
       long returned = System.nanoTime();
       assertThat(new History(recorder.events()).all(HistoryEvent.Disturbed.class))
           .singleElement()
           .satisfies(
               crash -> {
                 assertThat(crash.whose()).containsExactly("c1");
-                assertThat(crash.fromNanos()).isEqualTo(begun);
+                assertThat(crash.fromNanos()).isEqualTo(startNanos);
                 assertThat(crash.toNanos() - SETTLING.toNanos()).isBetween(written, returned);
               });
     }

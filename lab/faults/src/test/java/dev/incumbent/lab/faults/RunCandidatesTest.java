@@ -17,26 +17,26 @@ class RunCandidatesTest {
   @TempDir private Path directory;
 
   @Test
-  void takesAllProcessesOfOneTokenForOneCommand() throws IOException {
+  void groupsProcessesWithTheSameTokenIntoOneCommand() throws IOException {
     RunCandidates commands = new RunCandidates(directory, TTL);
     write(commands, "r1.1", "7 100 50\n7 101 40\n7 101 90\n9 102 120\n9 102 1");
 
     assertThat(commands.all(p -> true))
         .containsExactly(ran("r1.1", 7, true, 40, 90), ran("r1.1", 9, true, 120, 120));
-    assertThat(commands.lastSeenNanos("r1.1")).isEqualTo(120);
+    assertThat(commands.lastHeartbeatNanos("r1.1")).isEqualTo(120);
   }
 
   @Test
   void aCandidateThatNeverLedRanNothing() {
     RunCandidates commands = new RunCandidates(directory, TTL);
-    List<String> unused = commands.call("incumbent://n1:1", "r1", "r1.1");
+    List<String> unused = commands.arguments("incumbent://n1:1", "r1", "r1.1");
 
     assertThat(commands.all(p -> true)).isEmpty();
-    assertThat(commands.lastSeenNanos("r1.1")).isZero();
+    assertThat(commands.lastHeartbeatNanos("r1.1")).isZero();
   }
 
   @Test
-  void aClockBeyondTheBoundExcusesItsIncarnationOnly() throws IOException {
+  void exemptsOnlyTheIncarnationWithExcessiveDrift() throws IOException {
     RunCandidates commands = new RunCandidates(directory, TTL);
     write(commands, "r1.1", "7 100 50\n");
     write(commands, "r1.2", "9 100 60\n");
@@ -45,11 +45,11 @@ class RunCandidatesTest {
         .containsExactly(ran("r1.1", 7, false, 50, 50), ran("r1.2", 9, true, 60, 60));
   }
 
-  /** The last word of a candidate's call is the log of its command. */
+  /** A candidate's last argument is the path of its command's log. */
   private static void write(RunCandidates commands, String incarnation, String lines)
       throws IOException {
-    List<String> call = commands.call("incumbent://n1:1", "r1", incarnation);
-    Files.writeString(Path.of(call.get(call.size() - 1)), lines);
+    List<String> arguments = commands.arguments("incumbent://n1:1", "r1", incarnation);
+    Files.writeString(Path.of(arguments.get(arguments.size() - 1)), lines);
   }
 
   private static HistoryEvent ran(

@@ -17,7 +17,7 @@ class RunRecorderTest {
   @TempDir private Path directory;
 
   @Test
-  void stampsACallBeforeItsReturn() {
+  void timestampsCallBeforeItsReturn() {
     HistoryEvent.Write write = only(HistoryEvent.Write.class, CALL, "done\t7\tOK\t12");
 
     assertThat(write.callNanos()).isLessThanOrEqualTo(write.returnNanos());
@@ -27,12 +27,12 @@ class RunRecorderTest {
   }
 
   @Test
-  void callsUnknownWhatAKilledProcessHadCalled() {
+  void recordsPendingWriteOfKilledProcessAsUnknown() {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
-    recorder.heard("c1.1", CALL);
-    recorder.heard("c2.1", CALL);
+    recorder.receive("c1.1", CALL);
+    recorder.receive("c2.1", CALL);
     recorder.killed("c1.1");
-    recorder.silent("c1.1");
+    recorder.outputClosed("c1.1");
 
     assertThat(recorder.events())
         .filteredOn(HistoryEvent.Write.class::isInstance)
@@ -47,17 +47,17 @@ class RunRecorderTest {
     recorder.close();
   }
 
-  /** Its line was still in the pipe when it was killed. */
+  /** The line was still in the pipe when the process was killed. */
   @Test
-  void keepsWhatAKilledProcessHadToldInTime() throws InterruptedException {
+  void keepsResultReportedJustBeforeKill() throws InterruptedException {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
-    recorder.heard("c1.1", CALL);
+    recorder.receive("c1.1", CALL);
     recorder.killed("c1.1");
-    assertThat(recorder.awaitLastWords(0)).isFalse();
-    recorder.heard("c1.1", "done\t7\tOK\t12");
-    recorder.silent("c1.1");
+    assertThat(recorder.awaitFinalOutput(0)).isFalse();
+    recorder.receive("c1.1", "done\t7\tOK\t12");
+    recorder.outputClosed("c1.1");
 
-    assertThat(recorder.awaitLastWords(0)).isTrue();
+    assertThat(recorder.awaitFinalOutput(0)).isTrue();
     assertThat(recorder.events())
         .filteredOn(HistoryEvent.Write.class::isInstance)
         .extracting(event -> ((HistoryEvent.Write) event).outcome())
@@ -65,25 +65,25 @@ class RunRecorderTest {
     recorder.close();
   }
 
-  /** The witness tells of the nodes to the very end. */
+  /** The witness keeps reporting node status until the lab closes. */
   @Test
-  void hearsNobodyOnceItIsClosed() {
+  void ignoresLinesAfterClose() {
     Path file = directory.resolve("history");
     RunRecorder recorder = new RunRecorder(file);
-    recorder.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
+    recorder.receive("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
     recorder.close();
-    recorder.heard("w.1", "node\t10.77.0.1:7480\t4\ttrue\ttrue");
+    recorder.receive("w.1", "node\t10.77.0.1:7480\t4\ttrue\ttrue");
 
     assertThat(HistoryFile.read(file)).isEqualTo(recorder.events()).hasSize(1);
   }
 
   @Test
-  void keepsAsValidOnlyWhatSaidSo() {
+  void recordsOnlySuccessfulValidityChecks() {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
-    recorder.heard("c1.1", "asking\t1\tlease\t5");
-    recorder.heard("c1.1", "invalid\t1");
-    recorder.heard("c1.1", "asking\t2\tlease\t6");
-    recorder.heard("c1.1", "valid\t2");
+    recorder.receive("c1.1", "asking\t1\tlease\t5");
+    recorder.receive("c1.1", "invalid\t1");
+    recorder.receive("c1.1", "asking\t2\tlease\t6");
+    recorder.receive("c1.1", "valid\t2");
     recorder.close();
 
     assertThat(recorder.events())
@@ -95,25 +95,25 @@ class RunRecorderTest {
   void writesEachEventToItsFile() {
     Path file = directory.resolve("history");
     RunRecorder recorder = new RunRecorder(file);
-    recorder.heard("w.1", "granted\tcounter\t1\tg\tc1");
-    recorder.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
-    recorder.heard("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
+    recorder.receive("w.1", "granted\tcounter\t1\tg\tc1");
+    recorder.receive("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
+    recorder.receive("w.1", "node\t10.77.0.1:7480\t3\ttrue\ttrue");
     recorder.close();
 
     assertThat(HistoryFile.read(file)).isEqualTo(recorder.events()).hasSize(2);
   }
 
   @Test
-  void keepsWhatUsesOfRegistersShow() {
+  void recordsRegisterOperationsWithTheirOutcomes() {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
-    recorder.heard("c1.1", "using\t1\tr\tCOMPARE_AND_SET\told\tnew");
-    recorder.heard("c1.1", "using\t2\tr\tREAD\t\t");
-    recorder.heard("c1.1", "using\t3\tr\tREAD\t\t");
-    recorder.heard("c2.1", "using\t1\tr\tCOMPARE_AND_SET\told\tother");
-    recorder.heard("c2.1", "used\t1\tUNEQUAL\tother");
-    recorder.heard("c1.1", "used\t2\tOK\told");
+    recorder.receive("c1.1", "using\t1\tr\tCOMPARE_AND_SET\told\tnew");
+    recorder.receive("c1.1", "using\t2\tr\tREAD\t\t");
+    recorder.receive("c1.1", "using\t3\tr\tREAD\t\t");
+    recorder.receive("c2.1", "using\t1\tr\tCOMPARE_AND_SET\told\tother");
+    recorder.receive("c2.1", "used\t1\tUNEQUAL\tother");
+    recorder.receive("c1.1", "used\t2\tOK\told");
     recorder.killed("c1.1");
-    recorder.silent("c1.1");
+    recorder.outputClosed("c1.1");
     recorder.close();
 
     assertThat(recorder.events())
@@ -130,9 +130,9 @@ class RunRecorderTest {
   void findsTheReadyNodeOfTheNewestTerm() {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
     long since = System.nanoTime();
-    recorder.heard("w.1", "node\told:1\t3\ttrue\ttrue");
-    recorder.heard("w.1", "node\tnew:1\t4\ttrue\ttrue");
-    recorder.heard("w.1", "node\tlater:1\t5\ttrue\tfalse");
+    recorder.receive("w.1", "node\told:1\t3\ttrue\ttrue");
+    recorder.receive("w.1", "node\tnew:1\t4\ttrue\ttrue");
+    recorder.receive("w.1", "node\tlater:1\t5\ttrue\tfalse");
     recorder.close();
 
     assertThat(recorder.findReadyNode(since).orElseThrow().address()).isEqualTo("new:1");
@@ -143,7 +143,7 @@ class RunRecorderTest {
 
   private <E extends HistoryEvent> E only(Class<E> type, String... lines) {
     RunRecorder recorder = new RunRecorder(directory.resolve("history"));
-    List.of(lines).forEach(line -> recorder.heard("c1.1", line));
+    List.of(lines).forEach(line -> recorder.receive("c1.1", line));
     recorder.close();
     return type.cast(recorder.events().get(0));
   }

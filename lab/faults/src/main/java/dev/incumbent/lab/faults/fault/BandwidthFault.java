@@ -7,7 +7,7 @@ import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.List;
 import java.util.Random;
 
-/** The nodes may send only so much: queues fill, and overflow. */
+/** Limits the nodes' outgoing bandwidth, so that queues fill and overflow. */
 record BandwidthFault() implements Fault {
   private static final List<Integer> KILOBITS = List.of(32, 64, 128);
 
@@ -20,11 +20,11 @@ record BandwidthFault() implements Fault {
   public Injected inject(LabCluster cluster, Random random) {
     int kilobits = KILOBITS.get(random.nextInt(KILOBITS.size()));
     List<Host> hosts = cluster.nodes().stream().map(LabProcess::host).toList();
-    hosts.forEach(h -> HostTraffic.squeeze(h, kilobits));
-    return new Squeezed(kilobits, hosts);
+    hosts.forEach(h -> HostTraffic.limitBandwidth(h, kilobits));
+    return new Limited(kilobits, hosts);
   }
 
-  private record Squeezed(int kilobits, List<Host> hosts) implements Injected {
+  private record Limited(int kilobits, List<Host> hosts) implements Injected {
     @Override
     public String target() {
       return "every node sends at most " + kilobits + " kbit/s";
@@ -32,7 +32,7 @@ record BandwidthFault() implements Fault {
 
     @Override
     public String heal() {
-      long held = hosts.stream().mapToLong(HostTraffic::unsqueeze).sum();
+      long held = hosts.stream().mapToLong(HostTraffic::removeBandwidthLimit).sum();
       return held > 0 ? held + " packets held back or dropped" : "";
     }
   }

@@ -15,11 +15,11 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * The clocks of all candidates, or of all nodes, run at another rate than the others'. They are
- * started anew for that, and once more to undo it.
+ * Makes the clocks of all candidates, or of all nodes, run at a different rate. The processes are
+ * restarted to apply the rate, and again to undo it.
  *
- * <p>Within the bound leases must not overlap all the same (S-2). Beyond it they may, and only the
- * storage decides (S-3): what candidates then say of their leases is not held against them.
+ * <p>Within the drift bound, leases must still not overlap (S-2). Beyond it they may, and only
+ * fencing protects the data (S-3), so the candidates are exempt from the lease checks.
  */
 record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) implements Fault {
   @Override
@@ -28,7 +28,7 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
   }
 
   @Override
-  public Optional<LabRequirement> need() {
+  public Optional<LabRequirement> requirement() {
     return Optional.of(LabRequirement.FAKETIME);
   }
 
@@ -44,9 +44,9 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
     }
     restart(cluster, victims);
     if (!withinBound) {
-      (ofNodes ? cluster.clients() : victims).forEach(cluster::excuse);
+      (ofNodes ? cluster.clients() : victims).forEach(cluster::exemptFromLeaseChecks);
     }
-    return new Changed(cluster, rate, before, ofNodes && !withinBound);
+    return new Skewed(cluster, rate, before, ofNodes && !withinBound);
   }
 
   private static void restart(LabCluster cluster, Collection<LabProcess> victims)
@@ -59,12 +59,12 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
     }
   }
 
-  /** That each clock ran at the rate that was asked for, more or less; empty if one did not. */
-  static String shown(double wanted, Map<String, ClockRate> clocks) {
+  /** Returns evidence that each clock ran at about the expected rate; empty if one did not. */
+  static String evidence(double expected, Map<String, ClockRate> clocks) {
     List<String> rates = new ArrayList<>();
     for (Map.Entry<String, ClockRate> clock : clocks.entrySet()) {
       double rate = clock.getValue().rate();
-      if (Math.abs(rate - wanted) > Math.abs(1 - wanted) / 2) {
+      if (Math.abs(rate - expected) > Math.abs(1 - expected) / 2) {
         return "";
       }
       rates.add(
@@ -79,13 +79,15 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
   }
 
   /**
-   * @param excused clients whose own clocks are right were excused: they begin anew, too
+   * The injected fault.
+   *
+   * @param exempt whether clients with correct clocks were exempted, so that they must restart too
    */
-  private record Changed(
+  private record Skewed(
       LabCluster labCluster,
       double rate,
       Map<LabProcess, Map<String, String>> before,
-      boolean excused)
+      boolean exempt)
       implements Injected {
     @Override
     public String target() {
@@ -103,13 +105,13 @@ record ClockRateFault(List<Double> rates, boolean withinBound, boolean ofNodes) 
         victim.environment().putAll(before.get(victim));
       }
       restart(labCluster, before.keySet());
-      if (excused) {
+      if (exempt) {
         for (LabProcess client : labCluster.clients()) {
           client.crash();
         }
         restart(labCluster, labCluster.clients());
       }
-      return shown(rate, clocks);
+      return evidence(rate, clocks);
     }
   }
 }

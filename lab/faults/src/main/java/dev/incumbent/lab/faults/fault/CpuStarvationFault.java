@@ -13,23 +13,23 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 
 /**
- * Processes must share one CPU with others that never rest and go before them: they get hardly any
- * of it.
+ * Pins processes to one CPU together with busy loops of higher priority, so that they get almost no
+ * CPU time.
  */
 record CpuStarvationFault(FaultTargets targets) implements Fault {
-  private static final int HUNGRY = 4;
+  private static final int CPU_HOGS = 4;
 
-  /** More of the kernel's hundredths of a second than it takes to begin. */
-  private static final int LEAST_TICKS = 5;
+  /** More CPU time, in ticks of 10 ms, than a hog needs to start. */
+  private static final int MIN_HOG_TICKS = 5;
 
-  /** How many times as long as they ran they must have waited. */
-  private static final int LEAST_TIMES = 9;
+  /** The victims must have waited for a CPU at least this many times as long as they ran. */
+  private static final int MIN_WAIT_RATIO = 9;
 
-  /** What a busy machine may take to start them. */
-  private static final long HUNGRY_NANOS = 10_000_000_000L;
+  /** How long a busy machine may take to start the hogs. */
+  private static final long HOG_START_TIMEOUT_NANOS = 10_000_000_000L;
 
-  /** The CPU time after which a hungry process ends, whoever forgot it. */
-  private static final int CPU_SECONDS = 60;
+  /** A hog exits after this much CPU time, even if nothing kills it. */
+  private static final int HOG_CPU_LIMIT_SECONDS = 60;
 
   @Override
   public Layer layer() {
@@ -41,20 +41,20 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
     List<LabProcess> victims = targets.choose(cluster, random);
     List<ChildProcess> processes = victims.stream().map(LabProcess::process).toList();
     String cpus = processes.get(0).cpus();
-    String one = cpus.split("[,-]", 2)[0];
-    List<ChildProcess> hungry = new ArrayList<>();
-    for (int i = 0; i < HUNGRY; i++) {
-      hungry.add(eat(cluster, victims.get(0).host(), one));
+    String cpu = cpus.split("[,-]", 2)[0];
+    List<ChildProcess> hogs = new ArrayList<>();
+    for (int i = 0; i < CPU_HOGS; i++) {
+      hogs.add(startHog(cluster, victims.get(0).host(), cpu));
     }
-    awaitHungry(hungry);
-    processes.forEach(p -> p.runOn(one));
-    return new Starved(victims, processes, hungry, cpus, timesOf(processes));
+    awaitSpinning(hogs);
+    processes.forEach(p -> p.runOn(cpu));
+    return new Starved(victims, processes, hogs, cpus, timesOf(processes));
   }
 
-  /** Until they eat nobody starves: what the victims have had before is none of it. */
-  private static void awaitHungry(List<ChildProcess> hungry) throws InterruptedException {
-    long deadline = System.nanoTime() + HUNGRY_NANOS;
-    while (hungry.stream().anyMatch(p -> p.cpuTicks() < LEAST_TICKS)
+  /** The victims do not starve until the hogs spin, so the measurement must not start earlier. */
+  private static void awaitSpinning(List<ChildProcess> hogs) throws InterruptedException {
+    long deadline = System.nanoTime() + HOG_START_TIMEOUT_NANOS;
+    while (hogs.stream().anyMatch(p -> p.cpuTicks() < MIN_HOG_TICKS)
         && System.nanoTime() < deadline) {
       Thread.sleep(5);
     }
@@ -66,18 +66,19 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
     return times;
   }
 
-  private static ChildProcess eat(LabCluster cluster, Host host, String cpu) {
-    String loop = "ulimit -t " + CPU_SECONDS + "; while :; do :; done";
+  private static ChildProcess startHog(LabCluster cluster, Host host, String cpu) {
+    String loop = "ulimit -t " + HOG_CPU_LIMIT_SECONDS + "; while :; do :; done";
     List<String> command = List.of("taskset", "-c", cpu, "nice", "-n", "-10", "sh", "-c", loop);
-    return cluster.startBeside(host, command);
+    return cluster.startHelper(host, command);
   }
 
   /**
-   * That they had at most a tenth of the CPU time that they wanted; empty if not. What they want
-   * varies: a Raft leader that starves soon follows another, and rests.
+   * Returns evidence that the victims got at most a tenth of the CPU time they wanted; empty if
+   * they got more. Their demand varies, because a starved Raft leader soon becomes an idle
+   * follower.
    */
-  static String shown(CpuTime times) {
-    return times.waitedNanos() > 0 && times.waitedNanos() >= LEAST_TIMES * times.ranNanos()
+  static String evidence(CpuTime times) {
+    return times.waitedNanos() > 0 && times.waitedNanos() >= MIN_WAIT_RATIO * times.ranNanos()
         ? String.format(
             "their threads waited %.1f s for a CPU and ran for %.1f s",
             times.waitedNanos() / 1e9, times.ranNanos() / 1e9)
@@ -87,7 +88,7 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
   private record Starved(
       List<LabProcess> victims,
       List<ChildProcess> processes,
-      List<ChildProcess> hungry,
+      List<ChildProcess> hogs,
       String cpus,
       Map<String, CpuTime> before)
       implements Injected {
@@ -99,11 +100,11 @@ record CpuStarvationFault(FaultTargets targets) implements Fault {
     @Override
     public String heal() throws InterruptedException {
       CpuTime times = CpuTime.since(before, timesOf(processes));
-      for (ChildProcess one : hungry) {
-        one.crash();
+      for (ChildProcess hog : hogs) {
+        hog.crash();
       }
       processes.forEach(p -> p.runOn(cpus));
-      return shown(times);
+      return evidence(times);
     }
   }
 }

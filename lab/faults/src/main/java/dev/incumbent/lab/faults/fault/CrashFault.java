@@ -7,7 +7,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.stream.Collectors;
 
-/** Ends processes at once ({@code kill -9}) and starts them again. */
+/** Kills processes with {@code SIGKILL}, and restarts them on healing. */
 record CrashFault(FaultTargets targets) implements Fault {
   @Override
   public Layer layer() {
@@ -17,22 +17,23 @@ record CrashFault(FaultTargets targets) implements Fault {
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> victims = targets.choose(cluster, random);
-    List<Long> old = victims.stream().map(v -> v.process().pid()).toList();
-    List<Integer> codes = new ArrayList<>();
+    List<Long> oldPids = victims.stream().map(v -> v.process().pid()).toList();
+    List<Integer> exitCodes = new ArrayList<>();
     for (LabProcess victim : victims) {
-      codes.add(victim.crash());
+      exitCodes.add(victim.crash());
     }
-    return new Crashed(cluster, victims, targets.whose(cluster, victims), old, codes);
+    return new Crashed(
+        cluster, victims, targets.affectedCandidates(cluster, victims), oldPids, exitCodes);
   }
 
   private record Crashed(
       LabCluster labCluster,
       List<LabProcess> victims,
-      List<String> whose,
-      List<Long> old,
-      List<Integer> codes)
+      List<String> affectedCandidates,
+      List<Long> oldPids,
+      List<Integer> exitCodes)
       implements Injected {
-    private static final int KILLED = 128 + 9;
+    private static final int SIGKILL_EXIT_CODE = 128 + 9;
 
     @Override
     public String target() {
@@ -42,19 +43,22 @@ record CrashFault(FaultTargets targets) implements Fault {
     @Override
     public String heal() throws InterruptedException {
       victims.forEach(LabProcess::restart);
-      List<String> shown = new ArrayList<>();
+      List<String> evidence = new ArrayList<>();
       for (int i = 0; i < victims.size(); i++) {
         LabProcess victim = victims.get(i);
         if (labCluster.nodes().contains(victim)) {
           victim.awaitReady();
         }
-        long now = victim.process().pid();
-        if (now == old.get(i) || codes.get(i) != KILLED || !victim.process().isAlive()) {
+        long newPid = victim.process().pid();
+        if (newPid == oldPids.get(i)
+            || exitCodes.get(i) != SIGKILL_EXIT_CODE
+            || !victim.process().isAlive()) {
           return "";
         }
-        shown.add("process " + old.get(i) + " ended with " + codes.get(i) + ", now " + now);
+        evidence.add(
+            "process " + oldPids.get(i) + " ended with " + exitCodes.get(i) + ", now " + newPid);
       }
-      return String.join("; ", shown);
+      return String.join("; ", evidence);
     }
   }
 }

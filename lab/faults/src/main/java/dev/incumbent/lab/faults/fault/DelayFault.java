@@ -10,7 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** Every packet waits before it reaches its host, some longer than others, and they overtake. */
+/** Delays every incoming packet by a random time, which also reorders packets. */
 record DelayFault() implements Fault {
   @Override
   public Layer layer() {
@@ -18,7 +18,7 @@ record DelayFault() implements Fault {
   }
 
   @Override
-  public Optional<LabRequirement> need() {
+  public Optional<LabRequirement> requirement() {
     return Optional.of(LabRequirement.PACKET_QUEUE);
   }
 
@@ -34,8 +34,8 @@ record DelayFault() implements Fault {
     return new Delayed(target, delays);
   }
 
-  /** That packets waited at every host, and that some were overtaken; empty if not. */
-  static String shown(List<PacketDelay.Counts> all) {
+  /** Returns evidence that every host delayed packets and some were reordered; empty if not. */
+  static String evidence(List<PacketDelay.Counts> all) {
     long held = all.stream().mapToLong(PacketDelay.Counts::held).sum();
     long overtaken = all.stream().mapToLong(PacketDelay.Counts::overtaken).sum();
     boolean everywhere = all.stream().allMatch(c -> c.held() > 0);
@@ -47,7 +47,7 @@ record DelayFault() implements Fault {
   private record Delayed(String target, List<PacketDelay> delays) implements Injected {
     @Override
     public String heal() {
-      return shown(delays.stream().map(PacketDelay::end).toList());
+      return evidence(delays.stream().map(PacketDelay::end).toList());
     }
   }
 }

@@ -3,9 +3,7 @@ package dev.incumbent.lab.faults.fault;
 import dev.incumbent.lab.faults.machine.LabRequirement;
 import java.util.Optional;
 
-/**
- * A fault of what nodes have stored: a library that is compiled for the run brings it, or sees it.
- */
+/** A fault of the nodes' storage, injected or observed by a library compiled for the run. */
 interface DiskFault extends Fault {
   @Override
   default Layer layer() {
@@ -13,7 +11,7 @@ interface DiskFault extends Fault {
   }
 
   @Override
-  default Optional<LabRequirement> need() {
+  default Optional<LabRequirement> requirement() {
     return Optional.of(LabRequirement.COMPILER);
   }
 }

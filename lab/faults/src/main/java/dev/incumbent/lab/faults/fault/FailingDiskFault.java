@@ -9,22 +9,22 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The syncs of a node fail: what it wrote before may be lost, so it must acknowledge nothing any
- * more (S-8). It is started again on a disk that works.
+ * Makes a node's syncs fail. Its earlier writes may be lost, so it must stop acknowledging (S-8).
+ * Healing restarts it on a working disk.
  */
 record FailingDiskFault(FaultTargets targets) implements DiskFault {
-  private static final Duration NOW = Duration.ofMillis(1);
+  private static final Duration NO_WAIT = Duration.ofMillis(1);
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess victim = targets.choose(cluster, random).get(0);
-    long before = victim.bend().failedSyncs();
-    victim.bend().failSyncs(true);
-    return new Failing(victim, before, targets.whose(cluster, List.of(victim)));
+    long before = victim.shim().failedSyncs();
+    victim.shim().failSyncs(true);
+    return new Failing(victim, before, targets.affectedCandidates(cluster, List.of(victim)));
   }
 
-  /** That syncs failed, and what the node did then; empty if none failed. */
-  static String shown(long failed, Optional<ProcessExit> exit) {
+  /** Returns evidence that syncs failed, and how the node reacted; empty if none failed. */
+  static String evidence(long failed, Optional<ProcessExit> exit) {
     return failed > 0
         ? failed
             + " syncs failed, and the node "
@@ -32,7 +32,8 @@ record FailingDiskFault(FaultTargets targets) implements DiskFault {
         : "";
   }
 
-  private record Failing(LabProcess victim, long before, List<String> whose) implements Injected {
+  private record Failing(LabProcess victim, long before, List<String> affectedCandidates)
+      implements Injected {
     @Override
     public String target() {
       return victim.toString();
@@ -40,15 +41,15 @@ record FailingDiskFault(FaultTargets targets) implements DiskFault {
 
     @Override
     public String heal() throws InterruptedException {
-      long failed = victim.bend().failedSyncs() - before;
-      Optional<ProcessExit> exit = victim.findEnding(NOW);
-      victim.bend().failSyncs(false);
+      long failed = victim.shim().failedSyncs() - before;
+      Optional<ProcessExit> exit = victim.awaitExit(NO_WAIT);
+      victim.shim().failSyncs(false);
       if (exit.isEmpty()) {
         victim.crash();
       }
       victim.restart();
       victim.awaitReady();
-      return shown(failed, exit);
+      return evidence(failed, exit);
     }
   }
 }

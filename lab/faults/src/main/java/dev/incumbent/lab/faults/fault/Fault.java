@@ -6,40 +6,40 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 
-/** One kind of fault. Threads: for use by one. */
+/** One kind of fault. Not thread-safe. */
 public interface Fault {
-  /** What it disturbs: two faults of one layer are not mixed. */
+  /** What a fault affects. Two faults of the same layer are never combined. */
   enum Layer {
     NETWORK,
     PROCESS,
     /**
-     * It can show that it happened only where nothing else does, or starts nodes, which need the
-     * others to be reached: it is mixed with nothing.
+     * Never combined with another fault, because that would hide its evidence, or because it starts
+     * nodes, which must be able to reach their peers.
      */
     ALONE
   }
 
   Layer layer();
 
-  /** What it takes beside a lab. */
-  default Optional<LabRequirement> need() {
+  /** Returns what this fault requires in addition to a lab. */
+  default Optional<LabRequirement> requirement() {
     return Optional.empty();
   }
 
-  /** Lets it happen to whom {@code random} draws. */
+  /** Injects the fault into targets chosen with {@code random}. */
   Injected inject(LabCluster cluster, Random random) throws InterruptedException;
 
-  /** A fault that is happening. */
+  /** An active fault. */
   interface Injected {
-    /** Whom it meets. */
+    /** Describes the fault's target. */
     String target();
 
-    /** The names of the candidates whose leaderships it may cost, or {@code *} for all. */
-    default List<String> whose() {
+    /** Returns the candidates that may lose their leaderships, or {@code *} for all. */
+    default List<String> affectedCandidates() {
       return List.of("*");
     }
 
-    /** Undoes it; returns what shows that it happened, empty if nothing does. */
+    /** Undoes the fault, and returns evidence that it took effect; empty if there is none. */
     String heal() throws InterruptedException;
   }
 }

@@ -43,7 +43,7 @@ public final class FaultKinds {
     ALL.put("wiped-node", new RefusedStartFault("an emptied folder", RefusedStartFault::wiped));
     ALL.put(
         "copied-node", new RefusedStartFault("a copy of its folder", RefusedStartFault::copied));
-    ALL.put("copied-running-node", new CopiedFolderFault());
+    ALL.put("copied-running-node", new RestoredCopyFault());
     ALL.put("full-disk", new FullDiskFault());
     ALL.put("failing-disk-raft-leader", new FailingDiskFault(FaultTargets.RAFT_LEADER));
     ALL.put("failing-disk-follower", new FailingDiskFault(FaultTargets.FOLLOWER));
@@ -53,11 +53,12 @@ public final class FaultKinds {
   }
 
   private static void members() {
-    for (MemberChangeFault.Strike strike : MemberChangeFault.Strike.values()) {
-      for (MemberChangeFault.Moment moment : MemberChangeFault.Moment.values()) {
-        String name = "member-" + strike + "-" + moment;
+    for (MemberChangeFault.Disruption disruption : MemberChangeFault.Disruption.values()) {
+      for (MemberChangeFault.Phase phase : MemberChangeFault.Phase.values()) {
+        String name = "member-" + disruption + "-" + phase;
         ALL.put(
-            name.toLowerCase(Locale.ROOT).replace('_', '-'), new MemberChangeFault(strike, moment));
+            name.toLowerCase(Locale.ROOT).replace('_', '-'),
+            new MemberChangeFault(disruption, phase));
       }
     }
   }
@@ -86,21 +87,24 @@ public final class FaultKinds {
     ALL.put("squeeze", new BandwidthFault());
   }
 
-  /** Their names, in the order in which they are shown. */
+  /** Returns the names of all kinds, in display order. */
   public static List<String> names() {
     return List.copyOf(ALL.keySet());
   }
 
-  /** Of these, the ones that take what is missing on this machine, and what that is. */
+  /** Returns those of the given kinds that this machine does not support, each with the reason. */
   public static SortedMap<String, String> missing(Collection<String> names) {
     SortedMap<String, String> missing = new TreeMap<>();
     for (String name : names) {
-      of(name).need().flatMap(LabRequirement::missing).ifPresent(why -> missing.put(name, why));
+      of(name)
+          .requirement()
+          .flatMap(LabRequirement::missing)
+          .ifPresent(why -> missing.put(name, why));
     }
     return missing;
   }
 
-  /** The kind of that name. */
+  /** Returns the kind with the given name. */
   public static Fault of(String name) {
     Fault fault = ALL.get(name);
     if (fault == null) {

@@ -5,37 +5,37 @@ import dev.incumbent.lab.faults.LabProcess;
 import java.util.List;
 import java.util.Random;
 
-/** Whom a fault meets. */
+/** Selects the processes that a fault targets. */
 @FunctionalInterface
 interface FaultTargets {
   List<LabProcess> choose(LabCluster cluster, Random random) throws InterruptedException;
 
   /**
-   * Whose leaderships it may cost if these are disturbed: their own, if they are clients; nobody's,
-   * if they only follow in Raft; else everybody's.
+   * Returns the candidates that may lose their leaderships: the chosen processes if they are
+   * clients, none if they are Raft followers, and otherwise all.
    */
-  default List<String> whose(LabCluster cluster, List<LabProcess> chosen) {
+  default List<String> affectedCandidates(LabCluster cluster, List<LabProcess> chosen) {
     if (cluster.clients().containsAll(chosen)) {
       return chosen.stream().map(LabProcess::toString).toList();
     }
     return this == FOLLOWER ? List.of() : List.of("*");
   }
 
-  /** If these do not run: what else happens shows only on those that do. */
+  /** A fault that stops all nodes runs alone, because other faults need running processes. */
   default Fault.Layer layer() {
     return this == EVERYTHING || this == NODES ? Fault.Layer.ALONE : Fault.Layer.PROCESS;
   }
 
-  /** The candidates that lead where a fence is. */
+  /** The leaders of the fenced counter and of the ledger. */
   FaultTargets LEADER = (cluster, random) -> cluster.leaders();
 
-  /** The candidate that runs the command. */
+  /** The candidate that is running the command. */
   FaultTargets RUNNER = (cluster, random) -> List.of(cluster.runner());
 
-  /** The node that leads in Raft. */
+  /** The Raft leader. */
   FaultTargets RAFT_LEADER = (cluster, random) -> List.of(cluster.raftLeader());
 
-  /** A node that does not lead in Raft. */
+  /** A random Raft follower. */
   FaultTargets FOLLOWER =
       (cluster, random) -> {
         List<LabProcess> followers = cluster.followers();

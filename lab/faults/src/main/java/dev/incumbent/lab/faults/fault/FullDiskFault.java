@@ -9,45 +9,45 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * The disk of a node that follows gets full, and then the leader falls silent for a while: the node
- * cannot store a vote. Later there is room again, and it is started on what it has stored.
+ * Fills a follower's disk and then pauses the Raft leader, so that the follower cannot persist its
+ * vote. Healing frees the space and restarts the node on the data that it has stored.
  */
 record FullDiskFault() implements DiskFault {
-  private static final long SILENCE_MILLIS = 1_000;
-  private static final Duration NOW = Duration.ofMillis(1);
-  private static final String FULL = "No space left on device";
+  private static final long LEADER_PAUSE_MILLIS = 1_000;
+  private static final Duration NO_WAIT = Duration.ofMillis(1);
+  private static final String ENOSPC_MESSAGE = "No space left on device";
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess leader = cluster.raftLeader();
     LabProcess victim = FaultTargets.FOLLOWER.choose(cluster, random).get(0);
     victim.crash();
-    long before = victim.bend().refusedWrites();
-    SmallDisk disk = SmallDisk.below(cluster.dataFolder(victim.host()), victim.host());
+    long before = victim.shim().refusedWrites();
+    SmallDisk disk = SmallDisk.mountAt(cluster.dataDirectory(victim.host()), victim.host());
     victim.restart();
     victim.awaitReady();
-    String refusal = disk.fill();
+    String fillError = disk.fill();
     leader.process().signal("STOP");
-    Thread.sleep(SILENCE_MILLIS);
+    Thread.sleep(LEADER_PAUSE_MILLIS);
     leader.process().signal("CONT");
-    return new Filled(victim, disk, refusal, before);
+    return new Filled(victim, disk, fillError, before);
   }
 
   /**
-   * That the disk took no more and the node met that; empty if not.
+   * Returns evidence that the disk was full and that the node's writes failed; empty if not.
    *
-   * @param refusal what the system said to who filled the disk
-   * @param refused how many of the node's own writes it refused
-   * @param exit how the node ended, if it did
+   * @param fillError the error with which filling the disk ended
+   * @param refused how many of the node's own writes failed
+   * @param exit how the node exited, if it did
    */
-  static String shown(String refusal, long refused, Optional<ProcessExit> exit) {
-    String then = exit.map(e -> "ended with " + e.code()).orElse("went on");
-    return refusal.contains(FULL) && refused > 0
-        ? refusal + ": " + refused + " writes of the node refused, and it " + then
+  static String evidence(String fillError, long refused, Optional<ProcessExit> exit) {
+    String reaction = exit.map(e -> "ended with " + e.code()).orElse("went on");
+    return fillError.contains(ENOSPC_MESSAGE) && refused > 0
+        ? fillError + ": " + refused + " writes of the node refused, and it " + reaction
         : "";
   }
 
-  private record Filled(LabProcess victim, SmallDisk disk, String refusal, long before)
+  private record Filled(LabProcess victim, SmallDisk disk, String fillError, long before)
       implements Injected {
     @Override
     public String target() {
@@ -56,15 +56,15 @@ record FullDiskFault() implements DiskFault {
 
     @Override
     public String heal() throws InterruptedException {
-      Optional<ProcessExit> exit = victim.findEnding(NOW);
-      long refused = victim.bend().refusedWrites() - before;
+      Optional<ProcessExit> exit = victim.awaitExit(NO_WAIT);
+      long refused = victim.shim().refusedWrites() - before;
       if (exit.isEmpty()) {
         victim.crash();
       }
       disk.remove();
       victim.restart();
       victim.awaitReady();
-      return shown(refusal, refused, exit);
+      return evidence(fillError, refused, exit);
     }
   }
 }

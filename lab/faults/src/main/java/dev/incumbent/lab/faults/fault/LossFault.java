@@ -7,7 +7,7 @@ import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.util.List;
 import java.util.Random;
 
-/** Every host loses a part of what it is sent. */
+/** Makes every host drop a random fraction of its incoming packets. */
 record LossFault() implements Fault {
   @Override
   public Layer layer() {
@@ -16,9 +16,9 @@ record LossFault() implements Fault {
 
   @Override
   public Injected inject(LabCluster cluster, Random random) {
-    double share = 0.05 * (1 + random.nextInt(6));
+    double lossRate = 0.05 * (1 + random.nextInt(6));
     List<Host> hosts = cluster.members().stream().map(LabProcess::host).toList();
-    hosts.forEach(h -> HostTraffic.lossy(h, share));
-    return new FilteredHosts(Math.round(share * 100) + " % at every host", hosts, "dropped");
+    hosts.forEach(h -> HostTraffic.dropRandomly(h, lossRate));
+    return new FilteredHosts(Math.round(lossRate * 100) + " % at every host", hosts, "dropped");
   }
 }

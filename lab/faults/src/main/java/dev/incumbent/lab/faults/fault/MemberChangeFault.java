@@ -4,7 +4,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
-import dev.incumbent.lab.faults.machine.Folders;
+import dev.incumbent.lab.faults.machine.Directories;
 import dev.incumbent.lab.faults.machine.HostTraffic;
 import java.time.Duration;
 import java.util.List;
@@ -14,28 +14,29 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 
 /**
- * Strikes while a node is removed and added again with an empty directory (S-12). Either an
- * operator does both, or the node loses its disk and the leader replaces it. Afterwards the change
- * must complete: by itself in the second case, by repeating the command in the first.
+ * Disrupts the cluster while a node is removed and added again with an empty directory (S-12).
+ * Either an operator does both, or the node loses its disk and the leader replaces it. Afterwards
+ * the change must complete: by repeating the command in the first case, and by itself in the
+ * second.
  *
- * <p>Syncs are slowed down until the strike, so that each phase lasts long enough to be hit.
+ * <p>Syncs are slowed down until the disruption, so that each phase lasts long enough to be hit.
  */
-record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
-  private static final String ENTERED = "entered the joint configuration";
-  private static final String LEFT = "left the joint configuration";
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+record MemberChangeFault(Disruption disruption, Phase phase) implements DiskFault {
+  private static final String ENTERED_JOINT = "entered the joint configuration";
+  private static final String LEFT_JOINT = "left the joint configuration";
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final int SYNC_MILLIS = 200;
   private static final int NOT_A_MEMBER = 1;
 
-  /** What happens. */
-  enum Strike {
+  /** The fault to inject during the change. */
+  enum Disruption {
     CRASH,
     PARTITION,
     POWER_LOSS
   }
 
-  /** When it happens. */
-  enum Moment {
+  /** The phase of the change in which it is injected. */
+  enum Phase {
     /** The new node was admitted, and does not vote yet. */
     CATCH_UP,
 
@@ -49,26 +50,26 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     REMOVE
   }
 
-  /** Undoes a strike; returns the evidence of it. */
+  /** Undoes a disruption and returns its evidence. */
   private interface Undo {
     String run() throws InterruptedException;
   }
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    Change change = Change.values()[random.nextInt(moment == Moment.JOINT ? 3 : 2)];
+    Change change = Change.values()[random.nextInt(phase == Phase.JOINT ? 3 : 2)];
     LabProcess subject = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-    Optional<PowerLossFault.Powered> power = prepare(cluster, subject, change);
-    cluster.awaitWrite(PATIENCE);
+    Optional<PowerLossFault.TrackedNodes> power = prepare(cluster, subject, change);
+    cluster.awaitWrite(TIMEOUT);
     LabProcess victim =
         random.nextBoolean()
             ? cluster.raftLeader()
             : cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-    long jointBefore = count(cluster.nodes(), ENTERED);
-    cluster.nodes().forEach(node -> node.bend().delaySyncs(SYNC_MILLIS));
-    var unused = HostTraffic.unfilter(subject.host());
+    long jointBefore = count(cluster.nodes(), ENTERED_JOINT);
+    cluster.nodes().forEach(node -> node.shim().delaySyncs(SYNC_MILLIS));
+    var unused = HostTraffic.clearFilters(subject.host());
     if (change == Change.ADD) {
-      awaitWaiting(subject);
+      awaitWaitingToJoin(subject);
     }
     Optional<ChildProcess> command =
         change == Change.LOST_DISK
@@ -78,20 +79,21 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     boolean reached =
         await(
             () ->
-                moment == Moment.JOINT
-                    ? count(cluster.nodes(), ENTERED) > jointBefore
-                    : subject.said().contains("admitted to cluster"));
-    Thread.sleep(random.nextInt(moment == Moment.JOINT ? SYNC_MILLIS : 10 * SYNC_MILLIS));
-    Undo undo = power.isPresent() ? cutPower(cluster, power.get()) : strikeOne(cluster, victim);
-    long joint = count(cluster.nodes(), ENTERED) - count(cluster.nodes(), LEFT);
-    cluster.nodes().forEach(node -> node.bend().delaySyncs(0));
+                phase == Phase.JOINT
+                    ? count(cluster.nodes(), ENTERED_JOINT) > jointBefore
+                    : subject.stderr().contains("admitted to cluster"));
+    Thread.sleep(random.nextInt(phase == Phase.JOINT ? SYNC_MILLIS : 10 * SYNC_MILLIS));
+    Undo undo =
+        power.isPresent() ? cutPower(cluster, power.get()) : crashOrIsolate(cluster, victim);
+    long joint = count(cluster.nodes(), ENTERED_JOINT) - count(cluster.nodes(), LEFT_JOINT);
+    cluster.nodes().forEach(node -> node.shim().delaySyncs(0));
     String target =
         "%s, during %s of %s"
             .formatted(
                 power.isPresent() ? "all nodes" : victim,
                 change.name().toLowerCase(Locale.ROOT).replace('_', ' '),
                 subject);
-    return new Struck(
+    return new Disrupted(
         cluster,
         subject,
         change,
@@ -102,28 +104,28 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   }
 
   /** Does everything that precedes the change. */
-  private Optional<PowerLossFault.Powered> prepare(
+  private Optional<PowerLossFault.TrackedNodes> prepare(
       LabCluster cluster, LabProcess subject, Change change) throws InterruptedException {
     if (change == Change.ADD) {
       remove(cluster, subject);
       restartEmpty(cluster, subject);
     } else if (change == Change.LOST_DISK) {
-      // Until the strike is ready, or the leader could replace the node too early.
-      HostTraffic.lossy(subject.host(), 1);
+      // Isolate the node until the disruption is ready, or the leader could replace it too early.
+      HostTraffic.dropRandomly(subject.host(), 1);
       restartEmpty(cluster, subject);
     }
-    if (strike != Strike.POWER_LOSS) {
+    if (disruption != Disruption.POWER_LOSS) {
       return Optional.empty();
     }
-    PowerLossFault.Powered power = PowerLossFault.follow(cluster);
+    PowerLossFault.TrackedNodes power = PowerLossFault.trackSyncs(cluster);
     for (LabProcess node : PartitionFault.others(cluster.nodes(), List.of(subject))) {
       node.awaitReady();
     }
     return Optional.of(power);
   }
 
-  private Undo strikeOne(LabCluster cluster, LabProcess victim) throws InterruptedException {
-    if (strike == Strike.CRASH) {
+  private Undo crashOrIsolate(LabCluster cluster, LabProcess victim) throws InterruptedException {
+    if (disruption == Disruption.CRASH) {
       int code = victim.crash();
       return () -> {
         victim.restart();
@@ -134,15 +136,15 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         PartitionFault.others(cluster.nodes(), List.of(victim)).stream()
             .map(LabProcess::host)
             .toList();
-    others.forEach(other -> HostTraffic.deafTo(victim.host(), other));
-    others.forEach(other -> HostTraffic.deafTo(other, victim.host()));
+    others.forEach(other -> HostTraffic.dropFrom(victim.host(), other));
+    others.forEach(other -> HostTraffic.dropFrom(other, victim.host()));
     return new FilteredHosts("", cluster.nodes().stream().map(LabProcess::host).toList(), "dropped")
         ::heal;
   }
 
-  private static Undo cutPower(LabCluster cluster, PowerLossFault.Powered power)
+  private static Undo cutPower(LabCluster cluster, PowerLossFault.TrackedNodes power)
       throws InterruptedException {
-    String evidence = power.cut();
+    String evidence = power.cutPower();
     return () -> {
       cluster.nodes().forEach(LabProcess::restart);
       return evidence;
@@ -151,13 +153,13 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
 
   private static long count(List<LabProcess> nodes, String text) {
     return nodes.stream()
-        .flatMap(node -> node.said().lines())
+        .flatMap(node -> node.stderr().lines())
         .filter(line -> line.contains(text))
         .count();
   }
 
   private static boolean await(BooleanSupplier condition) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (!condition.getAsBoolean()) {
       if (System.nanoTime() - deadline >= 0) {
         return false;
@@ -168,8 +170,8 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
   }
 
   private static void remove(LabCluster cluster, LabProcess node) throws InterruptedException {
-    repeat(cluster, "remove", node);
-    if (node.findEnding(PATIENCE).isEmpty()) {
+    retryUntilDone(cluster, "remove", node);
+    if (node.awaitExit(TIMEOUT).isEmpty()) {
       throw new IllegalStateException(node + " was removed, but did not stop");
     }
   }
@@ -179,25 +181,25 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     if (node.process().isAlive()) {
       node.crash();
     }
-    Folders.delete(cluster.dataFolder(node.host()));
-    Folders.make(cluster.dataFolder(node.host()));
+    Directories.delete(cluster.dataDirectory(node.host()));
+    Directories.create(cluster.dataDirectory(node.host()));
     node.options().add("--join");
     node.restart();
   }
 
-  private static void awaitWaiting(LabProcess node) throws InterruptedException {
-    if (!await(() -> node.said().contains("waiting to join"))) {
-      throw new IllegalStateException(node + " does not wait to join: " + node.said());
+  private static void awaitWaitingToJoin(LabProcess node) throws InterruptedException {
+    if (!await(() -> node.stderr().contains("waiting to join"))) {
+      throw new IllegalStateException(node + " does not wait to join: " + node.stderr());
     }
   }
 
   /** Runs the command until the change is done, as an operator would. */
-  private static void repeat(LabCluster cluster, String action, LabProcess node)
+  private static void retryUntilDone(LabCluster cluster, String action, LabProcess node)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() - deadline < 0) {
       ChildProcess command = cluster.startMemberCommand(action, node);
-      if (command.awaitEnd(PATIENCE)
+      if (command.awaitEnd(TIMEOUT)
           && (command.exitCode() == 0
               || (action.equals("remove") && command.exitCode() == NOT_A_MEMBER))) {
         return;
@@ -206,7 +208,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     throw new IllegalStateException("'member " + action + "' of " + node + " does not succeed");
   }
 
-  private record Struck(
+  private record Disrupted(
       LabCluster labCluster,
       LabProcess subject,
       Change change,
@@ -218,7 +220,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
     @Override
     public String heal() throws InterruptedException {
       String evidence = undo.run();
-      if (command.isPresent() && !command.get().awaitEnd(PATIENCE)) {
+      if (command.isPresent() && !command.get().awaitEnd(TIMEOUT)) {
         throw new IllegalStateException("'member' did not end: " + target);
       }
       if (change == Change.REMOVE) {
@@ -226,7 +228,7 @@ record MemberChangeFault(Strike strike, Moment moment) implements DiskFault {
         restartEmpty(labCluster, subject);
       }
       if (change != Change.LOST_DISK) {
-        repeat(labCluster, "add", subject);
+        retryUntilDone(labCluster, "add", subject);
       }
       for (LabProcess node : labCluster.nodes()) {
         node.awaitReady();

@@ -8,19 +8,19 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 
-/** Cuts between hosts, each in one direction: the receiver drops what comes. */
+/** Partitions the network with one-way cuts, at each of which the receiver drops packets. */
 record PartitionFault(Shape shape) implements Fault {
-  /** From whom nobody hears any more. */
+  /** Drops the packets from one host to another. */
   record Cut(Host from, Host to) {}
 
-  /** Draws the cuts. */
+  /** Chooses the cuts of a partition. */
   @FunctionalInterface
   interface Shape {
-    Split draw(LabCluster cluster, Random random) throws InterruptedException;
+    Split choose(LabCluster cluster, Random random) throws InterruptedException;
   }
 
-  /** The cuts, and how they are told. */
-  record Split(String told, List<Cut> cuts) {}
+  /** A partition's cuts, with a description for the report. */
+  record Split(String description, List<Cut> cuts) {}
 
   @Override
   public Layer layer() {
@@ -29,19 +29,19 @@ record PartitionFault(Shape shape) implements Fault {
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    Split split = shape.draw(cluster, random);
-    split.cuts().forEach(cut -> HostTraffic.deafTo(cut.to(), cut.from()));
+    Split split = shape.choose(cluster, random);
+    split.cuts().forEach(cut -> HostTraffic.dropFrom(cut.to(), cut.from()));
     return new FilteredHosts(
-        split.told(), split.cuts().stream().map(Cut::to).distinct().toList(), "dropped");
+        split.description(), split.cuts().stream().map(Cut::to).distinct().toList(), "dropped");
   }
 
-  /** The node that leads in Raft, alone. */
+  /** Isolates the Raft leader. */
   static Split isolatedLeader(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess leader = cluster.raftLeader();
     return split(List.of(leader), others(cluster.members(), List.of(leader)));
   }
 
-  /** The nodes in two parts, every candidate with one of them. */
+  /** Splits the nodes into a minority and a majority, and puts each client on a random side. */
   static Split halves(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> minority =
         new ArrayList<>(cluster.followers().subList(0, cluster.nodes().size() / 2));
@@ -53,57 +53,61 @@ record PartitionFault(Shape shape) implements Fault {
     return split(minority, others(cluster.members(), minority));
   }
 
-  /** The node that leads in Raft and the candidate that leads, alone together. */
+  /** Isolates the Raft leader together with the leading candidate. */
   static Split minority(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> together = List.of(cluster.raftLeader(), cluster.leader());
     return split(together, others(cluster.members(), together));
   }
 
-  /** The node that leads in Raft is heard and hears nobody, or the other way round. */
+  /** Drops either all incoming or all outgoing packets of the Raft leader. */
   static Split oneWay(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess leader = cluster.raftLeader();
-    boolean deaf = random.nextBoolean();
+    boolean dropsIncoming = random.nextBoolean();
     List<Cut> cuts = new ArrayList<>();
     for (LabProcess other : others(cluster.members(), List.of(leader))) {
-      cuts.add(deaf ? new Cut(other.host(), leader.host()) : new Cut(leader.host(), other.host()));
+      cuts.add(
+          dropsIncoming
+              ? new Cut(other.host(), leader.host())
+              : new Cut(leader.host(), other.host()));
     }
-    return new Split(leader + (deaf ? " hears nobody" : " is heard by nobody"), cuts);
+    return new Split(leader + (dropsIncoming ? " hears nobody" : " is heard by nobody"), cuts);
   }
 
-  /** Two parts of the nodes that only one node reaches both of, one that does not lead. */
+  /** Splits the nodes into two groups, with one follower that can reach both. */
   static Split bridge(LabCluster cluster, Random random) throws InterruptedException {
     List<LabProcess> followers = cluster.followers();
     LabProcess middle = followers.get(random.nextInt(followers.size()));
     List<Cut> cuts = new ArrayList<>();
-    List<LabProcess> rest = others(cluster.nodes(), List.of(middle));
-    List<LabProcess> left = rest.subList(0, rest.size() / 2);
-    List<LabProcess> right = rest.subList(rest.size() / 2, rest.size());
-    both(left, right, cuts);
+    List<LabProcess> remaining = others(cluster.nodes(), List.of(middle));
+    List<LabProcess> left = remaining.subList(0, remaining.size() / 2);
+    List<LabProcess> right = remaining.subList(remaining.size() / 2, remaining.size());
+    cutBothWays(left, right, cuts);
     return new Split(left + " | " + right + " over " + middle, cuts);
   }
 
-  /** Each node hears only one neighbour of three, or two of five. */
+  /** Lets each node receive from only one neighbour among three nodes, or two among five. */
   static Split ring(LabCluster cluster, Random random) {
     List<LabProcess> nodes = cluster.nodes();
     int size = nodes.size();
     List<Cut> cuts = new ArrayList<>();
     for (int i = 0; i < size; i++) {
-      for (int away = 2; away < (size == 3 ? 3 : size - 1); away++) {
-        cuts.add(new Cut(nodes.get((i + away) % size).host(), nodes.get(i).host()));
+      for (int distance = 2; distance < (size == 3 ? 3 : size - 1); distance++) {
+        cuts.add(new Cut(nodes.get((i + distance) % size).host(), nodes.get(i).host()));
       }
     }
     return new Split("a ring of " + nodes, cuts);
   }
 
-  private static Split split(List<LabProcess> some, List<LabProcess> rest) {
+  private static Split split(List<LabProcess> side, List<LabProcess> remaining) {
     List<Cut> cuts = new ArrayList<>();
-    both(some, rest, cuts);
-    return new Split(some + " | " + rest, cuts);
+    cutBothWays(side, remaining, cuts);
+    return new Split(side + " | " + remaining, cuts);
   }
 
-  private static void both(List<LabProcess> some, List<LabProcess> rest, List<Cut> cuts) {
-    for (LabProcess one : some) {
-      for (LabProcess other : rest) {
+  private static void cutBothWays(
+      List<LabProcess> side, List<LabProcess> remaining, List<Cut> cuts) {
+    for (LabProcess one : side) {
+      for (LabProcess other : remaining) {
         cuts.add(new Cut(one.host(), other.host()));
         cuts.add(new Cut(other.host(), one.host()));
       }

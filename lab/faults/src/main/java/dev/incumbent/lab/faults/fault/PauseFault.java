@@ -7,7 +7,7 @@ import java.util.Random;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Collectors;
 
-/** Stops processes ({@code SIGSTOP}) and lets them go on. */
+/** Pauses processes with {@code SIGSTOP}, and resumes them on healing. */
 record PauseFault(FaultTargets targets) implements Fault {
   @Override
   public Layer layer() {
@@ -22,7 +22,8 @@ record PauseFault(FaultTargets targets) implements Fault {
       awaitStopped(victim);
     }
     List<Long> ticks = victims.stream().map(v -> v.process().cpuTicks()).toList();
-    return new Paused(cluster, victims, targets.whose(cluster, victims), ticks, System.nanoTime());
+    return new Paused(
+        cluster, victims, targets.affectedCandidates(cluster, victims), ticks, System.nanoTime());
   }
 
   private static void awaitStopped(LabProcess victim) throws InterruptedException {
@@ -35,7 +36,7 @@ record PauseFault(FaultTargets targets) implements Fault {
   private record Paused(
       LabCluster labCluster,
       List<LabProcess> victims,
-      List<String> whose,
+      List<String> affectedCandidates,
       List<Long> ticks,
       long sinceNanos)
       implements Injected {
@@ -47,14 +48,14 @@ record PauseFault(FaultTargets targets) implements Fault {
     @Override
     public String heal() {
       List<Long> now = victims.stream().map(v -> v.process().cpuTicks()).toList();
-      boolean still = victims.stream().allMatch(v -> v.process().isStopped());
+      boolean stillStopped = victims.stream().allMatch(v -> v.process().isStopped());
       long until = System.nanoTime();
       victims.forEach(v -> v.process().signal("CONT"));
       long millis = (until - sinceNanos) / 1_000_000;
-      if (still) {
-        victims.forEach(v -> labCluster.stoodStill(v, sinceNanos, until));
+      if (stillStopped) {
+        victims.forEach(v -> labCluster.recordPause(v, sinceNanos, until));
       }
-      return still && now.equals(ticks)
+      return stillStopped && now.equals(ticks)
           ? "stopped, and their CPU clocks stood at " + ticks + " ticks for " + millis + " ms"
           : "";
     }

@@ -4,8 +4,8 @@ import dev.incumbent.lab.faults.LabCluster;
 import java.util.Random;
 
 /**
- * Stops every node but the one that leads in Raft: candidates run on, and nobody can confirm
- * anything to them.
+ * Pauses every node except the Raft leader. The candidates keep running, but no quorum can
+ * acknowledge their requests.
  */
 record PauseMajorityFault() implements Fault {
   @Override
@@ -31,7 +31,7 @@ record PauseMajorityFault() implements Fault {
       long until = System.nanoTime();
       String evidence = paused.heal();
       if (!evidence.isEmpty()) {
-        labCluster.noQuorum(sinceNanos, until);
+        labCluster.recordQuorumLoss(sinceNanos, until);
       }
       return evidence;
     }

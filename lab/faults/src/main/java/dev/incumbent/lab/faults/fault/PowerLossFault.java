@@ -11,56 +11,56 @@ import java.util.Random;
 import java.util.TreeMap;
 
 /**
- * All nodes lose their power at once, and with it all that they had not synced, names in folders
- * included. They are started anew before, so that what they sync is followed.
+ * Simulates a simultaneous power loss on all nodes, which discards everything that was not synced,
+ * including directory entries. The nodes are restarted first, so that their syncs are tracked.
  */
 record PowerLossFault() implements DiskFault {
-  private static final int KILLED = 128 + 9;
+  private static final int SIGKILL_EXIT_CODE = 128 + 9;
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
-    Powered powered = follow(cluster);
+    TrackedNodes tracked = trackSyncs(cluster);
     for (LabProcess node : cluster.nodes()) {
       node.awaitReady();
     }
-    return powered;
+    return tracked;
   }
 
-  /** Restarts every node so that its syncs are followed; does not wait until they are ready. */
-  static Powered follow(LabCluster cluster) throws InterruptedException {
-    Map<LabProcess, Followed> followed = new LinkedHashMap<>();
+  /** Restarts every node with its syncs tracked. Does not wait until the nodes are ready. */
+  static TrackedNodes trackSyncs(LabCluster cluster) throws InterruptedException {
+    Map<LabProcess, TrackedNode> tracked = new LinkedHashMap<>();
     for (LabProcess node : cluster.nodes()) {
       node.crash();
       Map<String, String> before = new TreeMap<>(node.environment());
-      SyncedFiles syncedFiles = SyncedFiles.of(cluster.dataFolder(node.host()), node.host());
+      SyncedFiles syncedFiles = SyncedFiles.of(cluster.dataDirectory(node.host()), node.host());
       node.preload(syncedFiles.library(), syncedFiles.environment());
       node.restart();
-      followed.put(node, new Followed(syncedFiles, before));
+      tracked.put(node, new TrackedNode(syncedFiles, before));
     }
-    return new Powered(followed);
+    return new TrackedNodes(tracked);
   }
 
-  private record Followed(SyncedFiles shadow, Map<String, String> environmentBefore) {}
+  private record TrackedNode(SyncedFiles syncedFiles, Map<String, String> environmentBefore) {}
 
-  /** That all were killed, and all have what they had synced, no more; empty if not. */
-  static String shown(List<Integer> codes, Map<String, SyncedFiles.Loss> losses) {
+  /** Returns evidence that all nodes were killed and kept only their synced data; empty if not. */
+  static String evidence(List<Integer> codes, Map<String, SyncedFiles.Loss> losses) {
     boolean happened =
-        codes.stream().allMatch(c -> c == KILLED)
+        codes.stream().allMatch(c -> c == SIGKILL_EXIT_CODE)
             && losses.values().stream().allMatch(l -> l.files() > 0);
-    List<String> told = new ArrayList<>();
+    List<String> descriptions = new ArrayList<>();
     losses.forEach(
         (node, loss) ->
-            told.add(
+            descriptions.add(
                 node
                     + " has "
                     + loss.files()
                     + " files, "
                     + loss.changed()
                     + " lost what was not synced"));
-    return happened ? "killed with " + codes + "; " + String.join(", ", told) : "";
+    return happened ? "killed with " + codes + "; " + String.join(", ", descriptions) : "";
   }
 
-  record Powered(Map<LabProcess, Followed> followed) implements Injected {
+  record TrackedNodes(Map<LabProcess, TrackedNode> tracked) implements Injected {
     @Override
     public String target() {
       return "all nodes";
@@ -68,29 +68,29 @@ record PowerLossFault() implements DiskFault {
 
     @Override
     public String heal() throws InterruptedException {
-      String evidence = cut();
-      followed.keySet().forEach(LabProcess::restart);
-      for (LabProcess node : followed.keySet()) {
+      String evidence = cutPower();
+      tracked.keySet().forEach(LabProcess::restart);
+      for (LabProcess node : tracked.keySet()) {
         node.awaitReady();
       }
       return evidence;
     }
 
-    /** Kills every node, and takes away what it had not synced. */
-    String cut() throws InterruptedException {
-      followed.keySet().forEach(n -> n.process().signal("KILL"));
+    /** Kills every node and discards its unsynced data. */
+    String cutPower() throws InterruptedException {
+      tracked.keySet().forEach(n -> n.process().signal("KILL"));
       List<Integer> codes = new ArrayList<>();
       Map<String, SyncedFiles.Loss> losses = new TreeMap<>();
-      for (LabProcess node : followed.keySet()) {
+      for (LabProcess node : tracked.keySet()) {
         codes.add(node.crash());
       }
-      for (Map.Entry<LabProcess, Followed> entry : followed.entrySet()) {
+      for (Map.Entry<LabProcess, TrackedNode> entry : tracked.entrySet()) {
         LabProcess node = entry.getKey();
-        losses.put(node.toString(), entry.getValue().shadow().lose());
+        losses.put(node.toString(), entry.getValue().syncedFiles().discardUnsynced());
         node.environment().clear();
         node.environment().putAll(entry.getValue().environmentBefore());
       }
-      return shown(codes, losses);
+      return evidence(codes, losses);
     }
   }
 }

@@ -3,24 +3,24 @@ package dev.incumbent.lab.faults.fault;
 import dev.incumbent.lab.faults.LabCluster;
 import dev.incumbent.lab.faults.LabProcess;
 import dev.incumbent.lab.faults.ProcessExit;
-import dev.incumbent.lab.faults.machine.Folders;
+import dev.incumbent.lab.faults.machine.Directories;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 
 /**
- * A node is started on a folder that does not know what the node voted: it must refuse (S-11), and
- * the others go on. Then it gets its own folder back.
+ * Starts a node on a data directory that lacks its votes. The node must refuse to start (S-11), and
+ * the other nodes must continue. Healing restores the original directory.
  */
-record RefusedStartFault(String folder, Prepared prepared) implements Fault {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final int REJECTED = 2;
+record RefusedStartFault(String description, Corruption corruption) implements Fault {
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final int REFUSAL_EXIT_CODE = 2;
 
-  /** Brings a crashed node's folder into the state that it must refuse. */
+  /** Puts a crashed node's data directory into a state that the node must reject. */
   @FunctionalInterface
-  interface Prepared {
-    void prepare(LabProcess victim, Path data, Path own) throws InterruptedException;
+  interface Corruption {
+    void apply(LabProcess victim, Path data, Path original) throws InterruptedException;
   }
 
   @Override
@@ -31,58 +31,65 @@ record RefusedStartFault(String folder, Prepared prepared) implements Fault {
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess victim = cluster.nodes().get(random.nextInt(cluster.nodes().size()));
-    Path data = cluster.dataFolder(victim.host());
-    Path own = data.resolveSibling(data.getFileName() + ".own");
+    Path data = cluster.dataDirectory(victim.host());
+    Path original = data.resolveSibling(data.getFileName() + ".own");
     victim.crash();
-    prepared.prepare(victim, data, own);
+    corruption.apply(victim, data, original);
     victim.restart();
-    Optional<ProcessExit> exit = victim.findEnding(PATIENCE);
-    boolean others = cluster.awaitWrite(PATIENCE);
-    return new Kept(victim, victim + " on " + folder, data, own, shown(exit, others));
+    Optional<ProcessExit> exit = victim.awaitExit(TIMEOUT);
+    boolean othersWrote = cluster.awaitWrite(TIMEOUT);
+    return new Rejected(
+        victim, victim + " on " + description, data, original, evidence(exit, othersWrote));
   }
 
-  /** The node's folder is emptied. */
-  static void wiped(LabProcess victim, Path data, Path own) {
-    Folders.move(data, own);
-    Folders.make(data);
+  /** Replaces the data directory with an empty one. */
+  static void wiped(LabProcess victim, Path data, Path original) {
+    Directories.move(data, original);
+    Directories.create(data);
   }
 
-  /** A copy of the folder is put in its place, after the node ran on. */
-  static void copied(LabProcess victim, Path data, Path own) throws InterruptedException {
+  /** Copies the data directory, runs the node again, and then restores the outdated copy. */
+  static void copied(LabProcess victim, Path data, Path original) throws InterruptedException {
     Path copy = data.resolveSibling(data.getFileName() + ".copy");
-    Folders.copy(data, copy);
+    Directories.copy(data, copy);
     victim.restart();
     victim.awaitReady();
     victim.crash();
-    Folders.move(data, own);
-    Folders.move(copy, data);
+    Directories.move(data, original);
+    Directories.move(copy, data);
   }
 
-  /** That it refused by itself, in so many words, while others wrote; empty if it did not. */
-  static String shown(Optional<ProcessExit> exit, boolean othersWrote) {
+  /**
+   * Returns evidence that the node exited with the expected code and message while the cluster
+   * accepted writes; empty if not.
+   */
+  static String evidence(Optional<ProcessExit> exit, boolean othersWrote) {
     return exit.filter(
-            e -> othersWrote && e.code() == REJECTED && e.said().contains("lost its votes"))
-        .map(e -> "refused with " + e.code() + ", the others wrote on: " + lastLine(e.said()))
+            e ->
+                othersWrote
+                    && e.code() == REFUSAL_EXIT_CODE
+                    && e.stderr().contains("lost its votes"))
+        .map(e -> "refused with " + e.code() + ", the others wrote on: " + lastLine(e.stderr()))
         .orElse("");
   }
 
-  static String lastLine(String said) {
-    return said.strip().substring(said.strip().lastIndexOf('\n') + 1);
+  static String lastLine(String stderr) {
+    return stderr.strip().substring(stderr.strip().lastIndexOf('\n') + 1);
   }
 
-  /** The node's own folder is kept, and put back in the end. */
-  record Kept(LabProcess victim, String target, Path data, Path own, String shown)
+  /** The injected fault, which keeps the original directory and restores it on healing. */
+  record Rejected(LabProcess victim, String target, Path data, Path original, String evidence)
       implements Injected {
     @Override
     public String heal() throws InterruptedException {
       if (victim.process().isAlive()) {
         victim.crash();
       }
-      Folders.delete(data);
-      Folders.move(own, data);
+      Directories.delete(data);
+      Directories.move(original, data);
       victim.restart();
       victim.awaitReady();
-      return shown;
+      return evidence;
     }
   }
 }

@@ -9,7 +9,8 @@ import java.util.List;
 import java.util.Random;
 
 /**
- * One node and all others answer each other with resets: connections end instead of falling silent.
+ * Answers all TCP packets between one node and the other hosts with resets, so that connections
+ * fail immediately instead of timing out.
  */
 record ResetFault() implements Fault {
   @Override
@@ -22,8 +23,8 @@ record ResetFault() implements Fault {
     LabProcess victim = random.nextInt(3) > 0 ? cluster.raftLeader() : cluster.followers().get(0);
     List<Host> hosts = new ArrayList<>(List.of(victim.host()));
     for (LabProcess other : PartitionFault.others(cluster.members(), List.of(victim))) {
-      HostTraffic.resets(victim.host(), other.host());
-      HostTraffic.resets(other.host(), victim.host());
+      HostTraffic.resetFrom(victim.host(), other.host());
+      HostTraffic.resetFrom(other.host(), victim.host());
       hosts.add(other.host());
     }
     return new FilteredHosts(victim.toString(), hosts, "answered with a reset");

@@ -5,25 +5,25 @@ import dev.incumbent.lab.faults.LabProcess;
 import java.util.List;
 import java.util.Random;
 
-/** Each sync of a node takes long. */
+/** Delays each of a node's syncs. */
 record SlowDiskFault(FaultTargets targets) implements DiskFault {
-  private static final List<Integer> MILLIS = List.of(20, 100, 500, 2_000);
+  private static final List<Integer> DELAYS_MILLIS = List.of(20, 100, 500, 2_000);
 
   @Override
   public Injected inject(LabCluster cluster, Random random) throws InterruptedException {
     LabProcess victim = targets.choose(cluster, random).get(0);
-    int millis = MILLIS.get(random.nextInt(MILLIS.size()));
-    long before = victim.bend().delayedSyncs();
-    victim.bend().delaySyncs(millis);
-    return new Slow(victim, millis, before, targets.whose(cluster, List.of(victim)));
+    int millis = DELAYS_MILLIS.get(random.nextInt(DELAYS_MILLIS.size()));
+    long before = victim.shim().delayedSyncs();
+    victim.shim().delaySyncs(millis);
+    return new Slow(victim, millis, before, targets.affectedCandidates(cluster, List.of(victim)));
   }
 
-  /** That syncs took long; empty if none did. */
-  static String shown(long delayed, int millis) {
+  /** Returns evidence that syncs were delayed; empty if none was. */
+  static String evidence(long delayed, int millis) {
     return delayed > 0 ? delayed + " syncs took " + millis + " ms longer" : "";
   }
 
-  private record Slow(LabProcess victim, int millis, long before, List<String> whose)
+  private record Slow(LabProcess victim, int millis, long before, List<String> affectedCandidates)
       implements Injected {
     @Override
     public String target() {
@@ -32,8 +32,8 @@ record SlowDiskFault(FaultTargets targets) implements DiskFault {
 
     @Override
     public String heal() {
-      victim.bend().delaySyncs(0);
-      return shown(victim.bend().delayedSyncs() - before, millis);
+      victim.shim().delaySyncs(0);
+      return evidence(victim.shim().delayedSyncs() - before, millis);
     }
   }
 }

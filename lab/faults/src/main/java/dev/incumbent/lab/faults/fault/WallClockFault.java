@@ -13,7 +13,9 @@ import java.util.Random;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** The wall clocks jump, each by a time of its own, and later back. No other clock notices. */
+/**
+ * Shifts each process's wall clock by a random offset until healed. Other clocks are unaffected.
+ */
 record WallClockFault(int sign) implements Fault {
   private static final List<Duration> JUMPS =
       List.of(
@@ -28,7 +30,7 @@ record WallClockFault(int sign) implements Fault {
   }
 
   @Override
-  public Optional<LabRequirement> need() {
+  public Optional<LabRequirement> requirement() {
     return Optional.of(LabRequirement.COMPILER);
   }
 
@@ -36,46 +38,48 @@ record WallClockFault(int sign) implements Fault {
   public Injected inject(LabCluster cluster, Random random) {
     List<Jumped> jumped = new ArrayList<>();
     for (LabProcess member : cluster.members()) {
-      Duration by = JUMPS.get(random.nextInt(JUMPS.size())).multipliedBy(sign);
-      SystemCallShim shim = member.bend();
-      jumped.add(new Jumped(member, by, shim.shiftedReadings()));
-      shim.shiftWall(by.toMillis());
+      Duration offset = JUMPS.get(random.nextInt(JUMPS.size())).multipliedBy(sign);
+      SystemCallShim shim = member.shim();
+      jumped.add(new Jumped(member, offset, shim.shiftedReadings()));
+      shim.shiftWallClock(offset.toMillis());
     }
     return new Shifted(jumped, cluster.nodes());
   }
 
-  private record Jumped(LabProcess member, Duration by, long before) {
+  private record Jumped(LabProcess member, Duration offset, long before) {
     long readings() {
-      return member.bend().shiftedReadings() - before;
+      return member.shim().shiftedReadings() - before;
     }
   }
 
-  /** That each process read a shifted clock; empty if one did not. */
-  static String shown(Map<String, Long> readings) {
+  /** Returns evidence that each process read a shifted clock; empty if one did not. */
+  static String evidence(Map<String, Long> readings) {
     return readings.containsValue(0L) ? "" : "shifted readings: " + readings;
   }
 
   /**
-   * @param nodes need not have read theirs: a follower has no use for it
+   * The injected fault.
+   *
+   * @param nodes need not have read their clocks, because a follower never uses the wall clock
    */
   private record Shifted(List<Jumped> jumped, List<LabProcess> nodes) implements Injected {
     @Override
     public String target() {
       return jumped.stream()
-          .map(j -> j.member() + " by " + j.by().toMillis() + " ms")
+          .map(j -> j.member() + " by " + j.offset().toMillis() + " ms")
           .collect(Collectors.joining(", "));
     }
 
     @Override
     public String heal() {
       Map<String, Long> readings = new TreeMap<>();
-      for (Jumped one : jumped) {
-        one.member().bend().shiftWall(0);
-        if (one.readings() > 0 || !nodes.contains(one.member())) {
-          readings.put(one.member().toString(), one.readings());
+      for (Jumped jump : jumped) {
+        jump.member().shim().shiftWallClock(0);
+        if (jump.readings() > 0 || !nodes.contains(jump.member())) {
+          readings.put(jump.member().toString(), jump.readings());
         }
       }
-      return shown(readings);
+      return evidence(readings);
     }
   }
 }

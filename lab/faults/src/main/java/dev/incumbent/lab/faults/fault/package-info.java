@@ -1,4 +1,4 @@
-/** The kinds of faults; each brings its evidence. */
+/** The kinds of fault. Each injects and heals itself, and returns evidence that it took effect. */
 @NullMarked
 package dev.incumbent.lab.faults.fault;
 

@@ -10,17 +10,18 @@ import java.util.regex.Pattern;
 /** Packet filters and bandwidth limits on one host of a lab. */
 public final class HostTraffic {
   private static final Pattern PACKETS = Pattern.compile("^\\s*(\\d+)\\s");
-  private static final Pattern HELD_BACK = Pattern.compile("dropped (\\d+), overlimits (\\d+)");
+  private static final Pattern QDISC_COUNTERS =
+      Pattern.compile("dropped (\\d+), overlimits (\\d+)");
 
   private HostTraffic() {}
 
-  /** Hears nothing of what that one sends. */
-  public static void deafTo(Host host, Host sender) {
+  /** Drops all packets from the sender. */
+  public static void dropFrom(Host host, Host sender) {
     filter(host, "-s", sender.address(), "-j", "DROP");
   }
 
-  /** Loses so much of what it is sent. */
-  public static void lossy(Host host, double share) {
+  /** Drops the given fraction of incoming packets at random. */
+  public static void dropRandomly(Host host, double lossRate) {
     filter(
         host,
         "-m",
@@ -28,17 +29,17 @@ public final class HostTraffic {
         "--mode",
         "random",
         "--probability",
-        Double.toString(share),
+        Double.toString(lossRate),
         "-j",
         "DROP");
   }
 
-  /** Answers whatever that one sends with a reset. */
-  public static void resets(Host host, Host sender) {
+  /** Answers the sender's TCP packets with resets. */
+  public static void resetFrom(Host host, Host sender) {
     filter(host, "-s", sender.address(), "-p", "tcp", "-j", "REJECT", "--reject-with", "tcp-reset");
   }
 
-  /** Drops everything that the sender sends, whatever other rules there are, or stops that. */
+  /** Adds or removes a rule that drops all packets from the sender, ahead of all other rules. */
   public static void cut(Host host, Host sender, boolean cut) {
     Shell.run(
         host.inside(
@@ -53,19 +54,21 @@ public final class HostTraffic {
                 "DROP")));
   }
 
-  /** Drops that share of the sender's packets at random, and queues the others. */
-  static void queue(Host host, Host sender, double loss, String number) {
+  /**
+   * Drops a fraction of the sender's packets at random, and sends the rest to a netfilter queue.
+   */
+  static void queue(Host host, Host sender, double loss, String queueNumber) {
     String from = sender.address();
     filter(
         host,
         ("-s " + from + " -m statistic --mode random --probability " + loss + " -j DROP")
             .split(" ", -1));
-    filter(host, "-s", from, "-j", "NFQUEUE", "--queue-num", number);
+    filter(host, "-s", from, "-j", "NFQUEUE", "--queue-num", queueNumber);
   }
 
-  /** Hands over what it is sent to the program that reads that queue. */
-  static void queue(Host host, String number) {
-    filter(host, "-j", "NFQUEUE", "--queue-num", number);
+  /** Sends all incoming packets to a netfilter queue. */
+  static void queue(Host host, String queueNumber) {
+    filter(host, "-j", "NFQUEUE", "--queue-num", queueNumber);
   }
 
   private static void filter(Host host, String... rule) {
@@ -74,8 +77,8 @@ public final class HostTraffic {
     Shell.run(host.inside(command));
   }
 
-  /** Takes every rule away; returns how many packets they met. */
-  public static long unfilter(Host host) {
+  /** Removes every filter rule, and returns how many packets they matched. */
+  public static long clearFilters(Host host) {
     String rules =
         Shell.run(host.inside(List.of("iptables", "-w", "-L", "INPUT", "-v", "-x", "-n")));
     Shell.run(host.inside(List.of("iptables", "-w", "-F", "INPUT")));
@@ -87,8 +90,8 @@ public final class HostTraffic {
     return matcher.find() ? Long.parseLong(matcher.group(1)) : 0;
   }
 
-  /** Sends no more than so much. */
-  public static void squeeze(Host host, int kilobits) {
+  /** Limits the host's outgoing bandwidth, in kilobits per second. */
+  public static void limitBandwidth(Host host, int kilobits) {
     Shell.run(
         host.inside(
             List.of(
@@ -107,12 +110,12 @@ public final class HostTraffic {
                 "400ms")));
   }
 
-  /** Takes the limit away; returns how often it held a packet back or dropped one. */
-  public static long unsqueeze(Host host) {
-    String shown =
+  /** Removes the bandwidth limit, and returns how often it delayed or dropped a packet. */
+  public static long removeBandwidthLimit(Host host) {
+    String statistics =
         Shell.run(host.inside(List.of("tc", "-s", "qdisc", "show", "dev", Host.INTERFACE)));
     Shell.run(host.inside(List.of("tc", "qdisc", "del", "dev", Host.INTERFACE, "root")));
-    Matcher matcher = HELD_BACK.matcher(shown);
+    Matcher matcher = QDISC_COUNTERS.matcher(statistics);
     return matcher.find() ? Long.parseLong(matcher.group(1)) + Long.parseLong(matcher.group(2)) : 0;
   }
 }

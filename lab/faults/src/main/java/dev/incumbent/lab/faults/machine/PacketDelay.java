@@ -9,18 +9,18 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 
 /**
- * Packets that reach a host wait, each for a time of its own, so that later ones overtake them
- * ({@code delay.c}). Threads: for use by one.
+ * Delays each incoming packet of a host by a random time, so that later packets can overtake it
+ * ({@code delay.c}). Not thread-safe.
  */
 public final class PacketDelay {
   private static final String QUEUE = "1";
-  private static final long PATIENCE_SECONDS = 20;
+  private static final long TIMEOUT_SECONDS = 20;
 
   private final Host host;
   private final ChildProcess process;
   private final CompletableFuture<String> counts;
 
-  /** How many packets waited, and how many of them were overtaken. */
+  /** How many packets were delayed, and how many of those were reordered. */
   public record Counts(long held, long overtaken) {}
 
   private PacketDelay(Host host, ChildProcess process, CompletableFuture<String> counts) {
@@ -30,10 +30,10 @@ public final class PacketDelay {
   }
 
   /**
-   * Begins.
+   * Starts delaying all incoming packets.
    *
-   * @param base how long each packet waits at least
-   * @param jitter how much longer at most
+   * @param base the minimum delay
+   * @param jitter the maximum additional delay
    */
   public static PacketDelay at(Host host, Duration base, Duration jitter) {
     PacketDelay delay = start(host, QUEUE, base, jitter);
@@ -41,7 +41,7 @@ public final class PacketDelay {
     return delay;
   }
 
-  /** Delays one sender's packets as {@link #at} does, and drops a share, until the lab ends. */
+  /** Delays one sender's packets like {@link #at}, and drops a fraction, until the lab closes. */
   public static void from(Host sender, Host host, Duration base, Duration jitter, double loss) {
     String queue = sender.address().substring(sender.address().lastIndexOf('.') + 1);
     var unused = start(host, queue, base, jitter);
@@ -49,27 +49,27 @@ public final class PacketDelay {
   }
 
   private static PacketDelay start(Host host, String queue, Duration base, Duration jitter) {
-    CompletableFuture<String> holding = new CompletableFuture<>();
+    CompletableFuture<String> ready = new CompletableFuture<>();
     CompletableFuture<String> counts = new CompletableFuture<>();
     ChildProcess process =
         host.start(
             List.of(
-                Compiled.delay(host.registry().folder()).toString(),
+                NativeHelpers.delay(host.registry().folder()).toString(),
                 queue,
                 Long.toString(base.toMillis()),
                 Long.toString(jitter.toMillis())),
             Map.of(),
             host.registry().folder().resolve(host.name() + ".delay.log"),
-            line -> (line.equals("holding") ? holding : counts).complete(line));
-    var unused = holding.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join();
+            line -> (line.equals("holding") ? ready : counts).complete(line));
+    var unused = ready.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join();
     return new PacketDelay(host, process, counts);
   }
 
-  /** Lets go of all that wait, and holds none any more. */
+  /** Releases all queued packets and stops delaying. */
   public Counts end() {
-    var unused = HostTraffic.unfilter(host);
-    process.endInput();
-    String[] words = counts.orTimeout(PATIENCE_SECONDS, TimeUnit.SECONDS).join().split(" ", 2);
+    var unused = HostTraffic.clearFilters(host);
+    process.closeInput();
+    String[] words = counts.orTimeout(TIMEOUT_SECONDS, TimeUnit.SECONDS).join().split(" ", 2);
     return new Counts(Long.parseLong(words[0]), Long.parseLong(words[1]));
   }
 }

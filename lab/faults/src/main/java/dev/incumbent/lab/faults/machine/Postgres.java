@@ -14,25 +14,25 @@ import java.util.Map;
 import java.util.Optional;
 
 /**
- * A PostgreSQL server, on a host of its own or wherever its command is run: the system's. Started
- * by root it runs as nobody, because it refuses to run as root, and with shared memory that goes
- * with its processes.
+ * Runs the installed PostgreSQL server, on a lab host or wherever the caller starts its command.
+ * PostgreSQL refuses to run as root, so root runs it as {@code nobody}, with shared memory that is
+ * freed when its processes exit.
  */
 public final class Postgres {
   private static final int PORT = 5432;
   private static final String DATA = "data";
 
-  /** Who may do everything there, without a password. */
+  /** The superuser, which has no password. */
   public static final String USER = "postgres";
 
-  /** Debian's newest, or else the one on the path. */
+  /** Finds the newest Debian installation, or else the one on the {@code PATH}. */
   private static final String FIND =
       "{ ls -d /usr/lib/postgresql/*/bin/initdb | sort -Vr; command -v initdb; } 2>/dev/null"
           + " | head -n 1";
 
   private Postgres() {}
 
-  /** What is missing and how to get it; empty if there is one. */
+  /** Returns what is missing and how to install it; empty if PostgreSQL is installed. */
   public static Optional<String> missing() {
     return programs().isPresent()
         ? Optional.empty()
@@ -40,58 +40,58 @@ public final class Postgres {
   }
 
   private static Optional<Path> programs() {
-    Shell.Output answer = Shell.ask(List.of("sh", "-c", FIND));
-    return Optional.of(answer.text())
+    Shell.Output output = Shell.ask(List.of("sh", "-c", FIND));
+    return Optional.of(output.text())
         .filter(path -> !path.isEmpty())
         .flatMap(path -> Optional.ofNullable(Path.of(path).getParent()));
   }
 
-  /** Makes a database cluster and starts a server; returns the URL of its database. */
+  /** Initializes a data directory, starts a server on the host, and returns its JDBC URL. */
   public static String start(Host host) {
     Path directory = host.registry().folder().resolve("postgres");
     List<String> command = new ArrayList<>(make(directory));
     command.addAll(listeningOn(host.address(), PORT));
-    allow(directory.resolve(DATA), host);
+    trustLabSubnet(directory.resolve(DATA), host);
     Path log = host.registry().folder().resolve(host.name() + ".log");
     ChildProcess unused = host.start(command, Map.of(), log, line -> {});
     return url(host.address(), PORT);
   }
 
   /**
-   * Makes a database cluster of its own in a folder that is not there yet.
+   * Initializes a data directory below {@code directory}, which must not exist yet.
    *
-   * @return the command of a server of it, but for {@link #listeningOn}
+   * @return the server's command, without the arguments from {@link #listeningOn}
    */
   public static List<String> make(Path directory) {
-    Folders.make(directory);
+    Directories.create(directory);
     Path programs = programs().orElseThrow();
     Path data = directory.resolve(DATA);
-    List<String> as = System.getProperty("user.name").equals("root") ? asNobody() : List.of();
-    List<String> init = new ArrayList<>(as);
+    List<String> runAs = System.getProperty("user.name").equals("root") ? asNobody() : List.of();
+    List<String> init = new ArrayList<>(runAs);
     init.addAll(List.of(programs.resolve("initdb").toString(), "-D", data.toString()));
     init.addAll(List.of("-U", USER, "-A", "trust", "-E", "UTF8", "--no-locale", "-N"));
     Shell.run(init);
     List<String> server = new ArrayList<>();
-    if (!as.isEmpty()) {
+    if (!runAs.isEmpty()) {
       server.addAll(List.of("unshare", "--ipc"));
     }
-    server.addAll(as);
+    server.addAll(runAs);
     server.addAll(List.of(programs.resolve("postgres").toString(), "-D", data.toString()));
     server.addAll(List.of("-k", "", "-c", "dynamic_shared_memory_type=mmap"));
     return server;
   }
 
-  /** Where a server listens, as the rest of its command. */
+  /** Returns the server arguments that set its address. */
   public static List<String> listeningOn(String address, int port) {
     return List.of("-h", address, "-p", Integer.toString(port));
   }
 
-  /** The URL of the database of a server that listens there. */
+  /** Returns the JDBC URL of a server at the given address. */
   public static String url(String address, int port) {
     return "jdbc:postgresql://" + address + ":" + port + "/postgres";
   }
 
-  /** With root's way through folders that others may not enter. */
+  /** Keeps root's capability to access every directory. */
   private static List<String> asNobody() {
     return List.of(
         "setpriv",
@@ -103,7 +103,7 @@ public final class Postgres {
         "--");
   }
 
-  private static void allow(Path data, Host host) {
+  private static void trustLabSubnet(Path data, Host host) {
     String network = host.address().substring(0, host.address().lastIndexOf('.')) + ".0/24";
     try {
       Files.writeString(

@@ -8,41 +8,41 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * A disk of its own below a folder, in memory, with little more room than the folder takes.
+ * A tmpfs mounted over a directory, with little more space than the directory's contents need.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class SmallDisk {
-  /** Enough for a node to start: it begins a segment of its log, of 4 MB. */
-  private static final long ROOM_KILOBYTES = 8_192;
+  /** Enough for a node to start, which allocates a log segment of 4 MB. */
+  private static final long FREE_KILOBYTES = 8_192;
 
   private static final String FILLER = "filler";
 
   private final Path directory;
-  private final Path aside;
+  private final Path backup;
 
-  private SmallDisk(Path directory, Path aside) {
+  private SmallDisk(Path directory, Path backup) {
     this.directory = directory;
-    this.aside = aside;
+    this.backup = backup;
   }
 
-  /** Puts one below a folder that nobody uses. */
-  public static SmallDisk below(Path directory, Host host) {
-    Path aside = directory.resolveSibling(directory.getFileName() + ".aside");
-    Folders.move(directory, aside);
-    Folders.make(directory);
+  /** Mounts a small disk at a directory that is not in use, and keeps its contents. */
+  public static SmallDisk mountAt(Path directory, Host host) {
+    Path backup = directory.resolveSibling(directory.getFileName() + ".aside");
+    Directories.move(directory, backup);
+    Directories.create(directory);
     host.registry().mount(directory);
-    long size = Folders.kilobytes(aside) + ROOM_KILOBYTES;
+    long size = Directories.kilobytes(backup) + FREE_KILOBYTES;
     Shell.run("mount", "-t", "tmpfs", "-o", "size=" + size + "k", "tmpfs", directory.toString());
-    Folders.copy(aside, directory);
-    return new SmallDisk(directory, aside);
+    Directories.copy(backup, directory);
+    return new SmallDisk(directory, backup);
   }
 
-  /** Writes until nothing fits any more; returns what the system said then. */
+  /** Writes until the disk is full, and returns the resulting error message. */
   public String fill() {
     byte[] block = new byte[4096];
     try (OutputStream out = Files.newOutputStream(directory.resolve(FILLER))) {
-      for (long written = 0; written <= 2 * ROOM_KILOBYTES * 1024; written += block.length) {
+      for (long written = 0; written <= 2 * FREE_KILOBYTES * 1024; written += block.length) {
         out.write(block);
       }
       return "";
@@ -51,13 +51,13 @@ public final class SmallDisk {
     }
   }
 
-  /** Takes it away from a folder that nobody uses any more; the folder keeps what it holds. */
+  /** Unmounts the disk, which must no longer be in use. The directory keeps its contents. */
   public void remove() {
-    Folders.delete(directory.resolve(FILLER));
-    Folders.delete(aside);
-    Folders.copy(directory, aside);
+    Directories.delete(directory.resolve(FILLER));
+    Directories.delete(backup);
+    Directories.copy(directory, backup);
     Shell.run("umount", directory.toString());
-    Folders.delete(directory);
-    Folders.move(aside, directory);
+    Directories.delete(directory);
+    Directories.move(backup, directory);
   }
 }

@@ -7,61 +7,62 @@ import java.util.List;
 import java.util.Map;
 
 /**
- * What of a folder would survive a power loss: beside it, a library that is loaded into the process
- * keeps what that has synced, contents and names ({@code shadow.c}).
+ * Tracks which parts of a directory would survive a power loss. A preloaded library copies the file
+ * contents and directory entries that the process syncs to a shadow directory ({@code shadow.c}).
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class SyncedFiles {
   private final Path data;
-  private final Path kept;
+  private final Path shadowDirectory;
   private final Path library;
 
   /**
-   * What a power loss did to a folder.
+   * The effect of a power loss on a directory.
    *
-   * @param files how many files it holds now
-   * @param changed how many files or folders it lost, or that went back
+   * @param files how many files remain
+   * @param changed how many files or directories were lost or rolled back
    */
   public record Loss(long files, long changed) {}
 
-  private SyncedFiles(Path data, Path kept, Path library) {
+  private SyncedFiles(Path data, Path shadowDirectory, Path library) {
     this.data = data;
-    this.kept = kept;
+    this.shadowDirectory = shadowDirectory;
     this.library = library;
   }
 
-  /** Of a folder that nobody uses yet: what it holds counts as synced. */
+  /** Tracks a directory that is not in use yet. Its current contents count as synced. */
   public static SyncedFiles of(Path data, Host host) {
     return of(data, host.registry().folder());
   }
 
   static SyncedFiles of(Path data, Path programs) {
-    Path kept = data.resolveSibling(data.getFileName() + ".shadow");
-    Folders.make(kept);
-    return new SyncedFiles(data, kept, Compiled.shadow(programs));
+    Path shadowDirectory = data.resolveSibling(data.getFileName() + ".shadow");
+    Directories.create(shadowDirectory);
+    return new SyncedFiles(data, shadowDirectory, NativeHelpers.shadow(programs));
   }
 
-  /** What is to be loaded into the one process that uses the folder. */
+  /** Returns the library to preload into the only process that uses the directory. */
   public Path library() {
     return library;
   }
 
-  /** What that process is to be started with. */
+  /** Returns the environment variables for that process. */
   public Map<String, String> environment() {
-    return Map.of("INCUMBENT_DATA", data.toString(), "INCUMBENT_SHADOW", kept.toString());
+    return Map.of(
+        "INCUMBENT_DATA", data.toString(), "INCUMBENT_SHADOW", shadowDirectory.toString());
   }
 
-  /** Puts the folder back to what was synced, after its process was killed. */
-  public Loss lose() {
+  /** Rolls the directory back to its synced state. The process must have been killed. */
+  public Loss discardUnsynced() {
     Path before = data.resolveSibling(data.getFileName() + ".before");
-    Folders.move(data, before);
-    Shell.run("cp", "-rL", kept.resolve("root").toString(), data.toString());
+    Directories.move(data, before);
+    Shell.run("cp", "-rL", shadowDirectory.resolve("root").toString(), data.toString());
     long files = Shell.run("find", data.toString(), "-type", "f").lines().count();
     Shell.Output differences =
         Shell.ask(List.of("diff", "-rq", before.toString(), data.toString()));
-    Folders.delete(before);
-    Folders.delete(kept);
+    Directories.delete(before);
+    Directories.delete(shadowDirectory);
     return new Loss(files, differences.text().lines().count());
   }
 }

@@ -11,11 +11,11 @@ import java.nio.file.StandardOpenOption;
 import java.util.Map;
 
 /**
- * Bends what the processes of a host see of their machine while they run: their wall clock, and how
- * their syncs end. A library that is loaded into them looks into a file at each call, and counts in
- * it what it bent ({@code bend.c}).
+ * Injects faults into the system calls of a host's running processes: it shifts the wall clock, and
+ * fails or delays syncs. A preloaded library reads the settings from a memory-mapped file on each
+ * call, and counts the affected calls in the same file ({@code bend.c}).
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 public final class SystemCallShim {
   private static final int WALL_SHIFT_MILLIS = 0;
@@ -29,15 +29,15 @@ public final class SystemCallShim {
 
   private final Path library;
   private final Path file;
-  private final ByteBuffer bent;
+  private final ByteBuffer shared;
 
-  private SystemCallShim(Path library, Path file, ByteBuffer bent) {
+  private SystemCallShim(Path library, Path file, ByteBuffer shared) {
     this.library = library;
     this.file = file;
-    this.bent = bent;
+    this.shared = shared;
   }
 
-  /** For the processes of that host that are started with {@link #environment()}. */
+  /** Creates a shim for the host's processes that are started with {@link #environment()}. */
   public static SystemCallShim of(Host host) {
     return in(host.registry().folder(), host.name());
   }
@@ -50,51 +50,51 @@ public final class SystemCallShim {
             StandardOpenOption.CREATE_NEW,
             StandardOpenOption.READ,
             StandardOpenOption.WRITE)) {
-      ByteBuffer bent =
+      ByteBuffer shared =
           channel.map(FileChannel.MapMode.READ_WRITE, 0, SIZE).order(ByteOrder.nativeOrder());
-      return new SystemCallShim(Compiled.bend(directory), file, bent);
+      return new SystemCallShim(NativeHelpers.shim(directory), file, shared);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot make " + file, e);
     }
   }
 
-  /** What a process is to be started with. */
+  /** Returns the environment variables that load the shim. */
   public Map<String, String> environment() {
     return Map.of("LD_PRELOAD", library.toString(), "INCUMBENT_BEND", file.toString());
   }
 
-  /** Shifts the wall clock from its true time by so much; 0 for not at all. */
-  public void shiftWall(long millis) {
-    bent.putLong(WALL_SHIFT_MILLIS, millis);
+  /** Sets the wall clock's offset from the true time; 0 removes it. */
+  public void shiftWallClock(long millis) {
+    shared.putLong(WALL_SHIFT_MILLIS, millis);
   }
 
-  /** Lets syncs fail from now on, or not. */
+  /** Sets whether syncs fail. */
   public void failSyncs(boolean fail) {
-    bent.putLong(FAILING_SYNCS, fail ? 1 : 0);
+    shared.putLong(FAILING_SYNCS, fail ? 1 : 0);
   }
 
-  /** Lets each sync take so much longer from now on; 0 for no longer. */
+  /** Sets the delay added to each sync; 0 removes it. */
   public void delaySyncs(long millis) {
-    bent.putLong(SYNC_DELAY_MILLIS, millis);
+    shared.putLong(SYNC_DELAY_MILLIS, millis);
   }
 
-  /** How often a shifted wall clock was read, so far. */
+  /** Returns how often a shifted wall clock was read. */
   public long shiftedReadings() {
-    return bent.getLong(SHIFTED_READINGS);
+    return shared.getLong(SHIFTED_READINGS);
   }
 
-  /** How many syncs were let fail, so far. */
+  /** Returns how many syncs were made to fail. */
   public long failedSyncs() {
-    return bent.getLong(FAILED_SYNCS);
+    return shared.getLong(FAILED_SYNCS);
   }
 
-  /** How many syncs were held up, so far. */
+  /** Returns how many syncs were delayed. */
   public long delayedSyncs() {
-    return bent.getLong(DELAYED_SYNCS);
+    return shared.getLong(DELAYED_SYNCS);
   }
 
-  /** How many writes the system refused because the disk is full, so far. */
+  /** Returns how many writes failed because the disk was full. */
   public long refusedWrites() {
-    return bent.getLong(REFUSED_WRITES);
+    return shared.getLong(REFUSED_WRITES);
   }
 }

@@ -1,5 +1,6 @@
 /**
- * What faults do to a host's network, disk and system calls, and a PostgreSQL server to run there.
+ * Tools that inject faults into a host's network, disk and system calls, and a PostgreSQL server to
+ * run on a host.
  */
 @NullMarked
 package dev.incumbent.lab.faults.machine;

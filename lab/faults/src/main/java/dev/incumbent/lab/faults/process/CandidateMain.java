@@ -14,8 +14,8 @@ import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
 /**
- * A candidate's process: {@code URI NAME PROCESS TTL_MILLIS [DATABASE]}; it ends in order when told
- * {@code end}.
+ * A candidate's process: {@code URI NAME PROCESS TTL_MILLIS [DATABASE]}. It shuts down cleanly on
+ * the command {@code end}.
  */
 public final class CandidateMain {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -24,43 +24,43 @@ public final class CandidateMain {
 
   public static void main(String[] args) throws InterruptedException {
     LeaseTimings timings = LeaseTimings.ofTtl(Duration.ofMillis(Long.parseLong(args[3])));
-    CollectorLine line = new CollectorLine();
-    new ClockReporter(line).start();
+    RecorderChannel channel = new RecorderChannel();
+    new ClockReporter(channel).start();
     CandidateName candidate = new CandidateName(args[1]);
     Coordinator coordinator =
         Coordinators.connect(
             args[0], new ClientConfig(timings, args[2], Optional.of(CALL_TIMEOUT)));
-    stand(coordinator, candidate, args[2], line);
+    joinElections(coordinator, candidate, args[2], channel);
     if (args.length > 4) {
-      LedgerTask ledgerTask = new LedgerTask(args[2], WitnessMain.ledger(args[4]), line);
+      LedgerTask ledgerTask = new LedgerTask(args[2], WitnessMain.ledger(args[4]), channel);
       campaign(coordinator, ledgerTask.campaign(candidate), ledgerTask);
     }
-    var unused = coordinator.elections().observe(List.of(), new EventWatcher(line));
-    new CounterReader(coordinator.store(), line).start();
-    while (!line.order().equals("end")) {
-      // Nothing else is asked of a candidate.
+    var unused = coordinator.elections().observe(List.of(), new EventWatcher(channel));
+    new CounterReader(coordinator.store(), channel).start();
+    while (!channel.nextCommand().equals("end")) {
+      // A candidate has no other commands.
     }
     coordinator.close();
-    line.tell("closed");
+    channel.report("closed");
     Runtime.getRuntime().halt(0);
   }
 
-  /** Stands in all elections, and reads the registers whoever leads. */
-  private static void stand(
-      Coordinator coordinator, CandidateName candidate, String process, CollectorLine line) {
-    CounterTask counting = new CounterTask(process, coordinator.store(), line);
-    campaign(coordinator, counting.campaign(candidate), counting);
-    campaign(coordinator, ValidityTask.campaign(candidate), new ValidityTask(line));
-    RegisterTask registering = new RegisterTask(process, coordinator.store(), line);
-    campaign(coordinator, registering.campaign(candidate), registering);
-    registering.startReading();
+  /** Campaigns in all elections, and reads the registers whether or not it leads. */
+  private static void joinElections(
+      Coordinator coordinator, CandidateName candidate, String process, RecorderChannel channel) {
+    CounterTask counterTask = new CounterTask(process, coordinator.store(), channel);
+    campaign(coordinator, counterTask.campaign(candidate), counterTask);
+    campaign(coordinator, ValidityTask.campaign(candidate), new ValidityTask(channel));
+    RegisterTask registerTask = new RegisterTask(process, coordinator.store(), channel);
+    campaign(coordinator, registerTask.campaign(candidate), registerTask);
+    registerTask.startReading();
     for (ElectionName election : ManyElectionsTask.ELECTIONS) {
-      ManyElectionsTask standing = new ManyElectionsTask(election, line);
-      campaign(coordinator, standing.campaign(candidate), standing);
+      ManyElectionsTask task = new ManyElectionsTask(election, channel);
+      campaign(coordinator, task.campaign(candidate), task);
     }
   }
 
-  /** Campaigns for good: a candidacy that is finished by anything but the end is begun again. */
+  /** Campaigns again whenever the candidacy finishes, until it fails or the client is closed. */
   private static void campaign(Coordinator coordinator, CampaignConfig config, LeaderTask task) {
     Thread thread =
         new Thread(

@@ -7,28 +7,28 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 
 /**
- * Tells, again and again, what this process's clock shows, and the kernel's own, which nothing
- * bends.
+ * Periodically reports this process's clock together with the kernel's uptime, which no fault
+ * affects.
  */
-record ClockReporter(CollectorLine collectorLine) {
-  private static final Path KERNEL = Path.of("/proc/uptime");
+record ClockReporter(RecorderChannel channel) {
+  private static final Path KERNEL_UPTIME = Path.of("/proc/uptime");
   private static final long PAUSE_MILLIS = 200;
 
-  /** Starts a thread that tells as long as this process lives. */
+  /** Starts a thread that reports until the process exits. */
   void start() {
-    Thread teller = new Thread(this::tellOn, "faults-clocks");
-    teller.setDaemon(true);
-    teller.start();
+    Thread reporter = new Thread(this::reportLoop, "faults-clocks");
+    reporter.setDaemon(true);
+    reporter.start();
   }
 
-  private void tellOn() {
+  private void reportLoop() {
     try {
       while (true) {
         long kernelMillis = kernelMillis();
         long ownMillis = System.nanoTime() / 1_000_000;
-        // Otherwise this thread had to wait in between.
+        // Skip the sample if this thread was descheduled between the readings.
         if (kernelMillis() == kernelMillis) {
-          collectorLine.tell("clock", ownMillis, kernelMillis);
+          channel.report("clock", ownMillis, kernelMillis);
         }
         Thread.sleep(PAUSE_MILLIS);
       }
@@ -39,7 +39,7 @@ record ClockReporter(CollectorLine collectorLine) {
 
   private static long kernelMillis() {
     try {
-      String seconds = Files.readString(KERNEL).split(" ", 2)[0];
+      String seconds = Files.readString(KERNEL_UPTIME).split(" ", 2)[0];
       return new BigDecimal(seconds).movePointRight(3).longValueExact();
     } catch (IOException e) {
       throw new UncheckedIOException(e);

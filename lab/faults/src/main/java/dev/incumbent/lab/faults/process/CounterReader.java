@@ -7,23 +7,23 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletionException;
 
-/** Reads the counter again and again, as it is and as a node knows it. */
-record CounterReader(FencedStore store, CollectorLine collectorLine) {
+/** Reads the counter continuously, with both linearizable and stale reads. */
+record CounterReader(FencedStore store, RecorderChannel channel) {
   private static final long PAUSE_MILLIS = 100;
 
   /**
-   * Starts threads that read as long as this process lives, one for each kind of read: without a
-   * majority a linearizable one waits out its timeout, and just then stale ones are of interest.
+   * Starts one reader thread per freshness. Without a quorum a linearizable read blocks until its
+   * timeout, which is exactly when stale reads are of interest.
    */
   void start() {
     for (Freshness freshness : List.of(Freshness.LINEARIZABLE, Freshness.STALE)) {
-      Thread reader = new Thread(() -> readOn(freshness), "faults-reader-" + freshness);
+      Thread reader = new Thread(() -> readLoop(freshness), "faults-reader-" + freshness);
       reader.setDaemon(true);
       reader.start();
     }
   }
 
-  private void readOn(Freshness freshness) {
+  private void readLoop(Freshness freshness) {
     try {
       while (true) {
         read(freshness);
@@ -35,14 +35,14 @@ record CounterReader(FencedStore store, CollectorLine collectorLine) {
   }
 
   private void read(Freshness freshness) {
-    long call = collectorLine.nextCall();
-    collectorLine.tell("reading", call, CounterTask.STORAGE);
+    long call = channel.nextCall();
+    channel.report("reading", call, CounterTask.STORAGE);
     try {
       Read<Optional<FencedStore.Stored>> read = store.get(CounterTask.KEY, freshness).join();
       long version = read.value().map(FencedStore.Stored::version).orElse(0L);
-      collectorLine.tell("read", call, read.linearizable(), version);
+      channel.report("read", call, read.linearizable(), version);
     } catch (CompletionException e) {
-      collectorLine.tell("unread", call);
+      channel.report("unread", call);
     }
   }
 }

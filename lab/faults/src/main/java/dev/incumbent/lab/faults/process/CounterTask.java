@@ -13,8 +13,8 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 
 /**
- * The fenced counter: the leader increments it and never looks at its lease before a write. It
- * writes once more after it was told to stop: the storage decides (S-3).
+ * The leader of the fenced counter. It increments the counter without ever checking its lease, and
+ * writes once more after its stop signal, so only the store's fence protects the data (S-3).
  */
 final class CounterTask implements LeaderTask {
   static final ElectionName ELECTION = new ElectionName("counter");
@@ -25,48 +25,48 @@ final class CounterTask implements LeaderTask {
 
   private final String process;
   private final FencedStore store;
-  private final CollectorLine line;
-  private final LeaderTaskBase leading;
+  private final RecorderChannel channel;
+  private final WriteLoop writeLoop;
   private long count;
 
-  CounterTask(String process, FencedStore store, CollectorLine line) {
+  CounterTask(String process, FencedStore store, RecorderChannel channel) {
     this.process = process;
     this.store = store;
-    this.line = line;
-    this.leading = new LeaderTaskBase(ELECTION, line, PAUSE_MILLIS);
+    this.channel = channel;
+    this.writeLoop = new WriteLoop(ELECTION, channel, PAUSE_MILLIS);
   }
 
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
-        .fencedBy(new ToldFence(store.asFence(), STORAGE, line))
+        .fencedBy(new ReportingFence(store.asFence(), STORAGE, channel))
         .build();
   }
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    leading.lead(leadership, this::put);
+    writeLoop.lead(leadership, this::put);
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    leading.ended(leadership);
+    writeLoop.ended(leadership);
   }
 
   private void put(Leadership leadership) {
     count++;
     String value = process + "#" + count;
-    long call = line.nextCall();
-    line.tell("call", call, STORAGE, ELECTION, leadership.token(), value);
+    long call = channel.nextCall();
+    channel.report("call", call, STORAGE, ELECTION, leadership.token(), value);
     try {
       long version =
           store
               .put(FencedStore.Writer.of(leadership), KEY, Bytes.utf8(value), OptionalLong.empty())
               .join();
-      line.tell("done", call, "OK", version);
+      channel.report("done", call, "OK", version);
     } catch (CompletionException e) {
-      boolean surely =
+      boolean notApplied =
           e.getCause() instanceof IncumbentException refusal && refusal.code().surelyNotApplied();
-      line.tell("done", call, surely ? "REFUSED" : "UNKNOWN", "-");
+      channel.report("done", call, notApplied ? "REFUSED" : "UNKNOWN", "-");
     }
   }
 }

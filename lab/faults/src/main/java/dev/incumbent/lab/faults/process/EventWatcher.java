@@ -5,17 +5,17 @@ import dev.incumbent.election.ElectionObserver;
 import dev.incumbent.election.ElectionView;
 import java.util.List;
 
-/** Observes all elections, and tells each event with its position (I13). */
-record EventWatcher(CollectorLine collectorLine) implements ElectionObserver {
+/** Observes all elections, and reports each event with its position (I13). */
+record EventWatcher(RecorderChannel channel) implements ElectionObserver {
   @Override
   public void resync(ElectionEvent.Position at, List<ElectionView> views) {
-    collectorLine.tell("observed", "resync", at.index(), at.ordinal(), "");
+    channel.report("observed", "resync", at.index(), at.ordinal(), "");
   }
 
   @Override
   public void event(ElectionEvent event) {
     String token = event.token().map(Object::toString).orElse("-");
-    collectorLine.tell(
+    channel.report(
         "observed",
         "event",
         event.position().index(),

@@ -9,26 +9,26 @@ import java.util.Random;
 import java.util.concurrent.CompletionException;
 
 /**
- * Asks for hand-overs, whatever happens meanwhile: of the election without a fence, of the
- * registers', of the many, and of the command. One that is refused, or whose answer is lost, is not
- * asked for again.
+ * Requests handovers periodically, regardless of faults, in the unfenced election, the register
+ * election, the many-elections workload and the command's election. A request that is rejected or
+ * gets no response is not retried.
  */
 record HandoverRequester(
-    CollectorLine collectorLine,
+    RecorderChannel channel,
     Elections elections,
     List<CandidateName> candidates,
     List<CandidateName> runners) {
   private static final ElectionName COMMAND = new ElectionName("command");
   private static final long PAUSE_MILLIS = 1_500;
 
-  /** Starts a thread that asks as long as this process lives. */
+  /** Starts a thread that requests handovers until the process exits. */
   void start() {
-    Thread asking = new Thread(this::ask, "faults-handovers");
-    asking.setDaemon(true);
-    asking.start();
+    Thread requester = new Thread(this::requestLoop, "faults-handovers");
+    requester.setDaemon(true);
+    requester.start();
   }
 
-  private void ask() {
+  private void requestLoop() {
     Random random = new Random();
     List<ElectionName> all =
         new ArrayList<>(List.of(ValidityTask.ELECTION, RegisterTask.ELECTION, COMMAND));
@@ -36,24 +36,25 @@ record HandoverRequester(
     try {
       while (true) {
         Thread.sleep(PAUSE_MILLIS);
-        ElectionName election = any(all, random);
-        ask(election, any(election.equals(COMMAND) ? runners : candidates, random));
+        ElectionName election = randomOf(all, random);
+        request(election, randomOf(election.equals(COMMAND) ? runners : candidates, random));
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void ask(ElectionName election, CandidateName to) {
-    collectorLine.tell("handing-over", election);
+  private void request(ElectionName election, CandidateName to) {
+    channel.report("handing-over", election);
     try {
       var unused = elections.requestHandover(election, to).join();
     } catch (CompletionException e) {
-      // Nobody leads it, nobody of that name stands, or nobody answers: the next one may go well.
+      // The election is vacant, the candidate is not in it, or the coordinator is unavailable. The
+      // next request may succeed.
     }
   }
 
-  private static <T> T any(List<T> list, Random random) {
+  private static <T> T randomOf(List<T> list, Random random) {
     return list.get(random.nextInt(list.size()));
   }
 }

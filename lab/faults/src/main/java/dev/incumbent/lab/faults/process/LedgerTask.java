@@ -14,62 +14,62 @@ import java.sql.SQLException;
 import java.time.Duration;
 
 /**
- * The leader that increments the counter in PostgreSQL. It tells the fence that its lease has much
- * time left, whatever it has: the fence's row alone decides (S-3). It writes once more after it was
- * told to stop.
+ * The leader that increments the counter in PostgreSQL. It always reports a long remaining lease to
+ * the fence, so only the fence's row protects the data (S-3). It writes once more after its stop
+ * signal.
  */
 final class LedgerTask implements LeaderTask {
   static final ElectionName ELECTION = new ElectionName("ledger");
 
-  private static final Duration UNLOOKED_AT = Duration.ofMinutes(1);
+  private static final Duration PRETENDED_LEASE = Duration.ofMinutes(1);
   private static final long PAUSE_MILLIS = 50;
 
   private final String process;
   private final LedgerTable ledger;
-  private final CollectorLine line;
-  private final LeaderTaskBase leading;
+  private final RecorderChannel channel;
+  private final WriteLoop writeLoop;
   private long count;
 
-  LedgerTask(String process, LedgerTable ledger, CollectorLine line) {
+  LedgerTask(String process, LedgerTable ledger, RecorderChannel channel) {
     this.process = process;
     this.ledger = ledger;
-    this.line = line;
-    this.leading = new LeaderTaskBase(ELECTION, line, PAUSE_MILLIS);
+    this.channel = channel;
+    this.writeLoop = new WriteLoop(ELECTION, channel, PAUSE_MILLIS);
   }
 
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
-        .fencedBy(new ToldFence(ledger.fence(), LedgerTable.STORAGE, line))
+        .fencedBy(new ReportingFence(ledger.fence(), LedgerTable.STORAGE, channel))
         .build();
   }
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    leading.lead(leadership, this::book);
+    writeLoop.lead(leadership, this::increment);
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    leading.ended(leadership);
+    writeLoop.ended(leadership);
   }
 
-  private void book(Leadership leadership) {
+  private void increment(Leadership leadership) {
     count++;
     String value = process + "#" + count;
-    long call = line.nextCall();
-    line.tell("call", call, LedgerTable.STORAGE, ELECTION, leadership.token(), value);
+    long call = channel.nextCall();
+    channel.report("call", call, LedgerTable.STORAGE, ELECTION, leadership.token(), value);
     FencedWriter writer =
         new FencedWriter(
-            leadership.space(), leadership.token(), leadership.grant(), () -> UNLOOKED_AT);
+            leadership.space(), leadership.token(), leadership.grant(), () -> PRETENDED_LEASE);
     try (Connection connection = ledger.open()) {
       ledger.fence().check(connection, writer);
       LedgerTable.increment(connection, leadership.token().value(), value);
       connection.commit();
-      line.tell("done", call, "OK", "-");
+      channel.report("done", call, "OK", "-");
     } catch (SQLException e) {
-      line.tell("done", call, "UNKNOWN", "-");
+      channel.report("done", call, "UNKNOWN", "-");
     } catch (IncumbentException e) {
-      line.tell("done", call, e.code().surelyNotApplied() ? "REFUSED" : "UNKNOWN", "-");
+      channel.report("done", call, e.code().surelyNotApplied() ? "REFUSED" : "UNKNOWN", "-");
     }
   }
 }

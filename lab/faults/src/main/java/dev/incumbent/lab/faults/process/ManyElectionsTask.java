@@ -9,8 +9,8 @@ import dev.incumbent.election.Leadership;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** One of many elections of one session: its leader waits for the word to stop. */
-record ManyElectionsTask(ElectionName election, CollectorLine collectorLine) implements LeaderTask {
+/** One of many elections that share a session. Its leader only waits for the stop signal. */
+record ManyElectionsTask(ElectionName election, RecorderChannel channel) implements LeaderTask {
   static final List<ElectionName> ELECTIONS =
       IntStream.rangeClosed(1, 8).mapToObj(n -> new ElectionName("many-" + n)).toList();
 
@@ -20,14 +20,14 @@ record ManyElectionsTask(ElectionName election, CollectorLine collectorLine) imp
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    collectorLine.tell("elected", election, leadership.token());
+    channel.report("elected", election, leadership.token());
     leadership.stopSignal().await();
-    collectorLine.tell("stop", election, leadership.token());
-    collectorLine.tell("returned", election, leadership.token());
+    channel.report("stop", election, leadership.token());
+    channel.report("returned", election, leadership.token());
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    collectorLine.tell("ended", election, leadership.token());
+    channel.report("ended", election, leadership.token());
   }
 }

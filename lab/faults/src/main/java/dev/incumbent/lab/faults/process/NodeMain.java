@@ -4,17 +4,17 @@ import java.lang.reflect.InvocationTargetException;
 import java.util.Arrays;
 
 /**
- * A node's process: {@code MAIN ARGUMENT…}, the program's own main class and what it is called
- * with. Where its clock is bent, it tells what that shows.
+ * A node's process: {@code MAIN ARGUMENT…}, the product's main class and its arguments. It also
+ * reports its clock if the clock's rate is changed.
  */
 public final class NodeMain {
-  private static final String BENT = "FAKETIME";
+  private static final String FAKETIME_VARIABLE = "FAKETIME";
 
   private NodeMain() {}
 
   public static void main(String[] args) throws ReflectiveOperationException {
-    if (System.getenv(BENT) != null) {
-      new ClockReporter(new CollectorLine()).start();
+    if (System.getenv(FAKETIME_VARIABLE) != null) {
+      new ClockReporter(new RecorderChannel()).start();
     }
     Object arguments = Arrays.copyOfRange(args, 1, args.length);
     try {

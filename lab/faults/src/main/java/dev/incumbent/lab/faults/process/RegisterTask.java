@@ -14,53 +14,53 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * The leader that writes the registers under its token: blindly, or if they are as it has read
- * them, and one register several times at once, so that there are many orders in which that can
- * have happened. The session asks again, by itself, for what a failover left unanswered: if that
- * took effect twice, a comparison would fail that had succeeded (S-9).
+ * The leader that writes the registers with its token, either unconditionally or by
+ * compare-and-set. It sends several concurrent writes to one register, so that many orders are
+ * possible. The session retries requests that a failover left unanswered. If a retry took effect
+ * twice, a compare-and-set that had succeeded would be reported as failed (S-9).
  */
 final class RegisterTask implements LeaderTask {
   static final ElectionName ELECTION = new ElectionName("registers");
 
   private static final String STORAGE = "registers";
   private static final long PAUSE_MILLIS = 50;
-  private static final int AT_ONCE = 4;
+  private static final int CONCURRENT_WRITES = 4;
 
   private final String process;
   private final FencedStore store;
   private final Registers registers;
-  private final CollectorLine line;
-  private final LeaderTaskBase leading;
-  private final ExecutorService threads = Executors.newFixedThreadPool(AT_ONCE);
+  private final RecorderChannel channel;
+  private final WriteLoop writeLoop;
+  private final ExecutorService threads = Executors.newFixedThreadPool(CONCURRENT_WRITES);
   private final Random random = new Random();
   private final AtomicLong count = new AtomicLong();
 
-  RegisterTask(String process, FencedStore store, CollectorLine line) {
+  RegisterTask(String process, FencedStore store, RecorderChannel channel) {
     this.process = process;
     this.store = store;
-    this.registers = new Registers(store, line);
-    this.line = line;
-    this.leading = new LeaderTaskBase(ELECTION, line, PAUSE_MILLIS);
+    this.registers = new Registers(store, channel);
+    this.channel = channel;
+    this.writeLoop = new WriteLoop(ELECTION, channel, PAUSE_MILLIS);
   }
 
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(ELECTION, candidate)
-        .fencedBy(new ToldFence(store.asFence(), STORAGE, line))
+        .fencedBy(new ReportingFence(store.asFence(), STORAGE, channel))
         .build();
   }
 
-  /** Starts a thread that reads as long as this process lives, whoever leads. */
+  /** Starts a thread that reads until the process exits, whether or not this candidate leads. */
   void startReading() {
-    Thread reader = new Thread(this::readOn, "faults-registers");
+    Thread reader = new Thread(this::readLoop, "faults-registers");
     reader.setDaemon(true);
     reader.start();
   }
 
-  private void readOn() {
-    Random own = new Random();
+  private void readLoop() {
+    Random readerRandom = new Random();
     try {
       while (true) {
-        var unused = registers.read(any(own));
+        var unused = registers.read(randomRegister(readerRandom));
         Thread.sleep(PAUSE_MILLIS);
       }
     } catch (InterruptedException e) {
@@ -70,14 +70,14 @@ final class RegisterTask implements LeaderTask {
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    leading.lead(leadership, l -> change(FencedStore.Writer.of(l)));
+    writeLoop.lead(leadership, l -> change(FencedStore.Writer.of(l)));
   }
 
-  /** Returns once all of it has. */
+  /** Runs concurrent writes to one random register, and waits for all of them. */
   private void change(FencedStore.Writer writer) {
-    String register = any(random);
-    CompletableFuture<?>[] changes = new CompletableFuture<?>[AT_ONCE];
-    for (int i = 0; i < AT_ONCE; i++) {
+    String register = randomRegister(random);
+    CompletableFuture<?>[] changes = new CompletableFuture<?>[CONCURRENT_WRITES];
+    for (int i = 0; i < CONCURRENT_WRITES; i++) {
       changes[i] = CompletableFuture.runAsync(() -> change(writer, register), threads);
     }
     CompletableFuture.allOf(changes).join();
@@ -94,12 +94,12 @@ final class RegisterTask implements LeaderTask {
     }
   }
 
-  private static String any(Random random) {
+  private static String randomRegister(Random random) {
     return Registers.NAMES.get(random.nextInt(Registers.NAMES.size()));
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    leading.ended(leadership);
+    writeLoop.ended(leadership);
   }
 }

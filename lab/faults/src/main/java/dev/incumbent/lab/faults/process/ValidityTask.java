@@ -7,16 +7,16 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.LeaderTask;
 import dev.incumbent.election.Leadership;
 
-/** The leader without a fence: asks its leadership, again and again, whether it is valid (S-2). */
+/** The leader without a fence. It repeatedly checks whether its leadership is valid (S-2). */
 final class ValidityTask implements LeaderTask {
   static final ElectionName ELECTION = new ElectionName("lease");
 
   private static final long PAUSE_MILLIS = 30;
 
-  private final CollectorLine line;
+  private final RecorderChannel channel;
 
-  ValidityTask(CollectorLine line) {
-    this.line = line;
+  ValidityTask(RecorderChannel channel) {
+    this.channel = channel;
   }
 
   static CampaignConfig campaign(CandidateName candidate) {
@@ -25,24 +25,24 @@ final class ValidityTask implements LeaderTask {
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    line.tell("elected", ELECTION, leadership.token());
+    channel.report("elected", ELECTION, leadership.token());
     while (leadership.stopSignal().cause().isEmpty()) {
-      ask(leadership);
+      checkValidity(leadership);
       Thread.sleep(PAUSE_MILLIS);
     }
-    line.tell("stop", ELECTION, leadership.token());
-    ask(leadership);
-    line.tell("returned", ELECTION, leadership.token());
+    channel.report("stop", ELECTION, leadership.token());
+    checkValidity(leadership);
+    channel.report("returned", ELECTION, leadership.token());
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    line.tell("ended", ELECTION, leadership.token());
+    channel.report("ended", ELECTION, leadership.token());
   }
 
-  private void ask(Leadership leadership) {
-    long call = line.nextCall();
-    line.tell("asking", call, ELECTION, leadership.token());
-    line.tell(leadership.remaining().isZero() ? "invalid" : "valid", call);
+  private void checkValidity(Leadership leadership) {
+    long call = channel.nextCall();
+    channel.report("asking", call, ELECTION, leadership.token());
+    channel.report(leadership.remaining().isZero() ? "invalid" : "valid", call);
   }
 }

@@ -22,8 +22,8 @@ import java.util.concurrent.CompletionException;
 
 /**
  * The witness's process: {@code URI CANDIDATE,… RUNNER,… [DATABASE]}. It observes the elections,
- * asks the nodes what they are, and asks for hand-overs; told {@code drain}, it reads what the
- * storage holds in the end.
+ * polls the nodes' status, and requests handovers. On the command {@code drain}, it reads the
+ * stores' final contents.
  */
 public final class WitnessMain {
   private static final Duration CALL_TIMEOUT = Duration.ofSeconds(5);
@@ -32,7 +32,7 @@ public final class WitnessMain {
   private WitnessMain() {}
 
   public static void main(String[] args) throws InterruptedException, SQLException {
-    CollectorLine line = new CollectorLine();
+    RecorderChannel channel = new RecorderChannel();
     Coordinator coordinator =
         Coordinators.connect(
             args[0],
@@ -43,50 +43,50 @@ public final class WitnessMain {
     if (ledger.isPresent()) {
       create(ledger.get(), coordinator);
     }
-    line.ready();
-    var unused = coordinator.elections().observe(List.of(), grants(line));
-    coordinator.elections().observe(List.of(), new EventWatcher(line));
-    Thread nodes = new Thread(() -> watchNodes(coordinator, line), "faults-nodes");
+    channel.ready();
+    var unused = coordinator.elections().observe(List.of(), grants(channel));
+    coordinator.elections().observe(List.of(), new EventWatcher(channel));
+    Thread nodes = new Thread(() -> watchNodes(coordinator, channel), "faults-nodes");
     nodes.setDaemon(true);
     nodes.start();
-    new HandoverRequester(line, coordinator.elections(), names(args[1]), names(args[2])).start();
-    awaitDrain(line);
+    new HandoverRequester(channel, coordinator.elections(), names(args[1]), names(args[2])).start();
+    awaitDrain(channel);
     if (ledger.isPresent()) {
-      drain(ledger.get(), line);
+      drain(ledger.get(), channel);
     }
-    drain(coordinator.store(), line);
-    awaitDrain(line);
+    drain(coordinator.store(), channel);
+    awaitDrain(channel);
   }
 
-  /** The ledger in the database at that URL; no answer of it takes for ever. */
+  /** Returns the ledger in the database at a URL, with timeouts on every call. */
   static LedgerTable ledger(String url) {
     return LedgerTable.at(
         url + "?user=postgres&connectTimeout=2&socketTimeout=5&tcpKeepAlive=true", "faults");
   }
 
-  private static GrantObserver grants(CollectorLine line) {
+  private static GrantObserver grants(RecorderChannel channel) {
     return new GrantObserver(
         new GrantObserver.Listener() {
           @Override
           public void granted(
               String election, FencingToken token, GrantId grant, String candidate) {
-            line.tell("granted", election, token, grant, candidate);
+            channel.report("granted", election, token, grant, candidate);
           }
 
           @Override
           public void ended(String election, FencingToken token, GrantId grant, String reason) {
-            line.tell("finished", election, token, grant, reason);
+            channel.report("finished", election, token, grant, reason);
           }
         });
   }
 
-  private static void awaitDrain(CollectorLine line) throws InterruptedException {
-    while (!line.order().equals("drain")) {
-      // Nothing else is asked of a witness.
+  private static void awaitDrain(RecorderChannel channel) throws InterruptedException {
+    while (!channel.nextCommand().equals("drain")) {
+      // The witness has no other commands.
     }
   }
 
-  /** Waits for the database, and makes what the ledger takes. */
+  /** Waits for the database and creates the ledger's tables. */
   private static void create(LedgerTable ledger, Coordinator coordinator)
       throws InterruptedException {
     while (true) {
@@ -98,16 +98,16 @@ public final class WitnessMain {
           return;
         }
       } catch (SQLException e) {
-        // It is still starting.
+        // The database is still starting.
       }
       Thread.sleep(PAUSE_MILLIS);
     }
   }
 
-  private static void drain(LedgerTable ledger, CollectorLine line) throws SQLException {
+  private static void drain(LedgerTable ledger, RecorderChannel channel) throws SQLException {
     ledger.read(
         (position, token, label) ->
-            line.tell(
+            channel.report(
                 "committed", LedgerTable.STORAGE, LedgerTask.ELECTION, position, token, label));
   }
 
@@ -115,11 +115,11 @@ public final class WitnessMain {
     return Arrays.stream(list.split(",")).map(CandidateName::new).toList();
   }
 
-  private static void watchNodes(Coordinator coordinator, CollectorLine line) {
+  private static void watchNodes(Coordinator coordinator, RecorderChannel channel) {
     try {
       while (true) {
         for (NodeReport report : coordinator.nodes()) {
-          report.view().ifPresent(view -> tell(view, line));
+          report.view().ifPresent(view -> reportStatus(view, channel));
         }
         Thread.sleep(PAUSE_MILLIS);
       }
@@ -128,13 +128,13 @@ public final class WitnessMain {
     }
   }
 
-  /** A node that has not joined its group again yet is in no term. */
-  private static void tell(NodeView view, CollectorLine line) {
+  /** A node that has not rejoined its Raft group yet has no term to report. */
+  private static void reportStatus(NodeView view, RecorderChannel channel) {
     if (view.role() == NodeView.Role.FORMING) {
       return;
     }
     boolean leads = view.role() == NodeView.Role.LEADER;
-    line.tell("node", view.address(), view.term(), leads, leads && view.ready());
+    channel.report("node", view.address(), view.term(), leads, leads && view.ready());
   }
 
   private static void drainRegisters(Registers registers) throws InterruptedException {
@@ -145,22 +145,23 @@ public final class WitnessMain {
     }
   }
 
-  private static void drain(FencedStore store, CollectorLine line) throws InterruptedException {
-    drainRegisters(new Registers(store, line));
+  private static void drain(FencedStore store, RecorderChannel channel)
+      throws InterruptedException {
+    drainRegisters(new Registers(store, channel));
     while (true) {
       try {
         Optional<FencedStore.Stored> stored =
             store.get(CounterTask.KEY, Freshness.LINEARIZABLE).join().value();
         stored.ifPresent(
             s ->
-                line.tell(
+                channel.report(
                     "committed",
                     CounterTask.STORAGE,
                     s.election(),
                     s.version(),
                     s.token(),
                     s.value().toUtf8()));
-        line.tell("drained");
+        channel.report("drained");
         return;
       } catch (CompletionException e) {
         Thread.sleep(PAUSE_MILLIS);

@@ -1,4 +1,4 @@
-/** The programs that run on the hosts beside the nodes: candidates and the witness. */
+/** The programs that run on the lab's hosts: the nodes, the candidates and the witness. */
 @NullMarked
 package dev.incumbent.lab.faults.process;
 

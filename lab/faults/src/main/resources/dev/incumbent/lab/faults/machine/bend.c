@@ -1,6 +1,6 @@
-/* Bends what one process sees of its machine, as the file $INCUMBENT_BEND says at each moment: preloaded, it shifts the
- * wall clock (and no other), and lets syncs fail or take long. It counts each time that it did, in the same file, and the
- * writes that the system refused because the disk is full. */
+/* A preload library that injects faults into one process's system calls, as the memory-mapped file $INCUMBENT_BEND
+ * currently specifies. It shifts the wall clock (and no other clock), and fails or delays syncs. In the same file it counts
+ * the affected calls, and the writes that failed because the disk is full. */
 #define _GNU_SOURCE
 #include <dlfcn.h>
 #include <errno.h>
@@ -12,8 +12,8 @@
 #include <time.h>
 #include <unistd.h>
 
-/* As Bend.java lays it out. */
-struct bend {
+/* The layout must match SystemCallShim.java. */
+struct shim {
   volatile int64_t wall_shift_millis;
   volatile int64_t failing_syncs;
   volatile int64_t sync_delay_millis;
@@ -23,14 +23,14 @@ struct bend {
   volatile int64_t refused_writes;
 };
 
-static struct bend *bend;
+static struct shim *shim;
 static int (*real_clock_gettime)(clockid_t, struct timespec *);
 static int (*real_fsync)(int);
 static int (*real_fdatasync)(int);
 static ssize_t (*real_write)(int, const void *, size_t);
 static ssize_t (*real_pwrite)(int, const void *, size_t, off_t);
 
-__attribute__((constructor)) static void begin(void) {
+__attribute__((constructor)) static void init(void) {
   real_clock_gettime = dlsym(RTLD_NEXT, "clock_gettime");
   real_fsync = dlsym(RTLD_NEXT, "fsync");
   real_fdatasync = dlsym(RTLD_NEXT, "fdatasync");
@@ -39,8 +39,8 @@ __attribute__((constructor)) static void begin(void) {
   const char *path = getenv("INCUMBENT_BEND");
   int file = path ? open(path, O_RDWR | O_CLOEXEC) : -1;
   if (file >= 0) {
-    void *mapped = mmap(NULL, sizeof *bend, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
-    if (mapped != MAP_FAILED) bend = mapped;
+    void *mapped = mmap(NULL, sizeof *shim, PROT_READ | PROT_WRITE, MAP_SHARED, file, 0);
+    if (mapped != MAP_FAILED) shim = mapped;
     close(file);
   }
 }
@@ -48,14 +48,14 @@ __attribute__((constructor)) static void begin(void) {
 static void count(volatile int64_t *counter) { __atomic_fetch_add(counter, 1, __ATOMIC_RELAXED); }
 
 int clock_gettime(clockid_t clock, struct timespec *time) {
-  if (!real_clock_gettime) begin();
+  if (!real_clock_gettime) init();
   int result = real_clock_gettime(clock, time);
-  int64_t shift = bend ? bend->wall_shift_millis : 0;
+  int64_t shift = shim ? shim->wall_shift_millis : 0;
   if (result == 0 && shift != 0 && (clock == CLOCK_REALTIME || clock == CLOCK_REALTIME_COARSE)) {
     int64_t nanos = time->tv_sec * INT64_C(1000000000) + time->tv_nsec + shift * 1000000;
     time->tv_sec = nanos / 1000000000;
     time->tv_nsec = nanos % 1000000000;
-    count(&bend->shifted_readings);
+    count(&shim->shifted_readings);
   }
   return result;
 }
@@ -79,16 +79,16 @@ time_t time(time_t *out) {
 }
 
 static int sync_with(int (*real)(int), int file) {
-  if (bend && bend->failing_syncs) {
-    count(&bend->failed_syncs);
+  if (shim && shim->failing_syncs) {
+    count(&shim->failed_syncs);
     errno = EIO;
     return -1;
   }
-  int64_t delay = bend ? bend->sync_delay_millis : 0;
+  int64_t delay = shim ? shim->sync_delay_millis : 0;
   if (delay > 0) {
     struct timespec wait = {delay / 1000, delay % 1000 * 1000000};
     nanosleep(&wait, NULL);
-    count(&bend->delayed_syncs);
+    count(&shim->delayed_syncs);
   }
   return real(file);
 }
@@ -98,12 +98,12 @@ int fsync(int file) { return sync_with(real_fsync, file); }
 int fdatasync(int file) { return sync_with(real_fdatasync, file); }
 
 static ssize_t written(ssize_t result) {
-  if (result < 0 && errno == ENOSPC && bend) count(&bend->refused_writes);
+  if (result < 0 && errno == ENOSPC && shim) count(&shim->refused_writes);
   return result;
 }
 
 ssize_t write(int file, const void *bytes, size_t count) {
-  if (!real_write) begin();
+  if (!real_write) init();
   return written(real_write(file, bytes, count));
 }
 

@@ -1,6 +1,6 @@
-/* delay QUEUE BASE JITTER: holds each packet of a netfilter queue for BASE and up to JITTER more milliseconds, so that
- * later ones overtake it. When its stdin ends it lets go of all of them and prints how many it held, and how many were
- * overtaken. */
+/* delay QUEUE BASE JITTER: delays each packet of a netfilter queue by BASE plus up to JITTER milliseconds, so that later
+ * packets can overtake it. When stdin closes, it releases all packets and prints how many it delayed and how many it
+ * reordered. */
 #include <arpa/inet.h>
 #include <linux/netfilter.h>
 #include <libnetfilter_queue/libnetfilter_queue.h>
@@ -12,12 +12,12 @@
 #include <time.h>
 #include <unistd.h>
 
-enum { MOST = 65536 };
+enum { MAX_HELD = 65536 };
 
 static struct {
   uint32_t id;
   double due;
-} held[MOST];
+} held[MAX_HELD];
 static int count;
 static long total, overtaken;
 static double base, jitter;
@@ -31,14 +31,14 @@ static double now(void) {
 static int hold(struct nfq_q_handle *queue, struct nfgenmsg *message, struct nfq_data *data, void *unused) {
   (void)message, (void)unused;
   uint32_t id = ntohl(nfq_get_msg_packet_hdr(data)->packet_id);
-  if (count == MOST) return nfq_set_verdict(queue, id, NF_ACCEPT, 0, NULL);
+  if (count == MAX_HELD) return nfq_set_verdict(queue, id, NF_ACCEPT, 0, NULL);
   held[count].id = id;
   held[count++].due = now() + base + jitter * rand() / RAND_MAX;
   total++;
   return 0;
 }
 
-/* Lets go of what is due: the earliest first, whatever the order in which it came. */
+/* Releases the packets that are due, in order of due time rather than arrival. */
 static void release(struct nfq_q_handle *queue, double until) {
   for (;;) {
     int first = -1, older = 0;
@@ -63,7 +63,7 @@ int main(int argc, char **argv) {
     perror("netfilter queue");
     return 1;
   }
-  nfq_set_queue_maxlen(queue, MOST);
+  nfq_set_queue_maxlen(queue, MAX_HELD);
   puts("holding");
   fflush(stdout);
   static char buffer[65536] __attribute__((aligned));

@@ -7,14 +7,14 @@ import org.junit.jupiter.api.Test;
 
 class FaultKindsTest {
   @Test
-  void knowsEachKindThatItNames() {
+  void resolvesEveryListedKind() {
     assertThat(FaultKinds.names())
         .hasSizeGreaterThan(10)
         .allSatisfy(n -> assertThat(FaultKinds.of(n)).isNotNull());
   }
 
   @Test
-  void refusesAnUnknownKindAndSaysWhichThereAre() {
+  void rejectsUnknownKindAndListsTheKnownOnes() {
     assertThatThrownBy(() -> FaultKinds.of("meteorite"))
         .isInstanceOf(IllegalArgumentException.class)
         .hasMessageContaining("meteorite")

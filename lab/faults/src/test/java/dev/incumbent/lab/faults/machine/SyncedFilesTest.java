@@ -12,7 +12,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What survives a power loss, and what does not; skipped where no compiler is. */
+/** Checks what survives a simulated power loss. Skipped without a C compiler. */
 @Tag("lab")
 class SyncedFilesTest {
   @TempDir private Path directory;
@@ -21,7 +21,7 @@ class SyncedFilesTest {
   private SyncedFiles syncedFiles;
 
   @BeforeEach
-  void follow() throws Exception {
+  void trackSyncs() throws Exception {
     assumeTrue(LabRequirement.COMPILER.missing().isEmpty(), "no C compiler");
     data = Files.createDirectory(directory.resolve("data"));
     file = Files.writeString(data.resolve("file"), "first");
@@ -30,80 +30,80 @@ class SyncedFilesTest {
   }
 
   @Test
-  void whatWasThereBeforeStays() throws IOException {
-    assertThat(syncedFiles.lose()).isEqualTo(new SyncedFiles.Loss(1, 0));
+  void keepsInitialContents() throws IOException {
+    assertThat(syncedFiles.discardUnsynced()).isEqualTo(new SyncedFiles.Loss(1, 0));
     assertThat(file).hasContent("first");
   }
 
   @Test
-  void aSyncedContentStaysAndALaterOneIsLost() throws Exception {
+  void keepsSyncedContentAndLosesLaterWrites() throws Exception {
     Files.writeString(file, "second");
     sync(file);
     Files.writeString(file, "third");
 
-    assertThat(syncedFiles.lose()).isEqualTo(new SyncedFiles.Loss(1, 1));
+    assertThat(syncedFiles.discardUnsynced()).isEqualTo(new SyncedFiles.Loss(1, 1));
     assertThat(file).hasContent("second");
   }
 
   @Test
-  void aNewFileIsLostWithoutASyncOfItsFolder() throws Exception {
+  void losesNewFileWithoutDirectorySync() throws Exception {
     Path unsynced = Files.writeString(data.resolve("new"), "acknowledged");
     sync(unsynced);
 
-    syncedFiles.lose();
+    syncedFiles.discardUnsynced();
 
     assertThat(unsynced).doesNotExist();
   }
 
   @Test
-  void aNewFileStaysWithASyncOfItsFolder() throws Exception {
+  void keepsNewFileAfterDirectorySync() throws Exception {
     Path synced = Files.writeString(data.resolve("new"), "acknowledged");
     sync(synced);
     sync(data);
 
-    syncedFiles.lose();
+    syncedFiles.discardUnsynced();
 
     assertThat(synced).hasContent("acknowledged");
   }
 
   @Test
-  void aReplacedFileGoesBackWithoutASyncOfItsFolder() throws Exception {
+  void rollsBackRenameWithoutDirectorySync() throws Exception {
     Path next = Files.writeString(data.resolve("next"), "vote");
     sync(next);
     Files.move(next, file, StandardCopyOption.REPLACE_EXISTING);
 
-    syncedFiles.lose();
+    syncedFiles.discardUnsynced();
 
     assertThat(file).hasContent("first");
   }
 
   @Test
-  void aDeletedFileIsBackWithoutASyncOfItsFolder() throws Exception {
+  void restoresDeletedFileWithoutDirectorySync() throws Exception {
     Files.delete(file);
 
-    syncedFiles.lose();
+    syncedFiles.discardUnsynced();
 
     assertThat(file).hasContent("first");
   }
 
   @Test
-  void aNewFolderStaysOnceItsParentWasSyncedWithWhatWasSyncedInIt() throws Exception {
-    Path below = Files.createDirectory(data.resolve("below"));
-    Path deep = Files.writeString(below.resolve("deep"), "kept");
+  void keepsSyncedContentsOfNewDirectoryAfterParentSync() throws Exception {
+    Path subdirectory = Files.createDirectory(data.resolve("below"));
+    Path deep = Files.writeString(subdirectory.resolve("deep"), "kept");
     sync(deep);
-    sync(below);
+    sync(subdirectory);
     sync(data);
-    Files.writeString(below.resolve("late"), "lost");
+    Files.writeString(subdirectory.resolve("late"), "lost");
 
-    syncedFiles.lose();
+    syncedFiles.discardUnsynced();
 
     assertThat(deep).hasContent("kept");
-    assertThat(below.resolve("late")).doesNotExist();
+    assertThat(subdirectory.resolve("late")).doesNotExist();
   }
 
-  /** By a process that the library is loaded into. */
-  private void sync(Path what) throws IOException, InterruptedException {
-    ProcessBuilder builder = new ProcessBuilder("sync", what.toString()).inheritIO();
+  /** Syncs a path from a process that has the library preloaded. */
+  private void sync(Path path) throws IOException, InterruptedException {
+    ProcessBuilder builder = new ProcessBuilder("sync", path.toString()).inheritIO();
     builder.environment().putAll(syncedFiles.environment());
     builder.environment().put("LD_PRELOAD", syncedFiles.library().toString());
     assertThat(builder.start().waitFor()).isZero();

@@ -13,7 +13,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** What a preloaded library bends, as a process sees it; skipped where no compiler is. */
+/** Checks the preloaded library's effects on a real process. Skipped without a C compiler. */
 @Tag("lab")
 class SystemCallShimTest {
   @TempDir private Path directory;
@@ -26,29 +26,29 @@ class SystemCallShimTest {
   @Test
   void shiftsTheWallClockAndCountsItsReadings() throws Exception {
     SystemCallShim shim = SystemCallShim.in(directory, "some");
-    shim.shiftWall(-86_400_000);
+    shim.shiftWallClock(-86_400_000);
 
-    long shown = Long.parseLong(run(shim, "date", "+%s"));
+    long epochSecond = Long.parseLong(run(shim, "date", "+%s"));
 
-    assertThat(shown)
+    assertThat(epochSecond)
         .isBetween(
             Instant.now().getEpochSecond() - 86_460, Instant.now().getEpochSecond() - 86_390);
     assertThat(shim.shiftedReadings()).isPositive();
   }
 
   @Test
-  void bendsNothingUntilItIsAskedTo() throws Exception {
+  void changesNothingByDefault() throws Exception {
     SystemCallShim shim = SystemCallShim.in(directory, "some");
 
-    long shown = Long.parseLong(run(shim, "date", "+%s"));
+    long epochSecond = Long.parseLong(run(shim, "date", "+%s"));
 
-    assertThat(shown).isCloseTo(Instant.now().getEpochSecond(), within(60L));
+    assertThat(epochSecond).isCloseTo(Instant.now().getEpochSecond(), within(60L));
     assertThat(run(shim, "sync", "--data", directory.toString())).isEmpty();
     assertThat(shim.shiftedReadings() + shim.failedSyncs() + shim.delayedSyncs()).isZero();
   }
 
   @Test
-  void letsSyncsFailAndCountsThem() throws Exception {
+  void failsSyncsAndCountsThem() throws Exception {
     SystemCallShim shim = SystemCallShim.in(directory, "some");
     shim.failSyncs(true);
 
@@ -57,13 +57,13 @@ class SystemCallShimTest {
   }
 
   @Test
-  void holdsSyncsUpAndCountsThem() throws Exception {
+  void delaysSyncsAndCountsThem() throws Exception {
     SystemCallShim shim = SystemCallShim.in(directory, "some");
     shim.delaySyncs(50);
-    long begun = System.nanoTime();
+    long startNanos = System.nanoTime();
 
     assertThat(run(shim, "sync", "--data", directory.toString())).isEmpty();
-    assertThat(System.nanoTime() - begun).isGreaterThan(50_000_000);
+    assertThat(System.nanoTime() - startNanos).isGreaterThan(50_000_000);
     assertThat(shim.delayedSyncs()).isEqualTo(1);
   }
 

@@ -1,0 +1,148 @@
+package dev.incumbent.history;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.ArrayList;
+import java.util.List;
+import org.junit.jupiter.api.Test;
+
+/** Checks which events count as a cause for the end of a leadership. */
+class StableLeadershipRuleTest {
+  private static final long SECOND = 1_000_000_000L;
+  private static final long SEEN = 100 * SECOND;
+  private static final HistoryEvent UNRELATED_FAULT =
+      new HistoryEvent.Disturbed("pause of c2", List.of("c2"), SEEN - SECOND, SEEN + SECOND);
+
+  private static List<String> rules(String reason, HistoryEvent... more) {
+    return violations(reason, more).stream().map(Violation::rule).toList();
+  }
+
+  private static List<Violation> violations(String reason, HistoryEvent... more) {
+    List<HistoryEvent> events = new ArrayList<>(List.of(more));
+    events.add(UNRELATED_FAULT);
+    events.add(new HistoryEvent.Granted("e", 1, 1, "g1", "c1"));
+    events.add(new HistoryEvent.Ended("e", 2, 1, "g1", reason, SEEN));
+    return new StableLeadershipRule().check(new History(events));
+  }
+
+  @Test
+  void i12_detectsAnEndThatNothingExplains() {
+    assertThat(rules("silent")).containsExactly("I12");
+    assertThat(rules("resigned")).containsExactly("I12");
+    assertThat(rules("handed-over")).containsExactly("I12");
+  }
+
+  @Test
+  void i12_acceptsEndDuringFaultOnHolderOrOnAll() {
+    assertThat(rules("silent", disturbed("c1", SEEN - 1, SEEN + 1))).isEmpty();
+    assertThat(rules("silent", disturbed("*", SEEN - 1, SEEN + 1))).isEmpty();
+  }
+
+  @Test
+  void i12_detectsEndBeforeOrAfterFault() {
+    assertThat(rules("silent", disturbed("*", SEEN + 1, SEEN + 2))).containsExactly("I12");
+    assertThat(rules("silent", disturbed("*", SEEN - 2, SEEN - 1))).containsExactly("I12");
+  }
+
+  @Test
+  void i12_namesLastFaultThatCouldHaveCausedTheEnd() {
+    assertThat(
+            violations(
+                "expired",
+                new HistoryEvent.Disturbed("loss", List.of("*"), 0, SEEN - 9 * SECOND),
+                new HistoryEvent.Disturbed("crash of c1", List.of("c1"), 0, SEEN - 2 * SECOND),
+                new HistoryEvent.Disturbed("crash of c3", List.of("c3"), 0, SEEN - SECOND),
+                new HistoryEvent.Disturbed("the end", List.of("*"), SEEN + 1, Long.MAX_VALUE)))
+        .singleElement()
+        .asString()
+        .contains("without a cause, 2000 ms too late for crash of c1");
+  }
+
+  private static HistoryEvent disturbed(String whose, long from, long to) {
+    return new HistoryEvent.Disturbed("a fault", List.of(whose), from, to);
+  }
+
+  @Test
+  void i12_acceptsEndAfterMissedHeartbeatsOfHolderOrNode() {
+    HistoryEvent node = new HistoryEvent.RaftTerm("n1:1", 1, true);
+
+    assertThat(rules("expired", silent("c1.2"))).isEmpty();
+    assertThat(rules("expired", silent("n1:1"), node)).isEmpty();
+    assertThat(rules("expired", silent("c2.1"))).containsExactly("I12");
+    assertThat(rules("expired", new HistoryEvent.Silent("c1.2", SECOND, 2 * SECOND)))
+        .as("long before")
+        .containsExactly("I12");
+  }
+
+  private static HistoryEvent silent(String who) {
+    return new HistoryEvent.Silent(who, SEEN - 3 * SECOND, SEEN - 2 * SECOND);
+  }
+
+  @Test
+  void i12_acceptsOneHandOverForEachRequest() {
+    HistoryEvent request = new HistoryEvent.HandoverAsked("e", SEEN - SECOND);
+
+    assertThat(rules("handed-over", request)).isEmpty();
+    assertThat(
+            rules(
+                "handed-over",
+                request,
+                new HistoryEvent.Ended("e", 0, 0, "g0", "handed-over", SEEN)))
+        .containsExactly("I12");
+    assertThat(rules("handed-over", new HistoryEvent.HandoverAsked("other", SEEN)))
+        .containsExactly("I12");
+    assertThat(rules("silent", request)).containsExactly("I12");
+  }
+
+  @Test
+  void i12_acceptsOperatorAction() {
+    assertThat(rules("revoked")).isEmpty();
+  }
+
+  @Test
+  void i12_detectsAHerd() {
+    HistoryEvent.Granted first = new HistoryEvent.Granted("e", 1, 1, "g1", "c1");
+    HistoryEvent.Granted second = new HistoryEvent.Granted("e", 3, 2, "g2", "c2");
+    HistoryEvent end = new HistoryEvent.Ended("e", 2, 1, "g1", "closed", SEEN);
+
+    assertThat(herdOrLivelock(first, second)).containsExactly("I12");
+    assertThat(herdOrLivelock(first, end, second)).isEmpty();
+  }
+
+  @Test
+  void i12_detectsALivelock() {
+    List<HistoryEvent> events = new ArrayList<>();
+    events.add(new HistoryEvent.Elected("c1.1", "e", 1, 10));
+    events.add(disturbed("*", 1, 2));
+    for (int token = 2; token < 5; token++) {
+      events.add(endedWithoutWork(token));
+    }
+    assertThat(herdOrLivelock(events.toArray(HistoryEvent[]::new))).isEmpty();
+    events.add(endedWithoutWork(5));
+    assertThat(herdOrLivelock(events.toArray(HistoryEvent[]::new))).containsExactly("I12");
+
+    assertThat(
+            herdOrLivelock(
+                events.stream().filter(e -> !isDisturbance(e)).toArray(HistoryEvent[]::new)))
+        .as("no disturbances are recorded")
+        .isEmpty();
+
+    events.add(4, new HistoryEvent.Ended("e", 99, 1, "g1", "closed", SEEN));
+    assertThat(herdOrLivelock(events.toArray(HistoryEvent[]::new)))
+        .as("work began in between")
+        .isEmpty();
+  }
+
+  private static boolean isDisturbance(HistoryEvent event) {
+    return event instanceof HistoryEvent.Disturbed;
+  }
+
+  private static HistoryEvent endedWithoutWork(int token) {
+    return new HistoryEvent.Ended("e", token, token, "g" + token, "promotion-failed", SEEN);
+  }
+
+  private static List<String> herdOrLivelock(HistoryEvent... events) {
+    return new HerdAndLivelockRule()
+        .check(new History(List.of(events))).stream().map(Violation::rule).toList();
+  }
+}
