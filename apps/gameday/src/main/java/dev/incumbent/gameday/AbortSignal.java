@@ -9,27 +9,27 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe.
  */
 final class AbortSignal {
-  private final Thread player;
+  private final Thread scenarioThread;
   private @Nullable Reason reason;
-  private boolean over;
+  private boolean finished;
 
-  /** Why it was aborted: the text for the report, and the cause. */
-  record Reason(String words, AbortCause cause) {}
+  /** The text for the report, and the cause. */
+  record Reason(String detail, AbortCause cause) {}
 
-  AbortSignal(Thread player) {
-    this.player = player;
+  AbortSignal(Thread scenarioThread) {
+    this.scenarioThread = scenarioThread;
   }
 
-  synchronized void abort(String words, AbortCause cause) {
-    if (reason == null && !over) {
-      reason = new Reason(words, cause);
-      player.interrupt();
+  synchronized void abort(String detail, AbortCause cause) {
+    if (reason == null && !finished) {
+      reason = new Reason(detail, cause);
+      scenarioThread.interrupt();
     }
   }
 
-  /** The play is over: nothing is interrupted from now on. */
-  synchronized void over() {
-    over = true;
+  /** Marks the scenario as finished, so that its thread is no longer interrupted. */
+  synchronized void finish() {
+    finished = true;
   }
 
   synchronized Optional<Reason> reason() {

@@ -19,14 +19,14 @@ import java.util.TreeSet;
  * <p>A process that left the job's process group and whose parent has exited may not be found.
  */
 record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
-  /** What it consists of now. */
+  /** A snapshot of the candidate's processes. */
   record Parts(ProcessEntry main, List<ProcessEntry> helpers, List<ProcessEntry> work) {
     Parts {
       helpers = List.copyOf(helpers);
       work = List.copyOf(work);
     }
 
-    /** The work last, so that who looks after it is stopped first. */
+    /** Lists the work last, so that its supervisors are paused first. */
     List<ProcessEntry> all() {
       List<ProcessEntry> all = new ArrayList<>(List.of(main));
       all.addAll(helpers);
@@ -36,9 +36,9 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
   }
 
   /**
-   * The candidate of that incarnation.
+   * Finds the processes of an incarnation.
    *
-   * @throws GameDayRefusedException if its process cannot be told for sure
+   * @throws GameDayRefusedException if its process cannot be identified with certainty
    */
   static CandidateProcesses require(String text) {
     Incarnation incarnation =
@@ -67,8 +67,8 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
   }
 
   private CandidateProcesses requireNotThisProcess() {
-    long own = ProcessHandle.current().pid();
-    if (parts().all().stream().anyMatch(entry -> entry.pid() == own)) {
+    long ownPid = ProcessHandle.current().pid();
+    if (parts().all().stream().anyMatch(entry -> entry.pid() == ownPid)) {
       throw refused(incarnation.toString(), "this game day is one of its processes");
     }
     return this;
@@ -78,26 +78,26 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
     return new GameDayRefusedException("cannot act on incarnation '" + incarnation + "': " + why);
   }
 
-  /** Looks again. */
+  /** Reads the current processes. */
   Parts parts() {
     List<ProcessEntry> all = ProcessEntry.all();
     List<ProcessEntry> helpers =
         all.stream().filter(entry -> entry.parent() == main.pid()).toList();
-    List<ProcessEntry> work = below(all, helpers);
+    List<ProcessEntry> work = descendants(all, helpers);
     TreeSet<Long> known = new TreeSet<>(List.of(main.pid()));
     helpers.forEach(entry -> known.add(entry.pid()));
-    TreeSet<Long> led = new TreeSet<>();
-    work.stream().filter(entry -> entry.group() == entry.pid()).forEach(e -> led.add(e.pid()));
+    TreeSet<Long> groups = new TreeSet<>();
+    work.stream().filter(e -> e.group() == e.pid()).forEach(e -> groups.add(e.pid()));
     List<ProcessEntry> members = new ArrayList<>(work);
     work.forEach(entry -> known.add(entry.pid()));
     all.stream()
-        .filter(entry -> led.contains(entry.group()) && !known.contains(entry.pid()))
+        .filter(entry -> groups.contains(entry.group()) && !known.contains(entry.pid()))
         .forEach(members::add);
     return new Parts(main, helpers, members);
   }
 
-  /** The descendants of these, without them. */
-  private static List<ProcessEntry> below(List<ProcessEntry> all, List<ProcessEntry> roots) {
+  /** Returns the descendants of the roots, excluding the roots. */
+  private static List<ProcessEntry> descendants(List<ProcessEntry> all, List<ProcessEntry> roots) {
     List<ProcessEntry> found = new ArrayList<>();
     List<ProcessEntry> next = roots;
     while (!next.isEmpty()) {
@@ -109,7 +109,7 @@ record CandidateProcesses(Incarnation incarnation, ProcessEntry main) {
     return found;
   }
 
-  /** Whether the process that the incarnation names still runs. */
+  /** Whether the process that the incarnation names is still running. */
   boolean isAlive() {
     return main.isAlive();
   }

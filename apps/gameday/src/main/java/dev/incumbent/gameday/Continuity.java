@@ -10,7 +10,7 @@ import java.util.Optional;
 final class Continuity {
   private Continuity() {}
 
-  /** The address of the node to lose: the one asked for, or the one that leads in Raft. */
+  /** Returns the address of the target node: the configured one, or else the Raft leader. */
   static String node(GamedayConfig config, InitialState initial) {
     List<String> known = initial.nodes().stream().map(NodeReport::address).toList();
     String address = config.node().or(() -> initial.leader().map(NodeView::address)).orElse("");
@@ -21,19 +21,18 @@ final class Continuity {
     return address;
   }
 
-  /** Whether a majority is left without one node. */
+  /** Checks that a majority remains without one node. */
   static Precondition majority(InitialState initial) {
     int nodes = initial.nodes().size();
-    String left =
+    String outlook =
         nodes >= 3 ? "a majority remains" : "no majority remains; at least 3 nodes are required";
-    return new Precondition("majority", nodes >= 3, nodes + " nodes: without one, " + left);
+    return new Precondition("majority", nodes >= 3, nodes + " nodes: without one, " + outlook);
   }
 
-  /** Waits for a write that is acknowledged, and judges L-2. */
-  static void awaitWrite(
-      GameDayContext context, ProbeWriter writing, String measure, long faultNanos)
+  /** Waits for an acknowledged write, and checks L-2. */
+  static void awaitWrite(GameDayContext context, ProbeWriter probe, String measure, long faultNanos)
       throws InterruptedException {
-    boolean written = writing.untilAcknowledged(context.config().patience());
+    boolean written = probe.writeUntilAcknowledged(context.config().timeout());
     if (written) {
       context.measure(measure, System.nanoTime() - faultNanos);
     }
@@ -44,18 +43,19 @@ final class Continuity {
             written ? "a write was acknowledged" : "no further write was acknowledged"));
   }
 
-  /** Judges L-3: the leadership that was held before the fault is held still. */
-  static void judge(GameDayContext context, ElectionView.Holder before) {
+  /** Checks L-3: the leadership from before the fault is still held. */
+  static void check(GameDayContext context, ElectionView.Holder before) {
     Optional<ElectionView.Holder> now = context.holderNow();
     boolean kept = now.filter(h -> h.token().equals(before.token())).isPresent();
     long gap = context.unavailable().worst().toMillis();
-    String words =
+    String detail =
         (kept ? "'" + before.candidate() + "' is still the leader" : "the leadership changed")
             + "; longest time without an acknowledged write: "
             + gap
             + " ms";
-    // Half a lease is surely less than what is left to a deadline; more may have been too long.
-    boolean judged = kept || gap < before.ttlMillis() / 2 - before.ttlMillis() / 5;
-    context.rule(judged ? RuleResult.of("L-3", kept, words) : RuleResult.notJudged("L-3", words));
+    // A gap well under half a lease cannot reach the deadline; a longer one may have.
+    boolean decided = kept || gap < before.ttlMillis() / 2 - before.ttlMillis() / 5;
+    context.rule(
+        decided ? RuleResult.of("L-3", kept, detail) : RuleResult.notJudged("L-3", detail));
   }
 }

@@ -11,7 +11,7 @@ import org.jspecify.annotations.Nullable;
  * Leaderships must continue (L-3), and the node should return.
  */
 final class CoordinatorCrashScenario implements ScenarioRun {
-  private static final long LOOK_MILLIS = 100;
+  private static final long POLL_MILLIS = 100;
 
   private final GamedayConfig config;
   private @Nullable ProcessEntry process;
@@ -24,18 +24,18 @@ final class CoordinatorCrashScenario implements ScenarioRun {
   public List<Precondition> checks(InitialState initial) {
     return List.of(
         Precondition.of("node", () -> describe(initial)),
-        Precondition.of("restart", this::whoRestarts),
+        Precondition.of("restart", this::restartMethod),
         Continuity.majority(initial));
   }
 
   private String describe(InitialState initial) {
     ProcessEntry found = NodeProcess.require(address(initial));
-    ProcessStopper.requireRights(List.of(found));
+    ProcessStopper.requirePermission(List.of(found));
     process = found;
     return "process " + found.pid() + " listens on " + address(initial);
   }
 
-  private String whoRestarts() {
+  private String restartMethod() {
     if (config.restart().isPresent()) {
       return config.restart().get();
     }
@@ -43,7 +43,7 @@ final class CoordinatorCrashScenario implements ScenarioRun {
         process != null
             && ProcessEntry.find(process.parent())
                 .map(parent -> List.of(parent.commandLine().split(" ", -1)))
-                .filter(words -> words.contains("dev.incumbent.cli.Main") && words.contains("dev"))
+                .filter(args -> args.contains("dev.incumbent.cli.Main") && args.contains("dev"))
                 .isPresent();
     if (!dev) {
       throw new GameDayRefusedException(
@@ -61,7 +61,7 @@ final class CoordinatorCrashScenario implements ScenarioRun {
     return List.of(
         "write a test key repeatedly with the leader's token",
         "send SIGKILL to process " + found().pid() + ", node " + address(initial),
-        "wait for the next acknowledged write, and for the node to return: " + whoRestarts(),
+        "wait for the next acknowledged write, and for the node to return: " + restartMethod(),
         "check whether '" + initial.holder().candidate() + "' is still the leader");
   }
 
@@ -74,10 +74,10 @@ final class CoordinatorCrashScenario implements ScenarioRun {
 
   @Override
   public void play(GameDayContext context) throws InterruptedException {
-    String node = address(context.survey());
-    ElectionView.Holder holder = context.survey().holder();
-    ProbeWriter writing = new ProbeWriter(context, holder);
-    if (!writing.once("before the crash")) {
+    String node = address(context.initial());
+    ElectionView.Holder holder = context.initial().holder();
+    ProbeWriter probe = new ProbeWriter(context, holder);
+    if (!probe.write("before the crash")) {
       context.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
       return;
     }
@@ -85,22 +85,22 @@ final class CoordinatorCrashScenario implements ScenarioRun {
     ProcessStopper.crash(List.of(found()));
     context.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "SIGKILL to node " + node);
     config.restart().ifPresent(command -> RestartCommand.start(config.runner(), command, node));
-    Continuity.awaitWrite(context, writing, "crashToAcknowledgedWrite", fault);
-    awaitBack(context, node, fault, writing);
-    context.unavailable().over();
-    Continuity.judge(context, holder);
+    Continuity.awaitWrite(context, probe, "crashToAcknowledgedWrite", fault);
+    awaitRejoin(context, node, fault, probe);
+    context.unavailable().finish();
+    Continuity.check(context, holder);
   }
 
-  private void awaitBack(GameDayContext context, String node, long fault, ProbeWriter writing)
+  private void awaitRejoin(GameDayContext context, String node, long fault, ProbeWriter probe)
       throws InterruptedException {
-    while (System.nanoTime() - fault < config.patience().toNanos()) {
-      boolean unused = writing.once("");
-      if (isBack(context.coordinator().nodes(), node)) {
+    while (System.nanoTime() - fault < config.timeout().toNanos()) {
+      boolean unused = probe.write("");
+      if (hasRejoined(context.coordinator().nodes(), node)) {
         context.measure("crashToNodeBack", System.nanoTime() - fault);
         context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, "node " + node + " is back");
         return;
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
     context
         .timeline()
@@ -111,7 +111,7 @@ final class CoordinatorCrashScenario implements ScenarioRun {
             "node " + node + " did NOT return: restart it manually");
   }
 
-  private boolean isBack(List<NodeReport> nodes, String node) {
+  private boolean hasRejoined(List<NodeReport> nodes, String node) {
     return !found().isAlive()
         && nodes.stream()
             .filter(n -> n.address().equals(node))

@@ -20,7 +20,7 @@ import java.util.function.Consumer;
  * <p>{@link #play} blocks the calling thread, and may be called once per process.
  */
 public final class GameDay {
-  private static final Duration START_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(10);
 
   private final GamedayConfig config;
   private final Coordinator coordinator;
@@ -72,7 +72,7 @@ public final class GameDay {
   public GameDayReport play() throws InterruptedException {
     Instant startedAt = Instant.now();
     LeaseSampler leases = new LeaseSampler(coordinator, config.election(), timeline);
-    Observation watching = coordinator.elections().observe(List.of(config.election()), timeline);
+    Observation observation = coordinator.elections().observe(List.of(config.election()), timeline);
     try (ProcessStopper stopper = new ProcessStopper();
         NetworkCutter cutter = new NetworkCutter("incumbent-" + run)) {
       Runnable undoAll =
@@ -83,18 +83,18 @@ public final class GameDay {
       Thread undo = new Thread(undoAll, "incumbent-gameday-undo");
       Runtime.getRuntime().addShutdownHook(undo);
       config.runner().onSignal(signal -> abort.abort(signal.name(), signal));
-      GameDayContext context = new GameDayContext(config, plan.initial(), means(stopper, cutter));
+      GameDayContext context = new GameDayContext(config, plan.initial(), tools(stopper, cutter));
       List<Thread> helpers = List.of(thread(leases, "leases"), thread(slos(context), "slos"));
-      act(context);
+      runScenario(context);
       helpers.forEach(Thread::interrupt);
       return report(startedAt, context, leases);
     } finally {
-      watching.close();
+      observation.close();
     }
   }
 
-  private GameDayContext.Means means(ProcessStopper stopper, NetworkCutter cutter) {
-    return new GameDayContext.Means(
+  private GameDayContext.Tools tools(ProcessStopper stopper, NetworkCutter cutter) {
+    return new GameDayContext.Tools(
         coordinator, timeline, stopper, cutter, "incumbent.gameday/" + run);
   }
 
@@ -109,10 +109,10 @@ public final class GameDay {
     return new SloWatch(config.slos(), context, abort);
   }
 
-  /** Plays, and undoes what is left to undo. */
-  private void act(GameDayContext context) {
+  /** Runs the scenario, and rolls back any fault that is still active. */
+  private void runScenario(GameDayContext context) {
     try {
-      if (timeline.awaitKnown(START_PATIENCE)) {
+      if (timeline.awaitKnown(START_TIMEOUT)) {
         plan.run().play(context);
       } else {
         abort.abort("the election could not be observed", AbortCause.UNOBSERVABLE);
@@ -120,14 +120,14 @@ public final class GameDay {
     } catch (InterruptedException e) {
       // The abort's reason is in the report.
     } catch (RuntimeException e) {
-      // Interrupted in a call: the reason is known. Else it is this program's fault.
+      // An abort can interrupt a call. Without an abort, this is a bug in the game day.
       if (abort.reason().isEmpty()) {
         context.stopper().resumeAll();
         context.cutter().close();
         throw e;
       }
     } finally {
-      abort.over();
+      abort.finish();
       boolean unused = Thread.interrupted();
       undo(context);
     }
@@ -139,8 +139,8 @@ public final class GameDay {
         .heal()
         .ifPresent(
             dropped -> {
-              String words = "rolled back: partition healed; " + dropped + " packets were dropped";
-              TimelineEvent unused = timeline.add(TimelineEvent.Kind.HEALED, "", 0, words);
+              String detail = "rolled back: partition healed; " + dropped + " packets were dropped";
+              TimelineEvent unused = timeline.add(TimelineEvent.Kind.HEALED, "", 0, detail);
             });
     int resumed = context.stopper().resumeAll();
     if (resumed > 0) {
@@ -154,15 +154,15 @@ public final class GameDay {
     timeline
         .holding()
         .flatMap(held -> context.holderNow())
-        .ifPresent(holder -> context.offers().clean(context.writer(holder)));
+        .ifPresent(holder -> context.probes().delete(context.writer(holder)));
   }
 
   private GameDayReport report(Instant startedAt, GameDayContext context, LeaseSampler leases) {
     long end = System.nanoTime();
-    List<TimelineEvent> marks = timeline.marks();
-    List<Slos.Outcome> slos = measured(context, marks, end);
-    List<RuleResult> rulings = new ArrayList<>(GameDayRules.judge(plan.initial(), marks));
-    rulings.addAll(context.rulings());
+    List<TimelineEvent> events = timeline.events();
+    List<Slos.Outcome> slos = addMeasurements(context, events, end);
+    List<RuleResult> ruleResults = new ArrayList<>(GameDayRules.check(plan.initial(), events));
+    ruleResults.addAll(context.ruleResults());
     return new GameDayReport(
         run,
         startedAt,
@@ -170,27 +170,27 @@ public final class GameDay {
         plan.checks(),
         plan.steps(),
         new Timeline.Span(timeline.startNanos(), end),
-        marks,
+        events,
         timeline.leaderless(),
         leases.ends(),
-        rulings,
-        context.figures(),
+        ruleResults,
+        context.measurements(),
         slos,
         context.proof(),
         abort.reason());
   }
 
-  /** Adds the figures of every scenario; returns how the SLOs came out. */
-  private List<Slos.Outcome> measured(
-      GameDayContext context, List<TimelineEvent> marks, long endNanos) {
-    Duration down = GameDayReport.longest(timeline.leaderless());
-    Duration promotion = GameDayReport.longest(GameDayReport.promotions(marks, endNanos));
-    Duration silent = context.unavailable().worst();
-    context.measure("longestLeaderless", down.toNanos());
+  /** Adds the measurements common to all scenarios, and returns the SLO outcomes. */
+  private List<Slos.Outcome> addMeasurements(
+      GameDayContext context, List<TimelineEvent> events, long endNanos) {
+    Duration leaderless = GameDayReport.longest(timeline.leaderless());
+    Duration promotion = GameDayReport.longest(GameDayReport.promotions(events, endNanos));
+    Duration unavailable = context.unavailable().worst();
+    context.measure("longestLeaderless", leaderless.toNanos());
     context.measure("longestGrantToPromoted", promotion.toNanos());
-    if (!silent.isZero()) {
-      context.measure("longestWithoutAcknowledgedWrite", silent.toNanos());
+    if (!unavailable.isZero()) {
+      context.measure("longestWithoutAcknowledgedWrite", unavailable.toNanos());
     }
-    return config.slos().outcomes(down, promotion, silent);
+    return config.slos().outcomes(leaderless, promotion, unavailable);
   }
 }

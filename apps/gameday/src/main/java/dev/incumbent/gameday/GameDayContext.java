@@ -17,8 +17,8 @@ import java.util.Optional;
  * <p>Only the scenario's thread may use it, except for {@link #unavailable}.
  */
 final class GameDayContext {
-  /** What a game day works with. */
-  record Means(
+  /** The tools that a scenario uses, and the name of its test key. */
+  record Tools(
       Coordinator coordinator,
       Timeline timeline,
       ProcessStopper stopper,
@@ -27,45 +27,45 @@ final class GameDayContext {
 
   private final GamedayConfig config;
   private final InitialState initial;
-  private final Means means;
-  private final ProbeWrites probes;
+  private final Tools tools;
+  private final ProbeKey probes;
   private final Map<String, Long> millis = new LinkedHashMap<>();
-  private final List<RuleResult> rulings = new ArrayList<>();
+  private final List<RuleResult> ruleResults = new ArrayList<>();
   private final Unavailability unavailable = new Unavailability();
   private String proof = "";
 
-  GameDayContext(GamedayConfig config, InitialState initial, Means means) {
+  GameDayContext(GamedayConfig config, InitialState initial, Tools tools) {
     this.config = config;
     this.initial = initial;
-    this.means = means;
-    this.probes = new ProbeWrites(means.coordinator(), means.key());
+    this.tools = tools;
+    this.probes = new ProbeKey(tools.coordinator(), tools.key());
   }
 
   GamedayConfig config() {
     return config;
   }
 
-  InitialState survey() {
+  InitialState initial() {
     return initial;
   }
 
   Coordinator coordinator() {
-    return means.coordinator();
+    return tools.coordinator();
   }
 
   Timeline timeline() {
-    return means.timeline();
+    return tools.timeline();
   }
 
   ProcessStopper stopper() {
-    return means.stopper();
+    return tools.stopper();
   }
 
   NetworkCutter cutter() {
-    return means.cutter();
+    return tools.cutter();
   }
 
-  ProbeWrites offers() {
+  ProbeKey probes() {
     return probes;
   }
 
@@ -73,41 +73,41 @@ final class GameDayContext {
     return unavailable;
   }
 
-  /** A figure, in the order in which figures are reported. */
+  /** Records a measurement. Measurements are reported in the order of recording. */
   void measure(String name, long nanos) {
     millis.put(name, nanos / 1_000_000);
   }
 
-  Map<String, Long> figures() {
+  Map<String, Long> measurements() {
     return new LinkedHashMap<>(millis);
   }
 
   void rule(RuleResult result) {
-    rulings.add(result);
+    ruleResults.add(result);
   }
 
-  List<RuleResult> rulings() {
-    return List.copyOf(rulings);
+  List<RuleResult> ruleResults() {
+    return List.copyOf(ruleResults);
   }
 
-  /** By what it was seen that a stale write is refused. */
-  void proof(String words) {
-    proof = words;
+  /** Records the evidence that stale writes were rejected. */
+  void proof(String detail) {
+    proof = detail;
   }
 
   String proof() {
     return proof;
   }
 
-  TimelineEvent mark(TimelineEvent.Kind kind, ElectionView.Holder of, String text) {
-    return timeline().add(kind, of.candidate().value(), of.token().value(), text);
+  TimelineEvent mark(TimelineEvent.Kind kind, ElectionView.Holder holder, String text) {
+    return timeline().add(kind, holder.candidate().value(), holder.token().value(), text);
   }
 
   FencedStore.Writer writer(ElectionView.Holder holder) {
     return new FencedStore.Writer(config.election(), holder.token(), holder.grant());
   }
 
-  /** The holder as it is now, if there is one. */
+  /** Reads the current holder, if there is one. */
   Optional<ElectionView.Holder> holderNow() {
     return CoordinatorCalls.await(
             coordinator().elections().find(config.election(), Freshness.LINEARIZABLE))
@@ -116,41 +116,40 @@ final class GameDayContext {
   }
 
   /**
-   * Waits until another is granted the election and promoted, and judges L-1.
+   * Waits until a successor is granted the election and promoted, and checks L-1.
    *
-   * @param faultNanos when the leader was lost
+   * @param faultNanos when the leader failed
    */
   boolean awaitSuccessor(ElectionView.Holder old, long faultNanos) throws InterruptedException {
     long token = old.token().value();
     Optional<TimelineEvent> granted =
         timeline()
-            .awaitMark(
-                m -> m.kind() == TimelineEvent.Kind.GRANTED && m.token() > token,
-                config.patience());
+            .awaitEvent(
+                m -> m.kind() == TimelineEvent.Kind.GRANTED && m.token() > token, config.timeout());
     if (granted.isEmpty()) {
       rule(
           RuleResult.of(
               "L-1",
               false,
-              "no successor was elected within " + config.patience().toMillis() + " ms"));
+              "no successor was elected within " + config.timeout().toMillis() + " ms"));
       return false;
     }
     long toGrant = granted.get().atNanos() - faultNanos;
     measure("faultToGranted", toGrant);
-    judgeReplacement(old, toGrant);
+    checkFailoverTime(old, toGrant);
     long next = granted.get().token();
     Optional<TimelineEvent> promoted =
         timeline()
-            .awaitMark(
+            .awaitEvent(
                 m -> m.kind() == TimelineEvent.Kind.PROMOTED && m.token() >= next,
-                config.patience());
+                config.timeout());
     promoted.ifPresent(m -> measure("faultToPromoted", m.atNanos() - faultNanos));
     return promoted.isPresent();
   }
 
-  private void judgeReplacement(ElectionView.Holder old, long toGrantNanos) {
+  private void checkFailoverTime(ElectionView.Holder old, long toGrantNanos) {
     Duration bound = Duration.ofMillis(old.ttlMillis()).plus(config.allowance());
-    String words =
+    String detail =
         "replaced after "
             + toGrantNanos / 1_000_000
             + " ms; limit: a lease of "
@@ -160,17 +159,17 @@ final class GameDayContext {
             + " ms";
     boolean inTime = toGrantNanos <= bound.toNanos();
     if (!inTime && InitialState.term(coordinator().nodes()) != InitialState.term(initial.nodes())) {
-      rule(RuleResult.notJudged("L-1", words + "; the coordinator failed over in the meantime"));
-    } else if (!inTime && delayed()) {
-      rule(RuleResult.notJudged("L-1", words + "; a lock delay adds to the limit"));
+      rule(RuleResult.notJudged("L-1", detail + "; the coordinator failed over in the meantime"));
+    } else if (!inTime && hasLockDelay()) {
+      rule(RuleResult.notJudged("L-1", detail + "; a lock delay adds to the limit"));
     } else {
-      rule(RuleResult.of("L-1", inTime, words));
+      rule(RuleResult.of("L-1", inTime, detail));
     }
   }
 
-  /** Whether the candidate asked for a pause after such an end; it is noted while it lasts only. */
-  private boolean delayed() {
-    return timeline().marks().stream()
+  /** Whether a lock delay was observed. It is only visible while it lasts. */
+  private boolean hasLockDelay() {
+    return timeline().events().stream()
         .anyMatch(
             m ->
                 m.kind() == TimelineEvent.Kind.NOTE

@@ -10,7 +10,7 @@ import java.util.List;
 public final class GameDayJson {
   private GameDayJson() {}
 
-  /** What would be done, or why it is refused. */
+  /** Formats the preconditions and steps of a dry run. */
   public static JsonObject plan(GamedayConfig config, GameDay.Plan plan) {
     JsonObject object = new JsonObject();
     object.addProperty("scenario", config.scenario().word());
@@ -24,11 +24,11 @@ public final class GameDayJson {
   private static void addPlan(JsonObject object, List<Precondition> checks, List<String> plan) {
     JsonArray preconditions = new JsonArray();
     for (Precondition check : checks) {
-      JsonObject one = new JsonObject();
-      one.addProperty("what", check.what());
-      one.addProperty("ok", check.ok());
-      one.addProperty("words", check.words());
-      preconditions.add(one);
+      JsonObject entry = new JsonObject();
+      entry.addProperty("what", check.name());
+      entry.addProperty("ok", check.ok());
+      entry.addProperty("words", check.detail());
+      preconditions.add(entry);
     }
     object.add("preconditions", preconditions);
     object.add("plan", strings(plan));
@@ -47,12 +47,12 @@ public final class GameDayJson {
     object.addProperty("dryRun", false);
     object.addProperty("run", report.run());
     object.addProperty("startedAtMillis", report.startedAt().toEpochMilli());
-    object.addProperty("verdict", EnumWords.of(report.verdict()));
+    object.addProperty("verdict", EnumNames.of(report.verdict()));
     object.add("violations", strings(report.violations()));
-    object.addProperty("aborted", report.aborted().map(AbortSignal.Reason::words).orElse(null));
+    object.addProperty("aborted", report.aborted().map(AbortSignal.Reason::detail).orElse(null));
     object.addProperty("proof", report.proof());
     JsonObject figures = new JsonObject();
-    report.figures().forEach((name, millis) -> figures.addProperty(name + "Millis", millis));
+    report.measurements().forEach((name, millis) -> figures.addProperty(name + "Millis", millis));
     object.add("figures", figures);
     object.add("rules", rules(report));
     object.add("slos", slos(report));
@@ -68,12 +68,12 @@ public final class GameDayJson {
 
   private static JsonArray rules(GameDayReport report) {
     JsonArray rules = new JsonArray();
-    for (RuleResult result : report.rulings()) {
-      JsonObject one = new JsonObject();
-      one.addProperty("rule", result.rule());
-      one.addProperty("state", EnumWords.of(result.state()));
-      one.addProperty("words", result.words());
-      rules.add(one);
+    for (RuleResult result : report.ruleResults()) {
+      JsonObject entry = new JsonObject();
+      entry.addProperty("rule", result.rule());
+      entry.addProperty("state", EnumNames.of(result.state()));
+      entry.addProperty("words", result.detail());
+      rules.add(entry);
     }
     return rules;
   }
@@ -81,26 +81,26 @@ public final class GameDayJson {
   private static JsonArray slos(GameDayReport report) {
     JsonArray slos = new JsonArray();
     for (Slos.Outcome slo : report.slos()) {
-      JsonObject one = new JsonObject();
-      one.addProperty("name", slo.name());
-      one.addProperty("broken", slo.broken());
-      one.addProperty("allowedMillis", slo.allowed().toMillis());
-      one.addProperty("worstMillis", slo.worst().toMillis());
-      slos.add(one);
+      JsonObject entry = new JsonObject();
+      entry.addProperty("name", slo.name());
+      entry.addProperty("broken", slo.broken());
+      entry.addProperty("allowedMillis", slo.allowed().toMillis());
+      entry.addProperty("worstMillis", slo.worst().toMillis());
+      slos.add(entry);
     }
     return slos;
   }
 
   private static JsonArray timeline(GameDayReport report) {
     JsonArray timeline = new JsonArray();
-    for (TimelineEvent event : report.marks()) {
-      JsonObject one = new JsonObject();
-      one.addProperty("atMillis", report.millisAt(event.atNanos()));
-      one.addProperty("kind", EnumWords.of(event.kind()));
-      one.addProperty("candidate", event.candidate().isEmpty() ? null : event.candidate());
-      one.addProperty("token", event.token() == 0 ? null : event.token());
-      one.addProperty("text", event.text());
-      timeline.add(one);
+    for (TimelineEvent event : report.events()) {
+      JsonObject entry = new JsonObject();
+      entry.addProperty("atMillis", report.millisAt(event.atNanos()));
+      entry.addProperty("kind", EnumNames.of(event.kind()));
+      entry.addProperty("candidate", event.candidate().isEmpty() ? null : event.candidate());
+      entry.addProperty("token", event.token() == 0 ? null : event.token());
+      entry.addProperty("text", event.text());
+      timeline.add(entry);
     }
     return timeline;
   }

@@ -32,7 +32,7 @@ public final class GameDayPage {
     html.append("</section>\n");
     rules();
     plan();
-    marks();
+    events();
     footer();
     return html.append("</main>\n</body>\n</html>\n").toString();
   }
@@ -53,7 +53,7 @@ public final class GameDayPage {
   }
 
   private void header() {
-    String verdict = EnumWords.of(report.verdict());
+    String verdict = EnumNames.of(report.verdict());
     html.append("<header>\n<div>\n<p class=\"over\">Incumbent game day</p>\n<h1>");
     html.append(Markup.escape(report.config().scenario().word())).append("</h1>\n<p>Election <b>");
     html.append(Markup.escape(report.config().election().value())).append("</b>, ");
@@ -62,13 +62,13 @@ public final class GameDayPage {
             .format(report.startedAt().atOffset(ZoneOffset.UTC)));
     html.append("; run <code>").append(report.run()).append("</code></p>\n</div>\n");
     html.append("<p class=\"verdict ").append(verdict).append("\">").append(verdict);
-    html.append(after(": ", String.join(", ", report.violations())));
+    html.append(prefixed(": ", String.join(", ", report.violations())));
     html.append("</p>\n</header>\n");
     banners();
   }
 
   private void banners() {
-    report.aborted().ifPresent(a -> banner("Aborted and rolled back: " + a.words()));
+    report.aborted().ifPresent(a -> banner("Aborted and rolled back: " + a.detail()));
     report.slos().stream()
         .filter(Slos.Outcome::broken)
         .forEach(
@@ -86,30 +86,30 @@ public final class GameDayPage {
     }
   }
 
-  private void banner(String words) {
-    html.append("<p class=\"banner\">").append(Markup.escape(words)).append("</p>\n");
+  private void banner(String detail) {
+    html.append("<p class=\"banner\">").append(Markup.escape(detail)).append("</p>\n");
   }
 
   private void cards() {
     html.append("<dl class=\"cards\">\n");
-    for (Map.Entry<String, Long> figure : report.figures().entrySet()) {
-      html.append("<div><dt>").append(Markup.escape(spoken(figure.getKey()))).append("</dt><dd>");
-      html.append(String.format(Locale.ROOT, "%,d", figure.getValue()));
+    for (Map.Entry<String, Long> entry : report.measurements().entrySet()) {
+      html.append("<div><dt>").append(Markup.escape(label(entry.getKey()))).append("</dt><dd>");
+      html.append(String.format(Locale.ROOT, "%,d", entry.getValue()));
       html.append(" <small>ms</small></dd></div>\n");
     }
     html.append("</dl>\n");
   }
 
-  /** {@code faultToGranted} as {@code fault to granted}. */
-  private static String spoken(String name) {
+  /** Turns {@code faultToGranted} into {@code fault to granted}. */
+  private static String label(String name) {
     return name.replaceAll("([A-Z])", " $1").toLowerCase(Locale.ROOT);
   }
 
   private void rules() {
     html.append("<section>\n<h2>Rules and objectives</h2>\n<table>\n");
     html.append("<tr><th>Rule</th><th>Result</th><th>Observation</th></tr>\n");
-    for (RuleResult result : report.rulings()) {
-      row(result.rule(), EnumWords.of(result.state()), result.words());
+    for (RuleResult result : report.ruleResults()) {
+      row(result.rule(), EnumNames.of(result.state()), result.detail());
     }
     for (Slos.Outcome slo : report.slos()) {
       row(
@@ -120,12 +120,12 @@ public final class GameDayPage {
     html.append("</table>\n</section>\n");
   }
 
-  private void row(String name, String state, String words) {
+  private void row(String name, String state, String detail) {
     html.append("<tr><td><b>")
         .append(Markup.escape(name))
         .append("</b></td><td><span class=\"state ");
     html.append(state).append("\">").append(state).append("</span></td><td>");
-    html.append(Markup.escape(words)).append("</td></tr>\n");
+    html.append(Markup.escape(detail)).append("</td></tr>\n");
   }
 
   private void plan() {
@@ -135,17 +135,17 @@ public final class GameDayPage {
         .forEach(step -> html.append("<li>").append(Markup.escape(step)).append("</li>\n"));
     html.append("</ol>\n<table>\n<tr><th>Precondition</th><th>Initial state</th></tr>\n");
     for (Precondition check : report.checks()) {
-      html.append("<tr><td>").append(Markup.escape(check.what())).append("</td><td>");
-      html.append(Markup.escape(check.words())).append("</td></tr>\n");
+      html.append("<tr><td>").append(Markup.escape(check.name())).append("</td><td>");
+      html.append(Markup.escape(check.detail())).append("</td></tr>\n");
     }
     html.append("</table>\n</section>\n");
   }
 
-  private void marks() {
+  private void events() {
     html.append("<section>\n<h2>Events</h2>\n<table class=\"events\">\n<tr><th>Second</th>");
     html.append("<th>Event</th><th>Candidate</th><th>Token</th><th>Detail</th></tr>\n");
-    for (TimelineEvent event : report.marks()) {
-      String kind = EnumWords.of(event.kind());
+    for (TimelineEvent event : report.events()) {
+      String kind = EnumNames.of(event.kind());
       html.append("<tr class=\"").append(kind).append("\"><td>");
       html.append(String.format(Locale.ROOT, "%.3f", report.millisAt(event.atNanos()) / 1000.0));
       html.append("</td><td>")
@@ -162,11 +162,11 @@ public final class GameDayPage {
     html.append("<footer>Times show when the game day observed each event, on one monotonic");
     html.append(" clock. Rules: docs/spec.md. ");
     html.append(
-        Markup.escape(report.checks().stream().findFirst().map(Precondition::words).orElse("")));
+        Markup.escape(report.checks().stream().findFirst().map(Precondition::detail).orElse("")));
     html.append(".</footer>\n");
   }
 
-  private static String after(String before, String text) {
-    return text.isEmpty() ? "" : before + Markup.escape(text);
+  private static String prefixed(String prefix, String text) {
+    return text.isEmpty() ? "" : prefix + Markup.escape(text);
   }
 }

@@ -22,20 +22,20 @@ public record GameDayReport(
     List<Precondition> checks,
     List<String> plan,
     Timeline.Span frame,
-    List<TimelineEvent> marks,
+    List<TimelineEvent> events,
     List<Timeline.Span> leaderless,
     SortedMap<Long, Long> leaseEnds,
-    List<RuleResult> rulings,
-    Map<String, Long> figures,
+    List<RuleResult> ruleResults,
+    Map<String, Long> measurements,
     List<Slos.Outcome> slos,
     String proof,
     Optional<AbortSignal.Reason> aborted) {
 
-  /** What it came to. */
+  /** The overall result. */
   enum Verdict {
     CLEAN,
     VIOLATED,
-    /** It was aborted, or what was seen did not decide every rule. */
+    /** The game day was aborted, or the observations did not decide every rule. */
     INCOMPLETE
   }
 
@@ -43,13 +43,14 @@ public record GameDayReport(
     if (!violations().isEmpty()) {
       return Verdict.VIOLATED;
     }
-    boolean undecided = rulings.stream().anyMatch(r -> r.state() == RuleResult.State.NOT_JUDGED);
+    boolean undecided =
+        ruleResults.stream().anyMatch(r -> r.state() == RuleResult.State.NOT_JUDGED);
     return undecided || aborted.isPresent() ? Verdict.INCOMPLETE : Verdict.CLEAN;
   }
 
-  /** The ids of the rules that were violated. */
+  /** Returns the ids of the violated rules. */
   List<String> violations() {
-    return rulings.stream()
+    return ruleResults.stream()
         .filter(r -> r.state() == RuleResult.State.VIOLATED)
         .map(RuleResult::rule)
         .distinct()
@@ -79,18 +80,18 @@ public record GameDayReport(
     return (nanos - frame.fromNanos()) / 1_000_000;
   }
 
-  /** The longest of these. */
+  /** Returns the length of the longest span. */
   static Duration longest(List<Timeline.Span> spans) {
     return Duration.ofNanos(spans.stream().mapToLong(Timeline.Span::nanos).max().orElse(0));
   }
 
-  /** From each grant to its promotion, or its end, or the end of the game day. */
-  static List<Timeline.Span> promotions(List<TimelineEvent> marks, long endNanos) {
+  /** Returns the time from each grant to its promotion, its end, or the end of the game day. */
+  static List<Timeline.Span> promotions(List<TimelineEvent> events, long endNanos) {
     List<Timeline.Span> spans = new ArrayList<>();
-    for (TimelineEvent grant : marks) {
+    for (TimelineEvent grant : events) {
       if (grant.kind() == TimelineEvent.Kind.GRANTED) {
         long until =
-            marks.stream()
+            events.stream()
                 .filter(m -> m.token() == grant.token())
                 .filter(
                     m ->

@@ -10,18 +10,18 @@ import java.util.Optional;
 final class GameDayRules {
   private GameDayRules() {}
 
-  static List<RuleResult> judge(InitialState initial, List<TimelineEvent> marks) {
-    List<RuleResult> rulings = new ArrayList<>();
-    rulings.add(tokensGrow(initial, marks));
-    rulings.add(oneEndEach(initial, marks));
-    leaseRespected(initial, marks).ifPresent(rulings::add);
-    return rulings;
+  static List<RuleResult> check(InitialState initial, List<TimelineEvent> events) {
+    List<RuleResult> ruleResults = new ArrayList<>();
+    ruleResults.add(tokensIncrease(initial, events));
+    ruleResults.add(noOverlap(initial, events));
+    leaseRespected(initial, events).ifPresent(ruleResults::add);
+    return ruleResults;
   }
 
-  private static RuleResult tokensGrow(InitialState initial, List<TimelineEvent> marks) {
+  private static RuleResult tokensIncrease(InitialState initial, List<TimelineEvent> events) {
     long last = initial.view().holder().map(h -> h.token().value()).orElse(0L);
     List<Long> tokens = new ArrayList<>(List.of(last));
-    for (TimelineEvent event : marks) {
+    for (TimelineEvent event : events) {
       if (event.kind() == TimelineEvent.Kind.GRANTED) {
         tokens.add(event.token());
         if (event.token() <= last) {
@@ -34,10 +34,10 @@ final class GameDayRules {
     return RuleResult.of("S-1", true, "tokens " + tokens);
   }
 
-  /** In the coordinator's history no two leaderships overlap: each ends before the next begins. */
-  private static RuleResult oneEndEach(InitialState initial, List<TimelineEvent> marks) {
+  /** Checks that each leadership in the coordinator's history ends before the next starts. */
+  private static RuleResult noOverlap(InitialState initial, List<TimelineEvent> events) {
     long held = initial.view().holder().map(h -> h.token().value()).orElse(0L);
-    for (TimelineEvent event : marks) {
+    for (TimelineEvent event : events) {
       if (event.kind() == TimelineEvent.Kind.RESYNC) {
         held = event.token();
       } else if (event.kind() == TimelineEvent.Kind.GRANTED && held != 0) {
@@ -61,7 +61,7 @@ final class GameDayRules {
    * not report the remaining lease, so there is nothing to check.
    */
   private static Optional<RuleResult> leaseRespected(
-      InitialState initial, List<TimelineEvent> marks) {
+      InitialState initial, List<TimelineEvent> events) {
     Optional<ElectionView.Holder> holder = initial.view().holder();
     if (holder.isEmpty()
         || holder.get().revocation() != Revocation.AFTER_LEASE
@@ -69,7 +69,7 @@ final class GameDayRules {
       return Optional.empty();
     }
     long token = holder.get().token().value();
-    return marks.stream()
+    return events.stream()
         .filter(m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == token)
         .filter(m -> m.text().endsWith("expired"))
         .findFirst()

@@ -44,7 +44,7 @@ public enum GameDayScenario {
     }
   }
 
-  /** The scenario of that name, or bad input. */
+  /** Returns the scenario with the given name, or rejects the name as bad input. */
   public static GameDayScenario of(String word) {
     return Arrays.stream(values())
         .filter(scenario -> scenario.word.equals(word))

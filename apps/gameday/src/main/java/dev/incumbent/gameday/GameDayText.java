@@ -8,7 +8,7 @@ import java.util.Map;
 public final class GameDayText {
   private GameDayText() {}
 
-  /** The preconditions, and the plan if they hold. */
+  /** Formats the preconditions, and the steps if all preconditions hold. */
   public static String plan(GamedayConfig config, GameDay.Plan plan) {
     return plan(config, plan.checks(), plan.steps());
   }
@@ -19,7 +19,7 @@ public final class GameDayText {
     text.append(" of '").append(config.election()).append("'\n");
     for (Precondition check : checks) {
       text.append(check.ok() ? "  ok      " : "  REFUSED ");
-      text.append(pad(check.what(), 12)).append(check.words()).append('\n');
+      text.append(pad(check.name(), 12)).append(check.detail()).append('\n');
     }
     for (int i = 0; i < plan.size(); i++) {
       text.append("  ").append(i + 1).append(". ").append(plan.get(i)).append('\n');
@@ -27,13 +27,13 @@ public final class GameDayText {
     return text.toString();
   }
 
-  /** A mark as it happens. */
+  /** Formats one timeline event, for live output. */
   public static String mark(long startNanos, TimelineEvent event) {
     return String.format(
         Locale.ROOT,
         "%8.3f s  %-10s %s%s%s",
         (event.atNanos() - startNanos) / 1e9,
-        EnumWords.of(event.kind()),
+        EnumNames.of(event.kind()),
         event.candidate().isEmpty() ? "" : "'" + event.candidate() + "' ",
         event.token() == 0 ? "" : "token " + event.token() + " ",
         event.text());
@@ -42,25 +42,25 @@ public final class GameDayText {
   public static String full(GameDayReport report) {
     StringBuilder text = new StringBuilder(plan(report.config(), report.checks(), report.plan()));
     text.append("timeline\n");
-    for (TimelineEvent event : report.marks()) {
+    for (TimelineEvent event : report.events()) {
       text.append(mark(report.frame().fromNanos(), event)).append('\n');
     }
     text.append("measurements\n");
-    for (Map.Entry<String, Long> figure : report.figures().entrySet()) {
-      text.append("  ").append(pad(figure.getKey(), 28)).append(figure.getValue()).append(" ms\n");
+    for (Map.Entry<String, Long> entry : report.measurements().entrySet()) {
+      text.append("  ").append(pad(entry.getKey(), 28)).append(entry.getValue()).append(" ms\n");
     }
-    rulings(text, report);
+    ruleResults(text, report);
     report
         .aborted()
-        .ifPresent(a -> text.append("ABORTED and rolled back: ").append(a.words()).append('\n'));
+        .ifPresent(a -> text.append("ABORTED and rolled back: ").append(a.detail()).append('\n'));
     return text.append(verdict(report)).toString();
   }
 
-  private static void rulings(StringBuilder text, GameDayReport report) {
+  private static void ruleResults(StringBuilder text, GameDayReport report) {
     text.append("rules\n");
-    for (RuleResult result : report.rulings()) {
+    for (RuleResult result : report.ruleResults()) {
       text.append("  ").append(pad(result.rule(), 5));
-      text.append(pad(EnumWords.of(result.state()), 12)).append(result.words()).append('\n');
+      text.append(pad(EnumNames.of(result.state()), 12)).append(result.detail()).append('\n');
     }
     for (Slos.Outcome slo : report.slos()) {
       text.append("  SLO  ").append(pad(slo.broken() ? "VIOLATED" : "met", 12)).append(slo.name());
@@ -74,7 +74,7 @@ public final class GameDayText {
 
   private static String verdict(GameDayReport report) {
     return "verdict  "
-        + EnumWords.of(report.verdict())
+        + EnumNames.of(report.verdict())
         + (report.violations().isEmpty() ? "" : ": " + String.join(", ", report.violations()))
         + (report.sloBroken() ? ", an SLO was violated" : "");
   }

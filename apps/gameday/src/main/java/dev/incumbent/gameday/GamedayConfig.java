@@ -9,7 +9,7 @@ import java.util.Optional;
  *
  * @param pause how long a leader is paused or a node partitioned; empty for the scenario's default
  * @param headStart how much earlier a paused leader's work resumes than its supervisor
- * @param patience how long to wait for each expected event
+ * @param timeout how long to wait for each expected event
  * @param allowance added to each time limit, for detection and response latency
  * @param to the successor in a handover; empty for the next in the queue
  * @param node the address of the coordinator node to crash or partition; empty for the Raft leader
@@ -21,7 +21,7 @@ public record GamedayConfig(
     Slos slos,
     Optional<Duration> pause,
     Duration headStart,
-    Duration patience,
+    Duration timeout,
     Duration allowance,
     Optional<String> to,
     Optional<String> node,

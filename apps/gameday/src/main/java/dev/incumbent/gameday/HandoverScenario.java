@@ -6,7 +6,7 @@ import dev.incumbent.fencing.FencingToken;
 import java.util.List;
 import java.util.Optional;
 
-/** {@code handover}: a planned change of leaders, and how long it takes. */
+/** {@code handover}: requests a planned change of leader, and measures how long it takes. */
 final class HandoverScenario implements ScenarioRun {
   private final GamedayConfig config;
 
@@ -52,9 +52,9 @@ final class HandoverScenario implements ScenarioRun {
 
   @Override
   public void play(GameDayContext context) throws InterruptedException {
-    ElectionView.Holder old = context.survey().holder();
-    CandidateName to = new CandidateName(successor(context.survey()));
-    long asked = System.nanoTime();
+    ElectionView.Holder old = context.initial().holder();
+    CandidateName to = new CandidateName(successor(context.initial()));
+    long requestNanos = System.nanoTime();
     FencingToken unused =
         CoordinatorCalls.await(
             context.coordinator().elections().requestHandover(config.election(), to));
@@ -62,15 +62,15 @@ final class HandoverScenario implements ScenarioRun {
     Optional<TimelineEvent> promoted =
         context
             .timeline()
-            .awaitMark(
+            .awaitEvent(
                 m -> m.kind() == TimelineEvent.Kind.PROMOTED && m.token() > old.token().value(),
-                config.patience());
-    promoted.ifPresent(m -> context.measure("askedToPromoted", m.atNanos() - asked));
-    context.rule(ofSuccessor(to, promoted));
-    context.rule(ofEnd(context, old));
+                config.timeout());
+    promoted.ifPresent(m -> context.measure("askedToPromoted", m.atNanos() - requestNanos));
+    context.rule(checkSuccessor(to, promoted));
+    context.rule(checkRelease(context, old));
   }
 
-  private RuleResult ofSuccessor(CandidateName to, Optional<TimelineEvent> promoted) {
+  private RuleResult checkSuccessor(CandidateName to, Optional<TimelineEvent> promoted) {
     return promoted
         .map(
             m ->
@@ -80,12 +80,12 @@ final class HandoverScenario implements ScenarioRun {
             RuleResult.notJudged(
                 "L-4",
                 "no successor was elected within "
-                    + config.patience().toMillis()
+                    + config.timeout().toMillis()
                     + " ms: the leader's work has not returned"));
   }
 
-  private static RuleResult ofEnd(GameDayContext context, ElectionView.Holder old) {
-    return context.timeline().marks().stream()
+  private static RuleResult checkRelease(GameDayContext context, ElectionView.Holder old) {
+    return context.timeline().events().stream()
         .filter(m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == old.token().value())
         .findFirst()
         .map(m -> RuleResult.of("S-5", m.text().contains("handed-over"), m.text()))

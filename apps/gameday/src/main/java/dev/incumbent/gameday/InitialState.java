@@ -13,10 +13,10 @@ import java.util.Optional;
 /**
  * The state of the coordinator and the election before the fault.
  *
- * @param askedNanos just before the election was read; the remaining lease counts from here at the
- *     earliest
+ * @param requestNanos just before the election was read; the remaining lease counts from here at
+ *     the earliest
  */
-record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed listed) {
+record InitialState(List<NodeReport> nodes, long requestNanos, Elections.Listed listed) {
   private static final String REFUSED_WRITES = "writes.stale.refused";
 
   InitialState {
@@ -24,12 +24,12 @@ record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed li
   }
 
   /**
-   * Looks.
+   * Reads the current state.
    *
-   * @throws GameDayRefusedException if there is no such election
+   * @throws GameDayRefusedException if the election does not exist
    */
   static InitialState of(Coordinator coordinator, ElectionName election) {
-    long asked = System.nanoTime();
+    long requestNanos = System.nanoTime();
     Elections.Listed listed =
         CoordinatorCalls.await(coordinator.elections().find(election, Freshness.LINEARIZABLE))
             .value()
@@ -39,23 +39,23 @@ record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed li
                         "election '"
                             + election
                             + "' does not exist: it has never had a candidate"));
-    return new InitialState(coordinator.nodes(), asked, listed);
+    return new InitialState(coordinator.nodes(), requestNanos, listed);
   }
 
   ElectionView view() {
     return listed.view();
   }
 
-  /** The holder; preconditions have seen that there is one. */
+  /** Returns the holder, whose existence the preconditions have checked. */
   ElectionView.Holder holder() {
     return view()
         .holder()
         .orElseThrow(() -> new GameDayRefusedException("the election has no holder"));
   }
 
-  /** The lease's end as the coordinator counts it, no later than it is. */
+  /** Returns a lower bound on when the lease expires at the coordinator. */
   long leaseEndNanos() {
-    return askedNanos + listed.leaseLeftMillis() * 1_000_000;
+    return requestNanos + listed.leaseLeftMillis() * 1_000_000;
   }
 
   boolean hasQuorum() {
@@ -66,7 +66,7 @@ record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed li
     return nodes.stream().anyMatch(n -> n.view().map(NodeView::quorum).orElse(false));
   }
 
-  /** The coordinator's leader that is ready. */
+  /** Returns the Raft leader, if one is ready. */
   Optional<NodeView> leader() {
     return leader(nodes);
   }
@@ -78,14 +78,12 @@ record InitialState(List<NodeReport> nodes, long askedNanos, Elections.Listed li
         .max((a, b) -> Long.compare(a.term(), b.term()));
   }
 
-  /** The highest term that a node tells. */
+  /** Returns the highest term that any node reports. */
   static long term(List<NodeReport> nodes) {
     return nodes.stream().flatMap(n -> n.view().stream()).mapToLong(NodeView::term).max().orElse(0);
   }
 
-  /**
-   * How many stale writes the nodes that answer have refused since they started, of all elections.
-   */
+  /** Counts the stale writes, of any election, that responding nodes rejected since starting. */
   static long refusedWrites(List<NodeReport> nodes) {
     return nodes.stream()
         .flatMap(n -> n.view().stream())

@@ -4,7 +4,7 @@ import dev.incumbent.election.ElectionView;
 import java.util.ArrayList;
 import java.util.List;
 
-/** {@code leader-crash}: every process of the leader is ended, as if its machine had lost power. */
+/** {@code leader-crash}: kills every process of the leader, as if its machine had lost power. */
 final class LeaderCrashScenario implements ScenarioRun {
   private final GamedayConfig config;
   private final LeaderProcesses leader = new LeaderProcesses();
@@ -21,7 +21,7 @@ final class LeaderCrashScenario implements ScenarioRun {
   @Override
   public List<String> plan(InitialState initial) {
     List<String> plan = new ArrayList<>();
-    plan.add("send SIGKILL to " + LeaderProcesses.words(leader.candidate().parts()));
+    plan.add("send SIGKILL to " + LeaderProcesses.describe(leader.candidate().parts()));
     plan.add(
         "wait for a new leader, expected within the lease of "
             + initial.holder().ttlMillis()
@@ -38,7 +38,7 @@ final class LeaderCrashScenario implements ScenarioRun {
 
   @Override
   public void play(GameDayContext context) throws InterruptedException {
-    ElectionView.Holder old = context.survey().holder();
+    ElectionView.Holder old = context.initial().holder();
     long fault = System.nanoTime();
     context.timeline().leaderDown();
     List<ProcessEntry> all = leader.candidate().parts().all();
@@ -55,6 +55,6 @@ final class LeaderCrashScenario implements ScenarioRun {
 
   private void restart(GameDayContext context, String command) {
     RestartCommand.start(config.runner(), command, "");
-    context.mark(TimelineEvent.Kind.HEALED, context.survey().holder(), "restarted: " + command);
+    context.mark(TimelineEvent.Kind.HEALED, context.initial().holder(), "restarted: " + command);
   }
 }

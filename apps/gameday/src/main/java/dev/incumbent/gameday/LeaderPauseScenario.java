@@ -8,7 +8,7 @@ import java.util.Optional;
 
 /** {@code leader-pause}: pauses the leader, by default for less than its lease. */
 final class LeaderPauseScenario implements ScenarioRun {
-  private static final int DEFAULT_PART_OF_LEASE = 5;
+  private static final int DEFAULT_LEASE_DIVISOR = 5;
 
   private final GamedayConfig config;
   private final LeaderProcesses leader = new LeaderProcesses();
@@ -25,39 +25,39 @@ final class LeaderPauseScenario implements ScenarioRun {
   private Duration pause(InitialState initial) {
     return config
         .pause()
-        .orElse(Duration.ofMillis(initial.holder().ttlMillis() / DEFAULT_PART_OF_LEASE));
+        .orElse(Duration.ofMillis(initial.holder().ttlMillis() / DEFAULT_LEASE_DIVISOR));
   }
 
   @Override
   public List<String> plan(InitialState initial) {
     return List.of(
-        "send SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
+        "send SIGSTOP to " + LeaderProcesses.describe(leader.candidate().parts()),
         "send SIGCONT to all of them after " + pause(initial).toMillis() + " ms",
         "check whether it is still the leader, or another candidate was elected");
   }
 
   @Override
   public void play(GameDayContext context) throws InterruptedException {
-    ElectionView.Holder old = context.survey().holder();
+    ElectionView.Holder old = context.initial().holder();
     long fault = System.nanoTime();
     context.timeline().leaderDown();
     List<ProcessEntry> stopped = context.stopper().stop(leader.candidate());
     context.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
-    Thread.sleep(pause(context.survey()).toMillis());
+    Thread.sleep(pause(context.initial()).toMillis());
     context.stopper().resume(stopped);
     context.timeline().leaderUp(old.token().value());
     context.mark(TimelineEvent.Kind.HEALED, old, "SIGCONT");
     context.measure("paused", System.nanoTime() - fault);
-    outcome(context, old, fault);
+    checkOutcome(context, old, fault);
   }
 
-  /** A lease after it went on, it either has renewed, or its end is known. */
-  private void outcome(GameDayContext context, ElectionView.Holder old, long fault)
+  /** Within one lease of resuming, the leader has either renewed or lost its leadership. */
+  private void checkOutcome(GameDayContext context, ElectionView.Holder old, long fault)
       throws InterruptedException {
     Optional<TimelineEvent> ended =
         context
             .timeline()
-            .awaitMark(
+            .awaitEvent(
                 m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == old.token().value(),
                 Duration.ofMillis(old.ttlMillis()));
     if (ended.isPresent()) {

@@ -3,23 +3,23 @@ package dev.incumbent.gameday;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** The leader's processes, found once before anything is done to them. */
+/** The leader's processes, identified once before the fault is injected. */
 final class LeaderProcesses {
   private @Nullable CandidateProcesses candidate;
 
-  /** Finds them; the check fails if they cannot be told for sure, or not be signalled. */
+  /** Finds the processes. The check fails if they cannot be identified or signalled. */
   Precondition find(InitialState initial) {
-    return Precondition.of("incarnation", () -> describe(initial));
+    return Precondition.of("incarnation", () -> locate(initial));
   }
 
-  private String describe(InitialState initial) {
+  private String locate(InitialState initial) {
     if (initial.view().holder().isEmpty()) {
       throw new GameDayRefusedException("the election has no leader");
     }
     CandidateProcesses found = CandidateProcesses.require(initial.holder().incarnation());
-    ProcessStopper.requireRights(found.parts().all());
+    ProcessStopper.requirePermission(found.parts().all());
     candidate = found;
-    return initial.holder().incarnation() + " is " + words(found.parts());
+    return initial.holder().incarnation() + " is " + describe(found.parts());
   }
 
   CandidateProcesses candidate() {
@@ -29,15 +29,15 @@ final class LeaderProcesses {
     return candidate;
   }
 
-  /** What it consists of now, for people. */
-  static String words(CandidateProcesses.Parts parts) {
+  /** Describes the processes for the plan. */
+  static String describe(CandidateProcesses.Parts parts) {
     return "process "
         + parts.main().pid()
-        + named(parts.helpers(), ", its children ")
-        + named(parts.work(), ", their work ");
+        + listIds(parts.helpers(), ", its children ")
+        + listIds(parts.work(), ", their work ");
   }
 
-  private static String named(List<ProcessEntry> entries, String what) {
-    return entries.isEmpty() ? "" : what + ProcessStopper.ids(entries);
+  private static String listIds(List<ProcessEntry> entries, String prefix) {
+    return entries.isEmpty() ? "" : prefix + ProcessStopper.ids(entries);
   }
 }

@@ -10,30 +10,30 @@ final class LeadershipIntervals {
   private LeadershipIntervals() {}
 
   /**
-   * A stretch of one candidate's.
+   * An interval in which a candidate led or was paused.
    *
-   * @param end how it ended, or what it is
+   * @param end how the leadership ended, or a label for the interval
    */
-  record Held(
+  record Interval(
       String candidate, long token, Timeline.Span span, OptionalLong promotedNanos, String end) {}
 
-  /** Each leadership, from its grant or from when it was first seen. */
-  static List<Held> of(GameDayReport report) {
-    List<Held> all = new ArrayList<>();
-    for (TimelineEvent event : report.marks()) {
-      boolean begins =
+  /** Returns each leadership, from its grant or from when it was first seen. */
+  static List<Interval> of(GameDayReport report) {
+    List<Interval> all = new ArrayList<>();
+    for (TimelineEvent event : report.events()) {
+      boolean starts =
           event.kind() == TimelineEvent.Kind.GRANTED || event.kind() == TimelineEvent.Kind.RESYNC;
-      boolean known = all.stream().anyMatch(held -> held.token() == event.token());
-      if (begins && event.token() != 0 && !known) {
+      boolean known = all.stream().anyMatch(interval -> interval.token() == event.token());
+      if (starts && event.token() != 0 && !known) {
         Predicate<TimelineEvent> ended =
             m -> m.kind() == TimelineEvent.Kind.ENDED && m.token() == event.token();
         all.add(
-            new Held(
+            new Interval(
                 event.candidate(),
                 event.token(),
                 new Timeline.Span(event.atNanos(), until(report, ended)),
                 promoted(report, event.token()),
-                report.marks().stream()
+                report.events().stream()
                     .filter(ended)
                     .findFirst()
                     .map(TimelineEvent::text)
@@ -44,16 +44,16 @@ final class LeadershipIntervals {
   }
 
   private static OptionalLong promoted(GameDayReport report, long token) {
-    return report.marks().stream()
+    return report.events().stream()
         .filter(m -> m.kind() == TimelineEvent.Kind.PROMOTED && m.token() == token)
         .mapToLong(TimelineEvent::atNanos)
         .findFirst();
   }
 
-  /** The stretches from a fault of a candidate's to when it was undone. */
-  static List<Held> pauses(GameDayReport report) {
-    List<Held> all = new ArrayList<>();
-    for (TimelineEvent event : report.marks()) {
+  /** Returns the intervals from each pause of a candidate until it was resumed. */
+  static List<Interval> pauses(GameDayReport report) {
+    List<Interval> all = new ArrayList<>();
+    for (TimelineEvent event : report.events()) {
       if (event.kind() == TimelineEvent.Kind.FAULT && event.text().startsWith("SIGSTOP")) {
         Predicate<TimelineEvent> healed =
             m ->
@@ -61,14 +61,15 @@ final class LeadershipIntervals {
                     && m.candidate().equals(event.candidate())
                     && m.atNanos() > event.atNanos();
         Timeline.Span span = new Timeline.Span(event.atNanos(), until(report, healed));
-        all.add(new Held(event.candidate(), event.token(), span, OptionalLong.empty(), "paused"));
+        all.add(
+            new Interval(event.candidate(), event.token(), span, OptionalLong.empty(), "paused"));
       }
     }
     return all;
   }
 
   private static long until(GameDayReport report, Predicate<TimelineEvent> end) {
-    return report.marks().stream()
+    return report.events().stream()
         .filter(end)
         .mapToLong(TimelineEvent::atNanos)
         .findFirst()

@@ -15,7 +15,7 @@ import java.util.concurrent.CompletionException;
  * <p>Runs on its own thread until it is interrupted. Any thread can read the results.
  */
 final class LeaseSampler implements Runnable {
-  /** How the mark of a lock delay begins. */
+  /** The prefix of the timeline note that records a lock delay. */
   static final String LOCK_DELAY = "lock delay";
 
   private static final long PERIOD_MILLIS = 250;
@@ -36,8 +36,8 @@ final class LeaseSampler implements Runnable {
   public void run() {
     try {
       while (!Thread.currentThread().isInterrupted()) {
-        long asked = System.nanoTime();
-        look(asked);
+        long requestNanos = System.nanoTime();
+        sample(requestNanos);
         Thread.sleep(PERIOD_MILLIS);
       }
     } catch (InterruptedException e) {
@@ -45,22 +45,22 @@ final class LeaseSampler implements Runnable {
     }
   }
 
-  private void look(long askedNanos) throws InterruptedException {
+  private void sample(long requestNanos) throws InterruptedException {
     try {
       coordinator
           .elections()
           .find(election, Freshness.LINEARIZABLE)
-          .thenAccept(read -> read.value().ifPresent(listed -> seen(listed, askedNanos)))
+          .thenAccept(read -> read.value().ifPresent(listed -> update(listed, requestNanos)))
           .get();
     } catch (CompletionException | java.util.concurrent.ExecutionException e) {
-      // The coordinator does not answer now: its marks tell that.
+      // The coordinator is unavailable, which the timeline's connection events show.
     }
   }
 
-  private synchronized void seen(Elections.Listed listed, long askedNanos) {
+  private synchronized void update(Elections.Listed listed, long requestNanos) {
     Optional<ElectionView.Holder> holder = listed.view().holder();
     if (holder.isPresent() && listed.leaseLeftMillis() >= 0) {
-      long end = askedNanos + listed.leaseLeftMillis() * 1_000_000;
+      long end = requestNanos + listed.leaseLeftMillis() * 1_000_000;
       endNanosByToken.merge(holder.get().token().value(), end, Math::max);
     }
     listed
@@ -79,7 +79,7 @@ final class LeaseSampler implements Runnable {
             });
   }
 
-  /** Where each leadership's lease would have ended, by token. */
+  /** Returns when each leadership's lease would have expired, by token. */
   synchronized java.util.SortedMap<Long, Long> ends() {
     return new TreeMap<>(endNanosByToken);
   }

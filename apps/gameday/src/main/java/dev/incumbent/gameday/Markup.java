@@ -1,10 +1,10 @@
 package dev.incumbent.gameday;
 
-/** Words within HTML, XML and SVG. */
+/** Escapes text for HTML, XML and SVG. */
 final class Markup {
   private Markup() {}
 
-  /** As the text of an element or of an attribute; what XML cannot hold is shown as a question. */
+  /** Escapes element or attribute text. Characters that XML forbids become question marks. */
   static String escape(String text) {
     StringBuilder escaped = new StringBuilder();
     text.codePoints()

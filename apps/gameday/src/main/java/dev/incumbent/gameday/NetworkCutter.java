@@ -46,14 +46,14 @@ final class NetworkCutter implements AutoCloseable {
 
   private final String chain;
   private @Nullable Process shell;
-  private @Nullable BufferedReader told;
+  private @Nullable BufferedReader output;
 
-  /** Cuts nothing yet. */
+  /** Creates a cutter, without changing any rules yet. */
   NetworkCutter(String chain) {
     this.chain = chain;
   }
 
-  /** Drops what the node's network sends to these addresses, and what they send to it. */
+  /** Drops all packets between the node's network stack and the given addresses. */
   synchronized void cut(NodeNetwork node, List<InetAddress> others) {
     List<String> command = new ArrayList<>(List.of("/bin/sh", "-c", SCRIPT, "sh", chain));
     command.add(others.stream().map(InetAddress::getHostAddress).collect(Collectors.joining(" ")));
@@ -64,11 +64,11 @@ final class NetworkCutter implements AutoCloseable {
       BufferedReader lines =
           new BufferedReader(
               new InputStreamReader(started.getInputStream(), StandardCharsets.UTF_8));
-      told = lines;
+      output = lines;
       String first = lines.readLine();
       if (!DONE.equals(first)) {
         throw new IllegalStateException(
-            "cannot create the partition on " + node.words() + ": " + first);
+            "cannot create the partition on " + node.description() + ": " + first);
       }
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start /bin/sh to filter packets", e);
@@ -76,22 +76,22 @@ final class NetworkCutter implements AutoCloseable {
   }
 
   /**
-   * Takes the cut away.
+   * Removes the partition.
    *
-   * @return how many packets were dropped; empty if nothing was cut
-   * @throws IllegalStateException if rules may be left
+   * @return how many packets were dropped; empty if there was no partition
+   * @throws IllegalStateException if rules may remain
    */
   synchronized OptionalLong heal() {
-    Process cutting = shell;
-    BufferedReader lines = told;
-    if (cutting == null || lines == null) {
+    Process process = shell;
+    BufferedReader lines = output;
+    if (process == null || lines == null) {
       return OptionalLong.empty();
     }
     shell = null;
     try {
-      cutting.getOutputStream().close();
+      process.getOutputStream().close();
       long dropped = lines.lines().mapToLong(NetworkCutter::dropped).sum();
-      if (cutting.onExit().join().exitValue() != 0) {
+      if (process.onExit().join().exitValue() != 0) {
         throw new IllegalStateException(
             "packet filter rules may be left over; check with: iptables -S " + chain);
       }
@@ -101,13 +101,13 @@ final class NetworkCutter implements AutoCloseable {
     }
   }
 
-  /** How many packets a line of the list of rules tells of; 0 of any other line. */
+  /** Returns the packet count of a DROP rule in an iptables listing; 0 for any other line. */
   static long dropped(String line) {
-    String[] words = line.strip().split("\\s+", -1);
-    return words.length > 3 && words[2].equals("DROP") ? Long.parseLong(words[0]) : 0;
+    String[] fields = line.strip().split("\\s+", -1);
+    return fields.length > 3 && fields[2].equals("DROP") ? Long.parseLong(fields[0]) : 0;
   }
 
-  /** Takes away what is cut still. Idempotent. */
+  /** Removes the partition if it still exists. Idempotent. */
   @Override
   public void close() {
     var unused = heal();

@@ -9,15 +9,15 @@ import java.util.List;
 import java.util.stream.Stream;
 
 /**
- * The network stack that a node of the coordinator has for itself: that of this machine, or of one
- * of its network namespaces.
+ * The network stack that a coordinator node has to itself: this machine's, or that of one of its
+ * network namespaces.
  *
  * @param ip the node's address on it
  * @param iptables the command that filters its packets
- * @param words for people
+ * @param description for the plan and error messages
  */
-record NodeNetwork(String ip, List<String> iptables, String words) {
-  /** What it takes to cut a node off. */
+record NodeNetwork(String ip, List<String> iptables, String description) {
+  /** What partitioning a node requires. */
   static final String NEEDS =
       "partition requires root and a node with its own network stack: a real host (run "
           + "the game day on that host), or a local cluster from 'incumbent dev --hosts'";
@@ -26,7 +26,7 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
     iptables = List.copyOf(iptables);
   }
 
-  /** That of a node, apart from all others; or bad input. */
+  /** Returns a node's network stack, and refuses the game day if another node shares it. */
   static NodeNetwork require(String node, List<String> others) {
     if (!Shell.ask(List.of("id", "-u")).text().equals("0")) {
       throw new GameDayRefusedException(NEEDS + "; this user is not root");
@@ -46,9 +46,9 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
     return network;
   }
 
-  /** The namespaces of this machine, as far as they have names, that have that address. */
+  /** Returns this machine's named network namespaces that have the address. */
   static List<String> namespacesOf(InetAddress ip) {
-    return namespaces().filter(name -> has(name, ip.getHostAddress())).toList();
+    return namespaces().filter(name -> hasAddress(name, ip.getHostAddress())).toList();
   }
 
   private static NodeNetwork find(String node, InetAddress ip) {
@@ -61,7 +61,7 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
           List.of("ip", "netns", "exec", name, "iptables"),
           "network namespace " + name + " of this machine");
     }
-    if (namespaces.isEmpty() && isOfThisMachine(ip)) {
+    if (namespaces.isEmpty() && isLocal(ip)) {
       return new NodeNetwork(address, List.of("iptables"), "this machine");
     }
     throw new GameDayRefusedException(
@@ -69,19 +69,19 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
   }
 
   private static Stream<String> namespaces() {
-    Shell.Output answer = Shell.ask(List.of("ip", "netns", "list"));
-    return answer.ok()
-        ? answer.text().lines().map(line -> line.split(" ", 2)[0]).filter(n -> !n.isBlank())
+    Shell.Output output = Shell.ask(List.of("ip", "netns", "list"));
+    return output.ok()
+        ? output.text().lines().map(line -> line.split(" ", 2)[0]).filter(n -> !n.isBlank())
         : Stream.empty();
   }
 
-  private static boolean has(String namespace, String address) {
+  private static boolean hasAddress(String namespace, String address) {
     return Shell.ask(List.of("ip", "-n", namespace, "-4", "-o", "addr", "show"))
         .text()
         .contains(" inet " + address + "/");
   }
 
-  private static boolean isOfThisMachine(InetAddress ip) {
+  private static boolean isLocal(InetAddress ip) {
     try {
       return NetworkInterface.getByInetAddress(ip) != null;
     } catch (IOException e) {
@@ -89,7 +89,7 @@ record NodeNetwork(String ip, List<String> iptables, String words) {
     }
   }
 
-  /** A node's address without its port. */
+  /** Resolves the IP address of a node's {@code host:port}. */
   static InetAddress ip(String node) {
     try {
       InetAddress ip = InetAddress.getByName(node.substring(0, node.lastIndexOf(':')));

@@ -14,7 +14,7 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The process on this machine that listens on a coordinator node's address: it is found by the
+ * Finds the local process that listens on a coordinator node's address. It is identified by its
  * socket, not by its name.
  */
 final class NodeProcess {
@@ -26,16 +26,16 @@ final class NodeProcess {
 
   private NodeProcess() {}
 
-  /** Where to look: the processes, and the tables of the sockets that they may have. */
-  private record Place(List<ProcessEntry> processes, Path tables) {}
+  /** The processes to search, and the directory of their socket tables. */
+  private record Scope(List<ProcessEntry> processes, Path tables) {}
 
-  /** It, or bad input. */
+  /** Returns the process, or refuses the game day unless exactly one is found. */
   static ProcessEntry require(String address) {
     int colon = address.lastIndexOf(':');
-    Place place = place(address, address.substring(0, Math.max(0, colon)));
-    Set<String> sockets = sockets(place.tables(), Integer.parseInt(address.substring(colon + 1)));
+    Scope scope = scope(address, address.substring(0, Math.max(0, colon)));
+    Set<String> sockets = sockets(scope.tables(), Integer.parseInt(address.substring(colon + 1)));
     List<ProcessEntry> found =
-        place.processes().stream()
+        scope.processes().stream()
             .filter(entry -> entry.openFiles().stream().anyMatch(sockets::contains))
             .toList();
     if (found.size() != 1) {
@@ -49,11 +49,11 @@ final class NodeProcess {
     return found.get(0);
   }
 
-  private static Place place(String address, String host) {
+  private static Scope scope(String address, String host) {
     try {
       InetAddress ip = InetAddress.getByName(host);
       if (ip.isLoopbackAddress() || NetworkInterface.getByInetAddress(ip) != null) {
-        return new Place(ProcessEntry.all(), PROC.resolve("net"));
+        return new Scope(ProcessEntry.all(), PROC.resolve("net"));
       }
       return inNamespace(ip)
           .orElseThrow(
@@ -69,8 +69,8 @@ final class NodeProcess {
     }
   }
 
-  /** The one namespace of this machine that has the address, as {@code dev --hosts} makes them. */
-  private static Optional<Place> inNamespace(InetAddress ip) {
+  /** Searches the only local namespace with the address, as created by {@code dev --hosts}. */
+  private static Optional<Scope> inNamespace(InetAddress ip) {
     List<String> namespaces = NodeNetwork.namespacesOf(ip);
     if (namespaces.size() != 1) {
       return Optional.empty();
@@ -83,19 +83,19 @@ final class NodeProcess {
             .toList();
     return processes.stream()
         .findFirst()
-        .map(any -> new Place(processes, PROC.resolve(any.pid() + "/net")));
+        .map(any -> new Scope(processes, PROC.resolve(any.pid() + "/net")));
   }
 
-  /** What links to a socket that listens on that port look like. */
+  /** Returns the file descriptor link targets of the sockets that listen on the port. */
   private static Set<String> sockets(Path tables, int port) {
     TreeSet<String> sockets = new TreeSet<>();
     for (String table : List.of("tcp", "tcp6")) {
       for (String line : lines(tables.resolve(table))) {
-        String[] words = line.trim().split("\\s+", -1);
-        if (words.length > INODE
-            && words[STATE].equals(LISTENING)
-            && words[LOCAL_ADDRESS].endsWith(String.format(Locale.ROOT, ":%04X", port))) {
-          sockets.add("socket:[" + words[INODE] + "]");
+        String[] fields = line.trim().split("\\s+", -1);
+        if (fields.length > INODE
+            && fields[STATE].equals(LISTENING)
+            && fields[LOCAL_ADDRESS].endsWith(String.format(Locale.ROOT, ":%04X", port))) {
+          sockets.add("socket:[" + fields[INODE] + "]");
         }
       }
     }

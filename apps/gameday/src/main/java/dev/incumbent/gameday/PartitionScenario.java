@@ -14,8 +14,8 @@ import org.jspecify.annotations.Nullable;
  * leaderships continue (L-3), and the node returns.
  */
 final class PartitionScenario implements ScenarioRun {
-  private static final long LOOK_MILLIS = 50;
-  private static final Duration DEFAULT_HOLD = Duration.ofSeconds(5);
+  private static final long POLL_MILLIS = 50;
+  private static final Duration DEFAULT_DURATION = Duration.ofSeconds(5);
 
   private final GamedayConfig config;
   private @Nullable NodeNetwork network;
@@ -36,7 +36,7 @@ final class PartitionScenario implements ScenarioRun {
     String node = Continuity.node(config, initial);
     NodeNetwork found = NodeNetwork.require(node, others(initial));
     network = found;
-    return "node " + node + " is the only node on " + found.words();
+    return "node " + node + " is the only node on " + found.description();
   }
 
   private String addresses(InitialState initial) {
@@ -59,8 +59,8 @@ final class PartitionScenario implements ScenarioRun {
         .toList();
   }
 
-  private Duration hold() {
-    return config.pause().orElse(DEFAULT_HOLD);
+  private Duration duration() {
+    return config.pause().orElse(DEFAULT_DURATION);
   }
 
   @Override
@@ -72,60 +72,61 @@ final class PartitionScenario implements ScenarioRun {
             + " and "
             + String.join(", ", others(initial))
             + ", using an iptables chain on "
-            + network().words(),
+            + network().description(),
         "check which node is the Raft leader, and whether the partitioned node reports "
             + "that it has no quorum",
-        "remove the chain after " + hold().toMillis() + " ms, and wait for the node to return",
+        "remove the chain after " + duration().toMillis() + " ms, and wait for the node to return",
         "check whether '" + initial.holder().candidate() + "' is still the leader");
   }
 
   @Override
   public void play(GameDayContext context) throws InterruptedException {
-    ElectionView.Holder holder = context.survey().holder();
-    String node = Continuity.node(config, context.survey());
-    ProbeWriter writing = new ProbeWriter(context, holder);
-    if (!writing.once("before the partition")) {
+    ElectionView.Holder holder = context.initial().holder();
+    String node = Continuity.node(config, context.initial());
+    ProbeWriter probe = new ProbeWriter(context, holder);
+    if (!probe.write("before the partition")) {
       context.rule(RuleResult.notJudged("L-3", "no write was acknowledged before the fault"));
       return;
     }
     long fault = System.nanoTime();
     context
         .cutter()
-        .cut(network(), others(context.survey()).stream().map(NodeNetwork::ip).toList());
+        .cut(network(), others(context.initial()).stream().map(NodeNetwork::ip).toList());
     context.timeline().add(TimelineEvent.Kind.FAULT, "", 0, "partitioned: node " + node);
-    Continuity.awaitWrite(context, writing, "cutToAcknowledgedWrite", fault);
-    CutOff cutOff = new CutOff(context, node, fault);
-    watch(context, cutOff, fault, writing);
-    context.rule(cutOff.ruling(heal(context, node)));
-    awaitBack(context, node, writing);
-    context.unavailable().over();
-    Continuity.judge(context, holder);
+    Continuity.awaitWrite(context, probe, "cutToAcknowledgedWrite", fault);
+    PartitionObserver observer = new PartitionObserver(context, node, fault);
+    watch(context, observer, fault, probe);
+    context.rule(observer.result(heal(context, node)));
+    awaitRejoin(context, node, probe);
+    context.unavailable().finish();
+    Continuity.check(context, holder);
   }
 
-  /** Looks at the nodes, while writes go on, until the cut has lasted long enough. */
-  private void watch(GameDayContext context, CutOff cutOff, long fault, ProbeWriter writing)
+  /** Polls the nodes and keeps writing until the partition has lasted long enough. */
+  private void watch(
+      GameDayContext context, PartitionObserver observer, long fault, ProbeWriter probe)
       throws InterruptedException {
-    while (System.nanoTime() - fault < hold().toNanos()) {
-      cutOff.look(context.coordinator().nodes());
-      boolean unused = writing.once("");
-      Thread.sleep(LOOK_MILLIS);
+    while (System.nanoTime() - fault < duration().toNanos()) {
+      observer.update(context.coordinator().nodes());
+      boolean unused = probe.write("");
+      Thread.sleep(POLL_MILLIS);
     }
   }
 
-  /** Returns how many packets were dropped. */
+  /** Removes the partition, and returns how many packets it dropped. */
   private static long heal(GameDayContext context, String node) {
     long dropped = context.cutter().heal().orElse(0);
-    String words = "reconnected: node " + node + "; " + dropped + " packets were dropped";
-    context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, words);
+    String detail = "reconnected: node " + node + "; " + dropped + " packets were dropped";
+    context.timeline().add(TimelineEvent.Kind.HEALED, "", 0, detail);
     return dropped;
   }
 
-  private void awaitBack(GameDayContext context, String node, ProbeWriter writing)
+  private void awaitRejoin(GameDayContext context, String node, ProbeWriter probe)
       throws InterruptedException {
     long healed = System.nanoTime();
-    while (System.nanoTime() - healed < config.patience().toNanos()) {
-      boolean unused = writing.once("");
-      if (isBack(context.coordinator().nodes(), node)) {
+    while (System.nanoTime() - healed < config.timeout().toNanos()) {
+      boolean unused = probe.write("");
+      if (hasRejoined(context.coordinator().nodes(), node)) {
         context.measure("healToNodeBack", System.nanoTime() - healed);
         context
             .timeline()
@@ -133,13 +134,13 @@ final class PartitionScenario implements ScenarioRun {
         context.rule(RuleResult.of("L-2", true, "the partitioned node returned"));
         return;
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
     context.rule(RuleResult.of("L-2", false, "the partitioned node did not return"));
   }
 
-  /** In touch with a majority, in the term of the node that leads. */
-  private static boolean isBack(List<NodeReport> nodes, String node) {
+  /** Whether the node has a quorum and is in the Raft leader's term. */
+  private static boolean hasRejoined(List<NodeReport> nodes, String node) {
     Optional<NodeView> leader = InitialState.leader(nodes);
     return nodes.stream()
         .filter(report -> report.address().equals(node))

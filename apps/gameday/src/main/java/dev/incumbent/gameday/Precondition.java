@@ -2,14 +2,14 @@ package dev.incumbent.gameday;
 
 import java.util.function.Supplier;
 
-/** One precondition, and how it was found. */
-record Precondition(String what, boolean ok, String words) {
-  /** Holds if {@code find} returns; else its refusal says why not. */
-  static Precondition of(String what, Supplier<String> find) {
+/** A precondition, whether it holds, and what the check found. */
+record Precondition(String name, boolean ok, String detail) {
+  /** Holds if {@code check} returns. Otherwise its exception gives the reason. */
+  static Precondition of(String name, Supplier<String> check) {
     try {
-      return new Precondition(what, true, find.get());
+      return new Precondition(name, true, check.get());
     } catch (GameDayRefusedException e) {
-      return new Precondition(what, false, String.valueOf(e.getMessage()));
+      return new Precondition(name, false, String.valueOf(e.getMessage()));
     }
   }
 }

@@ -16,7 +16,7 @@ final class Preconditions {
     checks.add(cluster(initial));
     checks.add(quorum(initial));
     checks.add(holder(initial));
-    checks.add(standing(initial));
+    checks.add(standby(initial));
     checks.add(unblocked(initial));
     return checks;
   }
@@ -37,9 +37,9 @@ final class Preconditions {
   }
 
   private static Precondition quorum(InitialState initial) {
-    List<String> silent =
+    List<String> unresponsive =
         initial.nodes().stream().filter(n -> n.view().isEmpty()).map(NodeReport::address).toList();
-    boolean ok = initial.hasQuorum() && initial.leader().isPresent() && silent.isEmpty();
+    boolean ok = initial.hasQuorum() && initial.leader().isPresent() && unresponsive.isEmpty();
     String leader =
         initial
             .leader()
@@ -48,9 +48,9 @@ final class Preconditions {
     return new Precondition(
         "quorum",
         ok,
-        silent.isEmpty()
+        unresponsive.isEmpty()
             ? initial.nodes().size() + " nodes, " + leader
-            : leader + "; not responding: " + String.join(", ", silent));
+            : leader + "; not responding: " + String.join(", ", unresponsive));
   }
 
   private static Precondition holder(InitialState initial) {
@@ -67,7 +67,7 @@ final class Preconditions {
                         + "' with token "
                         + h.token()
                         + ", "
-                        + EnumWords.of(h.revocation())
+                        + EnumNames.of(h.revocation())
                         + ", lease "
                         + h.ttlMillis()
                         + " ms"
@@ -76,7 +76,7 @@ final class Preconditions {
         .orElseGet(() -> new Precondition("holder", false, "the election has no leader"));
   }
 
-  private static Precondition standing(InitialState initial) {
+  private static Precondition standby(InitialState initial) {
     List<ElectionView.Waiting> queue = initial.view().queue();
     return new Precondition(
         "standing",

@@ -19,25 +19,25 @@ final class ProbeWriter {
     this.writer = context.writer(holder);
   }
 
-  /** Writes once; whether it was acknowledged. It is shown if {@code when} says something. */
-  boolean once(String when) {
-    ProbeWrites.Offered offered = context.offers().put(writer, "write " + ++writes);
-    if (offered.accepted()) {
+  /** Writes once; true if acknowledged. A non-empty {@code when} adds it to the timeline. */
+  boolean write(String when) {
+    ProbeKey.Outcome outcome = context.probes().put(writer, "write " + ++writes);
+    if (outcome.accepted()) {
       context.unavailable().acknowledged();
     }
     if (!when.isEmpty()) {
       TimelineEvent.Kind kind =
-          offered.accepted() ? TimelineEvent.Kind.ACCEPTED : TimelineEvent.Kind.NOTE;
-      context.mark(kind, holder, "write " + when + ": " + offered.words());
+          outcome.accepted() ? TimelineEvent.Kind.ACCEPTED : TimelineEvent.Kind.NOTE;
+      context.mark(kind, holder, "write " + when + ": " + outcome.detail());
     }
-    return offered.accepted();
+    return outcome.accepted();
   }
 
-  /** Writes until one is acknowledged; whether one was in time. */
-  boolean untilAcknowledged(Duration atMost) throws InterruptedException {
+  /** Retries until a write is acknowledged, and returns false on a timeout. */
+  boolean writeUntilAcknowledged(Duration timeout) throws InterruptedException {
     long start = System.nanoTime();
-    while (System.nanoTime() - start < atMost.toNanos()) {
-      if (once("")) {
+    while (System.nanoTime() - start < timeout.toNanos()) {
+      if (write("")) {
         context.mark(TimelineEvent.Kind.ACCEPTED, holder, "first write after the fault");
         return true;
       }

@@ -9,22 +9,22 @@ import java.util.stream.LongStream;
 import java.util.stream.Stream;
 
 /**
- * A process as Linux lists it.
+ * A process as listed in {@code /proc}.
  *
  * @param group its process group
- * @param startTicks when it started, in clock ticks since the machine did: with the id it names one
- *     process and never a later one
- * @param state {@code R}, {@code S}, {@code T} for stopped, {@code Z} for ended …
+ * @param startTicks when it started, in clock ticks since boot. Together with the id, this
+ *     identifies the process even if the id is reused
+ * @param state {@code R}, {@code S}, {@code T} for stopped, {@code Z} for exited, and so on
  */
 record ProcessEntry(long pid, long parent, long group, long startTicks, char state) {
   private static final Path PROC = Path.of("/proc");
 
-  /** Whether processes can be looked at on this machine. */
+  /** Whether this machine has {@code /proc}. */
   static boolean isSupported() {
     return Files.isReadable(PROC.resolve("self/stat"));
   }
 
-  /** The process of that id, if there is one. */
+  /** Returns the process with the given id, if there is one. */
   static Optional<ProcessEntry> find(long pid) {
     try {
       return parse(Files.readString(PROC.resolve(Long.toString(pid)).resolve("stat")));
@@ -33,40 +33,40 @@ record ProcessEntry(long pid, long parent, long group, long startTicks, char sta
     }
   }
 
-  /** Every process that is there, in order of id. */
+  /** Returns all processes, in order of id. */
   static List<ProcessEntry> all() {
     LongStream pids = ProcessHandle.allProcesses().mapToLong(ProcessHandle::pid).sorted();
     return pids.boxed().flatMap(pid -> find(pid).stream()).toList();
   }
 
-  /** The text after the command's name, which may itself have spaces and parentheses. */
+  /** Parses the fields after the command name, which may contain spaces and parentheses. */
   static Optional<ProcessEntry> parse(String stat) {
     int name = stat.lastIndexOf(')');
-    String[] words = stat.substring(name + 1).trim().split(" ", -1);
-    if (name < 0 || words.length < 20) {
+    String[] fields = stat.substring(name + 1).trim().split(" ", -1);
+    if (name < 0 || fields.length < 20) {
       return Optional.empty();
     }
     long pid = Long.parseLong(stat.substring(0, stat.indexOf(' ')));
     return Optional.of(
         new ProcessEntry(
             pid,
-            Long.parseLong(words[1]),
-            Long.parseLong(words[2]),
-            Long.parseLong(words[19]),
-            words[0].charAt(0)));
+            Long.parseLong(fields[1]),
+            Long.parseLong(fields[2]),
+            Long.parseLong(fields[19]),
+            fields[0].charAt(0)));
   }
 
-  /** Whether this very process is still there and has not ended. */
+  /** Whether this process, and not a later one with its id, is still running. */
   boolean isAlive() {
-    return now().filter(entry -> entry.state != 'Z').isPresent();
+    return refresh().filter(entry -> entry.state != 'Z').isPresent();
   }
 
-  /** This very process as it is now. */
-  Optional<ProcessEntry> now() {
+  /** Reads this process's current entry; empty if it is gone or its id was reused. */
+  Optional<ProcessEntry> refresh() {
     return find(pid).filter(entry -> entry.startTicks == startTicks);
   }
 
-  /** Its command line, for people; empty if it may not be read. */
+  /** Returns the command line; empty if it cannot be read. */
   String commandLine() {
     try {
       String raw = Files.readString(PROC.resolve(Long.toString(pid)).resolve("cmdline"));
@@ -76,7 +76,7 @@ record ProcessEntry(long pid, long parent, long group, long startTicks, char sta
     }
   }
 
-  /** The files that it has open, as links tell them; empty if they may not be read. */
+  /** Returns the link targets of the open file descriptors; empty if they cannot be read. */
   List<String> openFiles() {
     try (Stream<Path> files = Files.list(PROC.resolve(Long.toString(pid)).resolve("fd"))) {
       return files.flatMap(file -> link(file).stream()).toList();

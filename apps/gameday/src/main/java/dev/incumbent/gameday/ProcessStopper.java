@@ -18,9 +18,7 @@ import java.util.stream.Collectors;
  * <p>If the shell is killed too, processes can stay paused. Thread-safe.
  */
 final class ProcessStopper implements AutoCloseable {
-  /**
-   * How often a candidate that goes on making processes is looked at before it counts as stopped.
-   */
+  /** The limit on passes over a candidate that keeps starting processes. */
   private static final int MAX_ROUNDS = 20;
 
   private static final String SCRIPT =
@@ -38,7 +36,7 @@ final class ProcessStopper implements AutoCloseable {
       """;
 
   private final Process shell;
-  private final PrintStream orders;
+  private final PrintStream commands;
   private final List<ProcessEntry> stopped = new ArrayList<>();
 
   ProcessStopper() {
@@ -51,11 +49,11 @@ final class ProcessStopper implements AutoCloseable {
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start /bin/sh to resume paused processes", e);
     }
-    orders = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
+    commands = new PrintStream(shell.getOutputStream(), true, StandardCharsets.US_ASCII);
   }
 
-  /** Refuses if one of these may not be signalled by this user. */
-  static void requireRights(List<ProcessEntry> entries) {
+  /** Refuses the game day if this user may not signal all of the processes. */
+  static void requirePermission(List<ProcessEntry> entries) {
     if (!kill("0", entries)) {
       throw new GameDayRefusedException(
           "this user is not permitted to signal processes "
@@ -64,18 +62,18 @@ final class ProcessStopper implements AutoCloseable {
     }
   }
 
-  /** Stops everything of a candidate, what it starts meanwhile included; returns what was. */
+  /** Pauses a candidate's processes, including any started meanwhile, and returns them. */
   synchronized List<ProcessEntry> stop(CandidateProcesses candidate) {
-    List<ProcessEntry> now = new ArrayList<>();
+    List<ProcessEntry> paused = new ArrayList<>();
     for (int round = 0; round < MAX_ROUNDS; round++) {
       List<ProcessEntry> fresh =
           candidate.parts().all().stream().filter(e -> e.state() != 'Z' && !isStopped(e)).toList();
       if (fresh.isEmpty()) {
-        return now;
+        return paused;
       }
-      fresh.forEach(entry -> orders.println("stopped " + entry.pid()));
+      fresh.forEach(entry -> commands.println("stopped " + entry.pid()));
       stopped.addAll(fresh);
-      now.addAll(fresh);
+      paused.addAll(fresh);
       kill("STOP", fresh);
     }
     throw new IllegalStateException(
@@ -87,39 +85,39 @@ final class ProcessStopper implements AutoCloseable {
         .anyMatch(e -> e.pid() == entry.pid() && e.startTicks() == entry.startTicks());
   }
 
-  /** Continues these. */
+  /** Resumes the given processes. */
   synchronized void resume(List<ProcessEntry> entries) {
     kill("CONT", entries);
-    entries.forEach(entry -> orders.println("continued " + entry.pid()));
+    entries.forEach(entry -> commands.println("continued " + entry.pid()));
     stopped.removeIf(e -> entries.stream().anyMatch(other -> other.pid() == e.pid()));
   }
 
-  /** Continues everything that is stopped still; how many processes that was. */
+  /** Resumes every process that is still paused, and returns their number. */
   synchronized int resumeAll() {
     List<ProcessEntry> all = List.copyOf(stopped);
     resume(all);
     return all.size();
   }
 
-  /** Ends these by SIGKILL. */
+  /** Kills the processes with SIGKILL. */
   static void crash(List<ProcessEntry> entries) {
     kill("KILL", entries);
   }
 
-  /** Whether all of them that are still there took the signal. */
+  /** Sends a signal, and returns whether every process that is still alive received it. */
   private static boolean kill(String signal, List<ProcessEntry> entries) {
-    List<ProcessEntry> there = entries.stream().filter(ProcessEntry::isAlive).toList();
-    if (there.isEmpty()) {
+    List<ProcessEntry> alive = entries.stream().filter(ProcessEntry::isAlive).toList();
+    if (alive.isEmpty()) {
       return true;
     }
     try {
       Process kill =
-          new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + ids(there))
+          new ProcessBuilder("/bin/sh", "-c", "kill -" + signal + " " + ids(alive))
               .redirectErrorStream(true)
               .redirectOutput(Redirect.DISCARD)
               .start();
-      boolean taken = kill.waitFor() == 0;
-      return taken || there.stream().noneMatch(ProcessEntry::isAlive);
+      boolean delivered = kill.waitFor() == 0;
+      return delivered || alive.stream().noneMatch(ProcessEntry::isAlive);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot start /bin/sh to send signals", e);
     } catch (InterruptedException e) {
@@ -132,10 +130,10 @@ final class ProcessStopper implements AutoCloseable {
     return entries.stream().map(e -> Long.toString(e.pid())).collect(Collectors.joining(" "));
   }
 
-  /** Continues what is stopped still. Idempotent. */
+  /** Resumes every process that is still paused. Idempotent. */
   @Override
   public void close() {
     resumeAll();
-    orders.close();
+    commands.close();
   }
 }

@@ -10,7 +10,7 @@ import java.util.List;
 final class RestartCommand {
   private RestartCommand() {}
 
-  /** Starts it and leaves it alone: it may be the very process that was ended, and go on. */
+  /** Starts the command without waiting, because it may itself be the restarted process. */
   static void start(GameDayRunner runner, String command, String node) {
     ProcessBuilder builder =
         runner

@@ -1,20 +1,20 @@
 package dev.incumbent.gameday;
 
 /** The result for one rule of {@code docs/spec.md}. */
-record RuleResult(String rule, State state, String words) {
-  /** How it came out. */
+record RuleResult(String rule, State state, String detail) {
+  /** Whether the rule held. */
   enum State {
     HELD,
     VIOLATED,
-    /** What was seen does not decide it. */
+    /** The observations do not decide the rule. */
     NOT_JUDGED
   }
 
-  static RuleResult of(String rule, boolean held, String words) {
-    return new RuleResult(rule, held ? State.HELD : State.VIOLATED, words);
+  static RuleResult of(String rule, boolean held, String detail) {
+    return new RuleResult(rule, held ? State.HELD : State.VIOLATED, detail);
   }
 
-  static RuleResult notJudged(String rule, String words) {
-    return new RuleResult(rule, State.NOT_JUDGED, words);
+  static RuleResult notJudged(String rule, String detail) {
+    return new RuleResult(rule, State.NOT_JUDGED, detail);
   }
 }

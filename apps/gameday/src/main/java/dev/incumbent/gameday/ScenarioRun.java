@@ -2,22 +2,22 @@ package dev.incumbent.gameday;
 
 import java.util.List;
 
-/** A scenario: what it needs, what it would do, and how it is done. */
+/** A scenario's preconditions, plan and execution. */
 interface ScenarioRun {
-  /** What must be so besides what each scenario needs; finds on whom it acts. Changes nothing. */
+  /** Checks the scenario's own preconditions and finds its target. Changes nothing. */
   List<Precondition> checks(InitialState initial);
 
-  /** What it does, to whom, a step a line; asked only after all checks held. */
+  /** Describes the steps, one per line. Only called after all preconditions have held. */
   List<String> plan(InitialState initial);
 
   /**
-   * Does it. What it stops is continued by the stage's stopper if it is interrupted.
+   * Runs the scenario. If it is interrupted, the context's stopper resumes paused processes.
    *
    * @throws InterruptedException if the game day was aborted
    */
   void play(GameDayContext context) throws InterruptedException;
 
-  /** The play of a scenario. */
+  /** Creates the configured scenario. */
   static ScenarioRun of(GamedayConfig config) {
     return switch (config.scenario()) {
       case LEADER_CRASH -> new LeaderCrashScenario(config);

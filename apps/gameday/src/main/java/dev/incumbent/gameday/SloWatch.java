@@ -4,7 +4,7 @@ import java.time.Duration;
 
 /** Aborts the game day as soon as an SLO is violated. Runs on its own thread. */
 final class SloWatch implements Runnable {
-  private static final long LOOK_MILLIS = 20;
+  private static final long POLL_MILLIS = 20;
 
   private final Slos slos;
   private final GameDayContext context;
@@ -20,18 +20,18 @@ final class SloWatch implements Runnable {
   public void run() {
     try {
       while (abort.reason().isEmpty()) {
-        look();
-        Thread.sleep(LOOK_MILLIS);
+        check();
+        Thread.sleep(POLL_MILLIS);
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void look() {
+  private void check() {
     Timeline timeline = context.timeline();
     Duration promotion =
-        GameDayReport.longest(GameDayReport.promotions(timeline.marks(), System.nanoTime()));
+        GameDayReport.longest(GameDayReport.promotions(timeline.events(), System.nanoTime()));
     slos
         .outcomes(
             Duration.ofNanos(timeline.leaderlessNanos()), promotion, context.unavailable().worst())

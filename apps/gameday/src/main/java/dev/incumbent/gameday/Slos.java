@@ -14,14 +14,14 @@ import java.util.Optional;
  */
 public record Slos(
     Optional<Duration> leaderless, Optional<Duration> promotion, Optional<Duration> unavailable) {
-  /** One of them and how it came out. */
+  /** An SLO's limit, and the worst value measured. */
   record Outcome(String name, Duration allowed, Duration worst) {
     boolean broken() {
       return worst.compareTo(allowed) > 0;
     }
   }
 
-  /** How each that was given came out. */
+  /** Returns the outcome of each configured SLO. */
   List<Outcome> outcomes(Duration leaderlessFor, Duration promotionFor, Duration unavailableFor) {
     List<Outcome> outcomes = new ArrayList<>();
     leaderless.ifPresent(d -> outcomes.add(new Outcome("leaderless", d, leaderlessFor)));

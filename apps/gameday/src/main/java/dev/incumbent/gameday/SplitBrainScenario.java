@@ -16,7 +16,7 @@ import java.util.Optional;
  * coordinator's count of rejected writes.
  */
 final class SplitBrainScenario implements ScenarioRun {
-  private static final Duration RETURN_PATIENCE = Duration.ofSeconds(10);
+  private static final Duration REJOIN_TIMEOUT = Duration.ofSeconds(10);
 
   private final GamedayConfig config;
   private final LeaderProcesses leader = new LeaderProcesses();
@@ -36,7 +36,7 @@ final class SplitBrainScenario implements ScenarioRun {
         "write a test key with the leader's token "
             + initial.holder().token()
             + ", which must be accepted",
-        "send SIGSTOP to " + LeaderProcesses.words(leader.candidate().parts()),
+        "send SIGSTOP to " + LeaderProcesses.describe(leader.candidate().parts()),
         "wait for a new leader, and at least for the lease of "
             + initial.holder().ttlMillis()
             + " ms",
@@ -48,32 +48,32 @@ final class SplitBrainScenario implements ScenarioRun {
 
   @Override
   public void play(GameDayContext context) throws InterruptedException {
-    ElectionView.Holder old = context.survey().holder();
+    ElectionView.Holder old = context.initial().holder();
     StaleWriter stale = new StaleWriter(context, old);
-    if (!stale.control()) {
+    if (!stale.controlWrite()) {
       return;
     }
     long fault = System.nanoTime();
     context.timeline().leaderDown();
     List<ProcessEntry> stopped = context.stopper().stop(leader.candidate());
     context.mark(TimelineEvent.Kind.FAULT, old, "SIGSTOP to " + ProcessStopper.ids(stopped));
-    boolean followed = context.awaitSuccessor(old, fault);
+    boolean replaced = context.awaitSuccessor(old, fault);
     outlastLease(old, fault);
-    if (followed) {
-      stale.offer("while it is paused");
+    if (replaced) {
+      stale.attempt("while it is paused");
     }
     resume(context, old, stopped);
     context.measure("paused", System.nanoTime() - fault);
-    awaitReturn(context, old);
-    if (followed) {
-      stale.offer("after it resumed");
+    awaitRejoin(context, old);
+    if (replaced) {
+      stale.attempt("after it resumed");
       stale.conclude();
     }
   }
 
   private void outlastLease(ElectionView.Holder old, long fault) throws InterruptedException {
-    Duration least = config.pause().orElse(Duration.ofMillis(old.ttlMillis()));
-    long left = least.toNanos() - (System.nanoTime() - fault);
+    Duration minimum = config.pause().orElse(Duration.ofMillis(old.ttlMillis()));
+    long left = minimum.toNanos() - (System.nanoTime() - fault);
     if (left > 0) {
       Thread.sleep(left / 1_000_000 + 1);
     }
@@ -95,30 +95,30 @@ final class SplitBrainScenario implements ScenarioRun {
     context.mark(TimelineEvent.Kind.HEALED, old, "SIGCONT to all");
   }
 
-  /** Until it stands again, or has ended; it may do neither, which breaks no rule. */
-  private void awaitReturn(GameDayContext context, ElectionView.Holder old)
+  /** Waits for the old leader to rejoin the election. Failing to rejoin violates no rule. */
+  private void awaitRejoin(GameDayContext context, ElectionView.Holder old)
       throws InterruptedException {
     long resumed = System.nanoTime();
     Optional<TimelineEvent> back =
         context
             .timeline()
-            .awaitMark(
+            .awaitEvent(
                 m ->
                     m.kind() == TimelineEvent.Kind.JOINED
                         && m.atNanos() > resumed
                         && m.candidate().equals(old.candidate().value()),
-                RETURN_PATIENCE);
+                REJOIN_TIMEOUT);
     back.ifPresent(m -> context.measure("resumedToStanding", m.atNanos() - resumed));
     if (back.isEmpty()) {
-      boolean lives = leader.candidate().isAlive();
+      boolean alive = leader.candidate().isAlive();
       context.mark(
           TimelineEvent.Kind.NOTE,
           old,
-          lives ? "it is running but has not rejoined the election" : "its process has exited");
+          alive ? "it is running but has not rejoined the election" : "its process has exited");
     }
   }
 
-  /** The writes under the old leadership. */
+  /** Writes with the old leader's token. */
   private static final class StaleWriter {
     private static final String BEFORE = "written while it led";
 
@@ -136,42 +136,42 @@ final class SplitBrainScenario implements ScenarioRun {
       this.refusedBefore = InitialState.refusedWrites(context.coordinator().nodes());
     }
 
-    /** The same write is accepted while it leads: else its refusal would show nothing. */
-    boolean control() {
-      ProbeWrites.Offered control = context.offers().put(writer, BEFORE);
+    /** The same write must be accepted before the fault, or its rejection would prove nothing. */
+    boolean controlWrite() {
+      ProbeKey.Outcome outcome = context.probes().put(writer, BEFORE);
       context.mark(
-          control.accepted() ? TimelineEvent.Kind.ACCEPTED : TimelineEvent.Kind.NOTE,
+          outcome.accepted() ? TimelineEvent.Kind.ACCEPTED : TimelineEvent.Kind.NOTE,
           old,
-          "write to '" + context.offers().key() + "' before: " + control.words());
-      if (!control.accepted()) {
+          "write to '" + context.probes().key() + "' before: " + outcome.detail());
+      if (!outcome.accepted()) {
         context.rule(RuleResult.notJudged("S-3", "the leader changed before the fault"));
       }
-      return control.accepted();
+      return outcome.accepted();
     }
 
-    void offer(String when) {
-      ProbeWrites.Offered offered = context.offers().put(writer, "stale");
-      refusedOwn += offered.stale() ? 1 : 0;
-      accepted |= offered.accepted();
+    void attempt(String when) {
+      ProbeKey.Outcome outcome = context.probes().put(writer, "stale");
+      refusedOwn += outcome.stale() ? 1 : 0;
+      accepted |= outcome.accepted();
       TimelineEvent.Kind kind =
-          offered.accepted()
+          outcome.accepted()
               ? TimelineEvent.Kind.VIOLATION
-              : offered.stale() ? TimelineEvent.Kind.REFUSED : TimelineEvent.Kind.NOTE;
-      context.mark(kind, old, "stale write " + when + ": " + offered.words());
+              : outcome.stale() ? TimelineEvent.Kind.REFUSED : TimelineEvent.Kind.NOTE;
+      context.mark(kind, old, "stale write " + when + ": " + outcome.detail());
     }
 
     void conclude() {
-      long byItself =
+      long byOthers =
           InitialState.refusedWrites(context.coordinator().nodes()) - refusedBefore - refusedOwn;
-      if (byItself > 0) {
+      if (byOthers > 0) {
         context.mark(
             TimelineEvent.Kind.REFUSED,
             old,
-            "the nodes report " + byItself + " more rejected stale writes");
+            "the nodes report " + byOthers + " more rejected stale writes");
       }
       boolean unchanged =
           context
-              .offers()
+              .probes()
               .read()
               .filter(s -> s.token().equals(old.token()))
               .filter(s -> s.value().equals(dev.incumbent.codec.Bytes.utf8(BEFORE)))
@@ -180,16 +180,16 @@ final class SplitBrainScenario implements ScenarioRun {
       context.rule(
           held && refusedOwn == 0
               ? RuleResult.notJudged("S-3", "no stale write received a response")
-              : RuleResult.of("S-3", held, words(byItself, unchanged)));
-      context.proof(words(byItself, unchanged));
+              : RuleResult.of("S-3", held, summary(byOthers, unchanged)));
+      context.proof(summary(byOthers, unchanged));
     }
 
-    private String words(long byItself, boolean unchanged) {
+    private String summary(long byOthers, boolean unchanged) {
       return refusedOwn
           + " stale writes by the game day were rejected"
-          + (byItself > 0
+          + (byOthers > 0
               ? ", and "
-                  + byItself
+                  + byOthers
                   + " by other clients (the resumed leader's work, unless another client was "
                   + "writing)"
               : "; none was seen from the resumed leader")

@@ -21,11 +21,11 @@ import org.jspecify.annotations.Nullable;
  * <p>Thread-safe. The observer's thread and the scenario's thread update it.
  */
 final class Timeline implements ElectionObserver {
-  /** More than any game day has; what is beyond is not kept, and counted. */
-  private static final int MAX_MARKS = 10_000;
+  /** More than any game day produces. Further events are counted but not kept. */
+  private static final int MAX_EVENTS = 10_000;
 
   private final long startNanos = System.nanoTime();
-  private final List<TimelineEvent> marks = new ArrayList<>();
+  private final List<TimelineEvent> events = new ArrayList<>();
   private final Consumer<TimelineEvent> listener;
   private final List<Span> leaderless = new ArrayList<>();
   private long dropped;
@@ -33,10 +33,10 @@ final class Timeline implements ElectionObserver {
   private @Nullable Holding holding;
   private @Nullable Long downSince;
 
-  /** Who holds the election. */
+  /** The current holder of the election. */
   record Holding(String candidate, long token, boolean promoted) {}
 
-  /** A stretch of time, on {@code System.nanoTime}. */
+  /** An interval on {@code System.nanoTime}. */
   record Span(long fromNanos, long toNanos) {
     long nanos() {
       return toNanos - fromNanos;
@@ -44,9 +44,9 @@ final class Timeline implements ElectionObserver {
   }
 
   /**
-   * An empty one, which starts now.
+   * Creates an empty timeline that starts now.
    *
-   * @param listener is handed each mark, under the lock: it must not block
+   * @param listener receives each event under the lock, and must not block
    */
   Timeline(Consumer<TimelineEvent> listener) {
     this.listener = listener;
@@ -56,12 +56,12 @@ final class Timeline implements ElectionObserver {
     return startNanos;
   }
 
-  /** Adds what somebody else than the coordinator saw. */
+  /** Adds an event that occurs now. */
   synchronized TimelineEvent add(
       TimelineEvent.Kind kind, String candidate, long token, String text) {
     TimelineEvent event = new TimelineEvent(System.nanoTime(), kind, candidate, token, text);
-    if (marks.size() < MAX_MARKS) {
-      marks.add(event);
+    if (events.size() < MAX_EVENTS) {
+      events.add(event);
       listener.accept(event);
     } else {
       dropped++;
@@ -70,33 +70,33 @@ final class Timeline implements ElectionObserver {
     return event;
   }
 
-  /** The leader does not work from now on, whatever the coordinator says. */
+  /** Marks the leader as not working, whatever the coordinator reports. */
   synchronized void leaderDown() {
     if (downSince == null) {
       downSince = System.nanoTime();
     }
   }
 
-  /** The leader works again; nothing changes if it is no longer the leader. */
+  /** Marks the leader as working again, unless it has lost the leadership. */
   synchronized void leaderUp(long token) {
     if (holding != null && holding.token == token && holding.promoted) {
-      up();
+      endLeaderless();
     }
   }
 
-  private void up() {
+  private void endLeaderless() {
     if (downSince != null) {
       leaderless.add(new Span(downSince, System.nanoTime()));
       downSince = null;
     }
   }
 
-  /** For how long nobody has led by now; 0 if somebody leads. */
+  /** Returns how long there has been no leader; 0 if there is one. */
   synchronized long leaderlessNanos() {
     return downSince == null ? 0 : System.nanoTime() - downSince;
   }
 
-  /** The stretches without a leader, the current one last. */
+  /** Returns the intervals without a leader, including the current one. */
   synchronized List<Span> leaderless() {
     List<Span> all = new ArrayList<>(leaderless);
     if (downSince != null) {
@@ -105,8 +105,8 @@ final class Timeline implements ElectionObserver {
     return all;
   }
 
-  synchronized List<TimelineEvent> marks() {
-    return List.copyOf(marks);
+  synchronized List<TimelineEvent> events() {
+    return List.copyOf(events);
   }
 
   synchronized long dropped() {
@@ -117,23 +117,23 @@ final class Timeline implements ElectionObserver {
     return Optional.ofNullable(holding);
   }
 
-  /** Waits until the first resync has come; whether it has. */
-  synchronized boolean awaitKnown(Duration atMost) throws InterruptedException {
-    return await(() -> known, atMost);
+  /** Waits for the first resync, and returns false on a timeout. */
+  synchronized boolean awaitKnown(Duration timeout) throws InterruptedException {
+    return await(() -> known, timeout);
   }
 
-  /** Waits for a mark that is there or comes. */
-  synchronized Optional<TimelineEvent> awaitMark(Predicate<TimelineEvent> wanted, Duration atMost)
+  /** Returns the first matching event, and waits for one if necessary. */
+  synchronized Optional<TimelineEvent> awaitEvent(Predicate<TimelineEvent> filter, Duration timeout)
       throws InterruptedException {
-    boolean unused = await(() -> marks.stream().anyMatch(wanted), atMost);
-    return marks.stream().filter(wanted).findFirst();
+    boolean unused = await(() -> events.stream().anyMatch(filter), timeout);
+    return events.stream().filter(filter).findFirst();
   }
 
-  private boolean await(java.util.function.BooleanSupplier condition, Duration atMost)
+  private boolean await(java.util.function.BooleanSupplier condition, Duration timeout)
       throws InterruptedException {
     long start = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      long left = atMost.toNanos() - (System.nanoTime() - start);
+      long left = timeout.toNanos() - (System.nanoTime() - start);
       if (left <= 0) {
         return false;
       }
@@ -153,37 +153,37 @@ final class Timeline implements ElectionObserver {
     if (holding == null) {
       leaderDown();
     }
-    String who = held.map(h -> "'" + h.candidate() + "' leads").orElse("no leader");
+    String summary = held.map(h -> "'" + h.candidate() + "' leads").orElse("no leader");
     TimelineEvent unused =
         add(
             TimelineEvent.Kind.RESYNC,
             held.map(h -> h.candidate().value()).orElse(""),
             held.map(h -> h.token().value()).orElse(0L),
-            "as of index " + at.index() + ": " + who);
+            "as of index " + at.index() + ": " + summary);
   }
 
   @Override
   public synchronized void event(ElectionEvent event) {
     String candidate = event.candidate().value();
     long token = event.token().map(t -> t.value()).orElse(0L);
-    follow(event.kind(), candidate, token);
-    String reason = event.reason().map(r -> ": " + EnumWords.of(r)).orElse("");
+    trackHolder(event.kind(), candidate, token);
+    String reason = event.reason().map(r -> ": " + EnumNames.of(r)).orElse("");
     if (event.kind() != ElectionEvent.Kind.UPDATED) {
       TimelineEvent unused =
           add(
               TimelineEvent.Kind.valueOf(event.kind().name()),
               candidate,
               token,
-              EnumWords.of(event.kind()) + reason);
+              EnumNames.of(event.kind()) + reason);
     }
   }
 
-  private void follow(ElectionEvent.Kind kind, String candidate, long token) {
+  private void trackHolder(ElectionEvent.Kind kind, String candidate, long token) {
     switch (kind) {
       case GRANTED -> holding = new Holding(candidate, token, false);
       case PROMOTED -> {
         holding = new Holding(candidate, token, true);
-        up();
+        endLeaderless();
       }
       case ENDED -> {
         holding = null;

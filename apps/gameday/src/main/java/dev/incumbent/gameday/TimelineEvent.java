@@ -1,14 +1,14 @@
 package dev.incumbent.gameday;
 
 /**
- * One thing that happened.
+ * An event on a game day's timeline.
  *
- * @param atNanos when it was seen here, on {@code System.nanoTime}
- * @param candidate whom it is about, empty if nobody
- * @param token the leadership that it is about, 0 if none
+ * @param atNanos when this process observed it, on {@code System.nanoTime}
+ * @param candidate the candidate concerned; empty if none
+ * @param token the token of the leadership concerned; 0 if none
  */
 public record TimelineEvent(long atNanos, Kind kind, String candidate, long token, String text) {
-  /** What kind of thing. */
+  /** The kind of event. */
   enum Kind {
     JOINED,
     LEFT,
@@ -18,15 +18,15 @@ public record TimelineEvent(long atNanos, Kind kind, String candidate, long toke
     ENDED,
     RESYNC,
     CONNECTION,
-    /** A fault begins. */
+    /** A fault was injected. */
     FAULT,
-    /** A fault is over: continued, healed, started again. */
+    /** A fault ended: a process was resumed or restarted, or a partition was removed. */
     HEALED,
-    /** A write that was accepted and had to be. */
+    /** A valid write was accepted. */
     ACCEPTED,
-    /** A stale write that the storage refused. */
+    /** The store rejected a stale write. */
     REFUSED,
-    /** A stale write that the storage took. */
+    /** The store accepted a stale write. */
     VIOLATION,
     NOTE
   }

@@ -32,7 +32,7 @@ final class TimelineSvg {
 
   TimelineSvg(GameDayReport report) {
     this.report = report;
-    for (TimelineEvent event : report.marks()) {
+    for (TimelineEvent event : report.events()) {
       if (!event.candidate().isEmpty() && lanes.size() < MAX_LANES) {
         lanes.putIfAbsent(event.candidate(), lanes.size());
       }
@@ -51,7 +51,7 @@ final class TimelineSvg {
     LeadershipIntervals.pauses(report).forEach(this::pause);
     faults();
     leaseEnds();
-    report.marks().forEach(this::write);
+    report.events().forEach(this::write);
     legend(TOP + lanes.size() * LANE + 52);
     return "<svg viewBox=\"0 0 " + WIDTH + " " + height + "\" role=\"img\">\n" + svg + "</svg>\n";
   }
@@ -93,30 +93,29 @@ final class TimelineSvg {
     for (Timeline.Span span : report.leaderless()) {
       double from = x(span.fromNanos());
       double width = Math.max(2, x(span.toNanos()) - from);
-      String words = span.nanos() / 1_000_000 + " ms without a leader";
-      svg.rect("down", from, TOP - 24, width, 12, words);
-      svg.text("soft", Math.min(from, WIDTH - 170), TOP - 30, words);
+      String label = span.nanos() / 1_000_000 + " ms without a leader";
+      svg.rect("down", from, TOP - 24, width, 12, label);
+      svg.text("soft", Math.min(from, WIDTH - 170), TOP - 30, label);
     }
   }
 
-  private void leadership(LeadershipIntervals.Held held) {
-    if (!lanes.containsKey(held.candidate())) {
+  private void leadership(LeadershipIntervals.Interval bar) {
+    if (!lanes.containsKey(bar.candidate())) {
       return;
     }
-    int hue = hues.computeIfAbsent(held.token(), token -> hues.size() % HUES);
-    double from = x(held.span().fromNanos());
-    double width = Math.max(3, x(held.span().toNanos()) - from);
-    int top = y(held.candidate()) + (LANE - BAR) / 2;
-    String words = "'" + held.candidate() + "' held token " + held.token() + ": " + held.end();
-    svg.rect("t" + hue, from, top, width, BAR, words);
-    held.promotedNanos()
-        .ifPresent(at -> svg.line("promoted", x(at), top + 2, x(at), top + BAR - 2));
+    int hue = hues.computeIfAbsent(bar.token(), token -> hues.size() % HUES);
+    double from = x(bar.span().fromNanos());
+    double width = Math.max(3, x(bar.span().toNanos()) - from);
+    int top = y(bar.candidate()) + (LANE - BAR) / 2;
+    String label = "'" + bar.candidate() + "' held token " + bar.token() + ": " + bar.end();
+    svg.rect("t" + hue, from, top, width, BAR, label);
+    bar.promotedNanos().ifPresent(at -> svg.line("promoted", x(at), top + 2, x(at), top + BAR - 2));
     if (width > 70) {
-      svg.text("onbar", from + 9, top + BAR / 2 + 5, "token " + held.token());
+      svg.text("onbar", from + 9, top + BAR / 2 + 5, "token " + bar.token());
     }
   }
 
-  private void pause(LeadershipIntervals.Held pause) {
+  private void pause(LeadershipIntervals.Interval pause) {
     double from = x(pause.span().fromNanos());
     int top = y(pause.candidate()) + (LANE - BAR) / 2 - 3;
     svg.rect(
@@ -125,7 +124,7 @@ final class TimelineSvg {
 
   private void faults() {
     int bottom = TOP + lanes.size() * LANE;
-    for (TimelineEvent event : report.marks()) {
+    for (TimelineEvent event : report.events()) {
       boolean fault = event.kind() == TimelineEvent.Kind.FAULT;
       if (fault || event.kind() == TimelineEvent.Kind.HEALED) {
         double x = x(event.atNanos());
@@ -139,7 +138,7 @@ final class TimelineSvg {
     }
   }
 
-  /** Without the process ids, which the table has. */
+  /** Omits the process ids, which the event table shows. */
   private static String label(TimelineEvent event) {
     int to = event.text().indexOf(" to ");
     boolean ids =
@@ -148,14 +147,14 @@ final class TimelineSvg {
   }
 
   private void leaseEnds() {
-    List<LeadershipIntervals.Held> all = LeadershipIntervals.of(report);
-    for (LeadershipIntervals.Held held : all) {
-      Long end = report.leaseEnds().get(held.token());
-      if (end != null && end <= report.frame().toNanos() && lanes.containsKey(held.candidate())) {
+    List<LeadershipIntervals.Interval> all = LeadershipIntervals.of(report);
+    for (LeadershipIntervals.Interval bar : all) {
+      Long end = report.leaseEnds().get(bar.token());
+      if (end != null && end <= report.frame().toNanos() && lanes.containsKey(bar.candidate())) {
         double x = x(end);
-        int top = y(held.candidate());
+        int top = y(bar.candidate());
         svg.line("leaseline", x, top + 2, x, top + LANE - 2);
-        svg.text("leasetext", x + 5, top + 14, "lease end " + held.token());
+        svg.text("leasetext", x + 5, top + 14, "lease end " + bar.token());
       }
     }
   }

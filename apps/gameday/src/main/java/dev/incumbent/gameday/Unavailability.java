@@ -12,7 +12,7 @@ final class Unavailability {
   private long worstNanos;
   private boolean measuring;
 
-  /** A write was acknowledged, or writing begins. */
+  /** Records an acknowledged write. The first one starts the measurement. */
   synchronized void acknowledged() {
     long now = System.nanoTime();
     if (measuring) {
@@ -22,13 +22,13 @@ final class Unavailability {
     lastNanos = now;
   }
 
-  /** Nobody writes any more. */
-  synchronized void over() {
+  /** Stops the measurement when writing stops. */
+  synchronized void finish() {
     worstNanos = worst().toNanos();
     measuring = false;
   }
 
-  /** The longest stretch up to now; zero if nobody wrote. */
+  /** Returns the longest gap so far; zero if nothing was written. */
   synchronized Duration worst() {
     long current = measuring ? System.nanoTime() - lastNanos : 0;
     return Duration.ofNanos(Math.max(worstNanos, current));

@@ -53,7 +53,7 @@ class GameDayRulesTest {
         new InitialState(List.of(), 0, new Elections.Listed(view, leaseLeftMillis));
     TimelineEvent end =
         new TimelineEvent(1_000_000_000, TimelineEvent.Kind.ENDED, "a", 7, "expired");
-    return GameDayRules.judge(initial, List.of(end)).stream()
+    return GameDayRules.check(initial, List.of(end)).stream()
         .filter(it -> it.rule().equals("S-2"))
         .findFirst();
   }

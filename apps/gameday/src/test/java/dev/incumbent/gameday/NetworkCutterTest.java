@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import org.junit.jupiter.api.Test;
 
-/** What counts as a packet that was dropped. */
+/** Checks how dropped packets are counted from an iptables listing. */
 class NetworkCutterTest {
   @Test
   void countsWhatTheRulesDropped() {

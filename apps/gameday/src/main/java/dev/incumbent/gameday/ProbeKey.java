@@ -15,27 +15,27 @@ import java.util.concurrent.CompletionException;
  *
  * <p>Not thread-safe.
  */
-final class ProbeWrites {
+final class ProbeKey {
   private final Coordinator coordinator;
   private final String key;
 
-  ProbeWrites(Coordinator coordinator, String key) {
+  ProbeKey(Coordinator coordinator, String key) {
     this.coordinator = coordinator;
     this.key = key;
   }
 
   /**
-   * What became of a write.
+   * The outcome of a write.
    *
-   * @param refusal why it was surely not applied, or its outcome unknown; empty if it was applied
+   * @param failure why it was rejected or its outcome is unknown; empty if it was applied
    */
-  record Offered(Optional<FailureCode> refusal, String words) {
+  record Outcome(Optional<FailureCode> failure, String detail) {
     boolean accepted() {
-      return refusal.isEmpty();
+      return failure.isEmpty();
     }
 
     boolean stale() {
-      return refusal.filter(FailureCode.STALE_TOKEN::equals).isPresent();
+      return failure.filter(FailureCode.STALE_TOKEN::equals).isPresent();
     }
   }
 
@@ -43,37 +43,37 @@ final class ProbeWrites {
     return key;
   }
 
-  /** Offers a write. */
-  Offered put(FencedStore.Writer writer, String value) {
+  /** Writes the key. */
+  Outcome put(FencedStore.Writer writer, String value) {
     try {
       long version =
           CoordinatorCalls.await(
               coordinator.store().put(writer, key, Bytes.utf8(value), OptionalLong.empty()));
-      return new Offered(Optional.empty(), "version " + version);
+      return new Outcome(Optional.empty(), "version " + version);
     } catch (CompletionException e) {
-      IncumbentException refusal = refusal(e);
-      return new Offered(Optional.of(refusal.failure().code()), refusal.failure().message());
+      IncumbentException cause = cause(e);
+      return new Outcome(Optional.of(cause.failure().code()), cause.failure().message());
     }
   }
 
-  /** What the key holds: its version and value. */
+  /** Reads the key's version and value. */
   Optional<FencedStore.Stored> read() {
     return CoordinatorCalls.await(coordinator.store().get(key, Freshness.LINEARIZABLE)).value();
   }
 
-  /** Deletes the key; nothing happens if it cannot be. */
-  void clean(FencedStore.Writer writer) {
+  /** Deletes the key, and ignores a failure. */
+  void delete(FencedStore.Writer writer) {
     try {
       long unused =
           CoordinatorCalls.await(coordinator.store().delete(writer, key, OptionalLong.empty()));
     } catch (CompletionException e) {
-      // It is one small key: the report names it.
+      // Only one small key is left behind, and the report names it.
     }
   }
 
-  private static IncumbentException refusal(CompletionException e) {
-    if (e.getCause() instanceof IncumbentException refusal) {
-      return refusal;
+  private static IncumbentException cause(CompletionException e) {
+    if (e.getCause() instanceof IncumbentException cause) {
+      return cause;
     }
     throw e;
   }
