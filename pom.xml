@@ -24,6 +24,7 @@
     <module>core</module>
     <module>testing/fence-kit</module>
     <module>testing/coordinator-kit</module>
+    <module>lab/servers</module>
     <module>testing/support</module>
     <module>apps/certs</module>
     <module>client</module>
@@ -230,6 +231,11 @@
       <dependency>
         <groupId>dev.incumbent</groupId>
         <artifactId>incumbent-harness</artifactId>
+        <version>${project.version}</version>
+      </dependency>
+      <dependency>
+        <groupId>dev.incumbent</groupId>
+        <artifactId>incumbent-servers</artifactId>
         <version>${project.version}</version>
       </dependency>
       <dependency>

@@ -57,6 +57,10 @@
       <artifactId>incumbent-faults</artifactId>
     </dependency>
     <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-servers</artifactId>
+    </dependency>
+    <dependency>
       <groupId>com.zaxxer</groupId>
       <artifactId>HikariCP</artifactId>
       <version>${hikari.version}</version>
@@ -129,6 +133,7 @@
                   <include>dev.incumbent:incumbent-simulation</include>
                   <include>dev.incumbent:incumbent-harness</include>
                   <include>dev.incumbent:incumbent-faults</include>
+                  <include>dev.incumbent:incumbent-servers</include>
                   <include>dev.incumbent:incumbent-hosts</include>
                 </includes>
               </artifactSet>

@@ -44,5 +44,9 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-fence-jdbc</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-servers</artifactId>
+    </dependency>
   </dependencies>
 </project>

@@ -68,10 +68,17 @@ final class ArrowRules {
     arrows.put(Module.HOSTS, EnumSet.noneOf(Module.class));
     arrows.put(Module.CERTS, EnumSet.noneOf(Module.class));
     arrows.put(Module.GAMEDAY, EnumSet.of(Module.API, Module.HOSTS));
+    arrows.put(Module.SERVERS, EnumSet.noneOf(Module.class));
     arrows.put(Module.HARNESS, EnumSet.of(Module.API, Module.FENCES));
     arrows.put(
         Module.FAULTS,
-        EnumSet.of(Module.API, Module.HISTORY, Module.FENCES, Module.HOSTS, Module.HARNESS));
+        EnumSet.of(
+            Module.API,
+            Module.HISTORY,
+            Module.FENCES,
+            Module.HOSTS,
+            Module.HARNESS,
+            Module.SERVERS));
     arrows.put(
         Module.CLI,
         EnumSet.of(

@@ -102,6 +102,7 @@ class ArrowRulesTest {
     "HISTORY, HistoryUsesCluster",
     "FAULTS, FaultsUseCluster",
     "HARNESS, HarnessUsesCluster",
+    "SERVERS, ServersUseCluster",
     "KITS, KitUsesFence",
     "CLI, CliUsesBreaks",
     "BREAKS, BreaksUsesExamples",

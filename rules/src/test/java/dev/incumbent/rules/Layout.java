@@ -44,6 +44,8 @@ record Layout(String base) {
     SIMULATION("lab.simulation"),
     /** What the laboratory's processes have in common; the peers' too. */
     HARNESS("lab.harness"),
+    /** Server commands that the lab shares with the tests. */
+    SERVERS("lab.servers"),
     FAULTS("lab.faults"),
     PEERS("lab.peers"),
     /** The laboratory's commands: what is below {@code lab} and belongs to none of those above. */

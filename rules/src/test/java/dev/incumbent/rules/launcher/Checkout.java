@@ -51,6 +51,7 @@ final class Checkout {
           "apps/hosts",
           "apps/gameday",
           "lab/harness",
+          "lab/servers",
           "lab/faults",
           "lab/app",
           "testing/breaks",

@@ -2,21 +2,23 @@ package dev.incumbent.testing;
 
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.lab.servers.EtcdMember;
+import dev.incumbent.lab.servers.Readiness;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /** One member of an etcd cluster on loopback, run from the installed binary. */
 public final class EtcdServer implements StoreServer {
   private static final Path DIRECTORY = Path.of("target", "etcd").toAbsolutePath();
-  private static final long TIMEOUT_SECONDS = 60;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   /** The URL scheme, and additional flags for {@code etcd} and for {@code etcdctl}. */
   public record Setup(String scheme, List<String> serverFlags, List<String> clientFlags) {
@@ -80,19 +82,9 @@ public final class EtcdServer implements StoreServer {
     Files.createDirectories(DIRECTORY);
     String client = setup.scheme() + "://127.0.0.1:" + port;
     String peer = "http://127.0.0.1:" + peerPort;
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                ServerProgram.ETCD.path().toString(),
-                "--name=" + name,
-                "--data-dir=" + data,
-                "--listen-client-urls=" + client,
-                "--advertise-client-urls=" + client,
-                "--listen-peer-urls=" + peer,
-                "--initial-advertise-peer-urls=" + peer,
-                "--initial-cluster=" + cluster,
-                "--logger=zap",
-                "--log-level=error"));
+    EtcdMember member = new EtcdMember(name, data, client, peer, cluster);
+    List<String> command = member.command(ServerProgram.ETCD.path().toString());
+    command.addAll(List.of("--logger=zap", "--log-level=error"));
     command.addAll(setup.serverFlags());
     Redirect log = Redirect.appendTo(DIRECTORY.resolve("server.log").toFile());
     ProcessBuilder builder = new ProcessBuilder(command).redirectError(log).redirectOutput(log);
@@ -104,12 +96,9 @@ public final class EtcdServer implements StoreServer {
   }
 
   public void awaitHealth() throws Exception {
-    long untilNanos = System.nanoTime() + TimeUnit.SECONDS.toNanos(TIMEOUT_SECONDS);
-    while (tryCtl(List.of("endpoint", "health")).isEmpty()) {
-      if (!process.orElseThrow().isAlive() || System.nanoTime() - untilNanos > 0) {
-        throw new IllegalStateException("etcd did not start: see " + DIRECTORY + "/server.log");
-      }
-      TimeUnit.MILLISECONDS.sleep(50);
+    Readiness.Probe<Exception> healthy = () -> tryCtl(List.of("endpoint", "health")).isPresent();
+    if (!Readiness.await(() -> process.orElseThrow().isAlive(), healthy, START_TIMEOUT)) {
+      throw new IllegalStateException("etcd did not start: see " + DIRECTORY + "/server.log");
     }
   }
 

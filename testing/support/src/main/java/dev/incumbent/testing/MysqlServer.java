@@ -2,16 +2,15 @@ package dev.incumbent.testing;
 
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.lab.servers.MysqlCommands;
+import dev.incumbent.lab.servers.Readiness;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.DriverManager;
-import java.sql.SQLException;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A real MariaDB or MySQL server with its own data directory and port. {@link #stop} kills it;
@@ -24,7 +23,7 @@ public final class MysqlServer implements StoreServer {
   public static final String PASSWORD = "not-to-be-shown";
 
   private static final Path DIRECTORY = Path.of("target", "mysql").toAbsolutePath();
-  private static final int MAX_POLLS = 1_200;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
   private static final String INIT_SQL =
       """
@@ -34,14 +33,13 @@ public final class MysqlServer implements StoreServer {
       CREATE DATABASE IF NOT EXISTS nowhere;
       """;
 
-  private final Path program;
+  private final MysqlCommands commands;
   private final String scheme;
-  private final Path data = DIRECTORY.resolve("data-" + UUID.randomUUID());
   private final int port;
   private Process process;
 
   private MysqlServer(Path program, String scheme) throws Exception {
-    this.program = program;
+    this.commands = new MysqlCommands(program, DIRECTORY.resolve("data-" + UUID.randomUUID()));
     this.scheme = scheme;
     this.port = Ports.free();
     Files.createDirectories(DIRECTORY);
@@ -66,58 +64,32 @@ public final class MysqlServer implements StoreServer {
   }
 
   private void initializeData() throws Exception {
-    List<String> command = new ArrayList<>();
-    if (isMariadb()) {
-      command.add("mariadb-install-db");
-      command.add("--no-defaults");
-      command.add("--auth-root-authentication-method=normal");
-      command.add("--skip-test-db");
-    } else {
-      command.add(program.toString());
-      command.add("--no-defaults");
-      command.add("--initialize-insecure");
-    }
-    command.add("--datadir=" + data);
-    command.add("--user=" + System.getProperty("user.name"));
-    if (start(command).waitFor() != 0) {
+    if (start(commands.initialize()).waitFor() != 0) {
       throw new IllegalStateException("no data folder could be made: see " + DIRECTORY);
     }
   }
 
   public boolean isMariadb() {
-    return program.endsWith("mariadbd");
+    return commands.isMariadb();
   }
 
   private Process serve(String... options) throws Exception {
-    List<String> command =
-        new ArrayList<>(
-            List.of(
-                program.toString(),
-                "--no-defaults",
-                "--datadir=" + data,
-                "--user=" + System.getProperty("user.name"),
-                "--port=" + port,
-                "--bind-address=127.0.0.1",
-                "--skip-name-resolve",
-                // Relative to the data directory, because socket paths are limited in length.
-                "--socket=socket",
-                "--pid-file=pid",
-                "--innodb-buffer-pool-size=16M",
-                "--loose-mysqlx=OFF",
-                "--skip-log-bin",
-                "--init-file=" + DIRECTORY.resolve("set-up.sql")));
+    List<String> command = commands.server(port);
+    command.addAll(
+        List.of(
+            "--skip-name-resolve",
+            "--pid-file=pid",
+            "--innodb-buffer-pool-size=16M",
+            "--loose-mysqlx=OFF",
+            "--skip-log-bin",
+            "--init-file=" + DIRECTORY.resolve("set-up.sql")));
     command.addAll(List.of(options));
     Process started = start(command);
-    for (int i = 0; i < MAX_POLLS && started.isAlive(); i++) {
-      try {
-        DriverManager.getConnection(url()).close();
-        return started;
-      } catch (SQLException e) {
-        TimeUnit.MILLISECONDS.sleep(50);
-      }
+    if (Readiness.await(started::isAlive, () -> Readiness.acceptsJdbc(url()), START_TIMEOUT)) {
+      return started;
     }
     started.destroyForcibly();
-    throw new IllegalStateException(program + " did not start: see " + DIRECTORY);
+    throw new IllegalStateException(commands.program() + " did not start: see " + DIRECTORY);
   }
 
   private static Process start(List<String> command) throws IOException {

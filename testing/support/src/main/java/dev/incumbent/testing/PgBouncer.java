@@ -1,19 +1,17 @@
 package dev.incumbent.testing;
 
 import dev.incumbent.hosts.Ports;
-import java.io.IOException;
+import dev.incumbent.lab.servers.Readiness;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /** A real PgBouncer in transaction mode, whose clients all share one server connection. */
 public final class PgBouncer implements AutoCloseable {
   private static final Path DIRECTORY = Path.of("target", "pgbouncer").toAbsolutePath();
-  private static final int MAX_POLLS = 600;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(1);
 
   private final Process process;
   private final int port;
@@ -56,16 +54,10 @@ public final class PgBouncer implements AutoCloseable {
   }
 
   private void awaitReady() throws Exception {
-    for (int i = 0; i < MAX_POLLS && process.isAlive(); i++) {
-      try {
-        new Socket(InetAddress.getLoopbackAddress(), port).close();
-        return;
-      } catch (IOException e) {
-        TimeUnit.MILLISECONDS.sleep(50);
-      }
+    if (!Readiness.await(process::isAlive, () -> Readiness.acceptsTcp(port), START_TIMEOUT)) {
+      close();
+      throw new IllegalStateException("PgBouncer did not start: see " + DIRECTORY);
     }
-    close();
-    throw new IllegalStateException("PgBouncer did not start: see " + DIRECTORY);
   }
 
   public int port() {

@@ -2,19 +2,19 @@ package dev.incumbent.testing;
 
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.lab.servers.PostgresCommands;
+import dev.incumbent.lab.servers.Readiness;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.sql.DriverManager;
-import java.sql.SQLException;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
-import java.util.concurrent.TimeUnit;
 
 /**
  * A real PostgreSQL server, run from the installed binaries with its own data directory and port.
@@ -22,7 +22,7 @@ import java.util.concurrent.TimeUnit;
  */
 public final class PostgresServer implements StoreServer {
   private static final Path DIRECTORY = Path.of("target", "postgres").toAbsolutePath();
-  private static final int MAX_POLLS = 2_400;
+  private static final Duration START_TIMEOUT = Duration.ofMinutes(2);
 
   /**
    * Stops the server with the signal named on stdin, or immediately when stdin closes because this
@@ -43,9 +43,7 @@ public final class PostgresServer implements StoreServer {
           "max_connections=300",
           "shared_buffers=16MB",
           // A test that needs durable commits overrides this.
-          "synchronous_commit=off",
-          // Uses files in the data directory, so that no shared memory needs cleaning up.
-          "dynamic_shared_memory_type=mmap");
+          "synchronous_commit=off");
 
   private static Optional<Path> template = Optional.empty();
 
@@ -97,7 +95,9 @@ public final class PostgresServer implements StoreServer {
     Path copy = newDataDirectory();
     String source = "host=127.0.0.1 port=%d user=postgres".formatted(port);
     List<String> command =
-        program("pg_basebackup", "--pgdata=" + copy, "--dbname=" + source, "--checkpoint=fast");
+        commands()
+            .program(
+                "pg_basebackup", "--pgdata=" + copy, "--dbname=" + source, "--checkpoint=fast");
     command.addAll(List.of(options));
     run(command);
     return new PostgresServer(copy, settings);
@@ -111,15 +111,7 @@ public final class PostgresServer implements StoreServer {
   private static synchronized Path copyOfTemplate() throws Exception {
     if (template.isEmpty()) {
       Path initialized = newDataDirectory();
-      run(
-          program(
-              "initdb",
-              "--pgdata=" + initialized,
-              "--username=postgres",
-              "--auth=trust",
-              "--encoding=UTF8",
-              "--no-locale",
-              "--no-sync"));
+      run(commands().initialize(initialized));
       template = Optional.of(initialized);
     }
     Path copy = newDataDirectory();
@@ -127,19 +119,8 @@ public final class PostgresServer implements StoreServer {
     return copy;
   }
 
-  /**
-   * Returns the command for a PostgreSQL program. PostgreSQL refuses to run as root, so root runs
-   * it as {@code nobody}, with the capability to access every directory.
-   */
-  private static List<String> program(String name, String... arguments) {
-    List<String> command = new ArrayList<>();
-    if (System.getProperty("user.name").equals("root")) {
-      command.addAll(List.of("setpriv", "--reuid=65534", "--regid=65534", "--clear-groups"));
-      command.addAll(List.of("--inh-caps=+dac_override", "--ambient-caps=+dac_override"));
-    }
-    command.add(ServerProgram.INITDB.path().resolveSibling(name).toString());
-    command.addAll(List.of(arguments));
-    return command;
+  private static PostgresCommands commands() {
+    return new PostgresCommands(ServerProgram.INITDB.path());
   }
 
   private static void run(List<String> command) throws Exception {
@@ -158,19 +139,14 @@ public final class PostgresServer implements StoreServer {
 
   private Process serve() throws Exception {
     List<String> command = new ArrayList<>(List.of("setsid", "sh", "-c", WATCHDOG_SCRIPT, "guard"));
-    command.addAll(program("postgres", "-D", data.toString(), "-p", Integer.toString(port)));
-    command.addAll(List.of("-h", "127.0.0.1", "-k", ""));
+    command.addAll(commands().server(data));
+    command.addAll(PostgresCommands.listeningOn("127.0.0.1", port));
     for (List<String> each : List.of(SETTINGS, settings)) {
       each.forEach(setting -> command.addAll(List.of("-c", setting)));
     }
     Process started = start(command);
-    for (int i = 0; i < MAX_POLLS && started.isAlive(); i++) {
-      try {
-        DriverManager.getConnection(url()).close();
-        return started;
-      } catch (SQLException e) {
-        TimeUnit.MILLISECONDS.sleep(25);
-      }
+    if (Readiness.await(started::isAlive, () -> Readiness.acceptsJdbc(url()), START_TIMEOUT)) {
+      return started;
     }
     started.getOutputStream().close();
     throw new IllegalStateException("PostgreSQL did not start: see " + DIRECTORY);

@@ -1,14 +1,9 @@
 package dev.incumbent.testing;
 
-import java.io.File;
-import java.io.IOException;
-import java.io.UncheckedIOException;
+import dev.incumbent.lab.servers.ServerBinaries;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Comparator;
-import java.util.List;
-import java.util.Objects;
-import java.util.stream.Stream;
+import java.util.Optional;
 
 /** The servers that tests start. A missing one fails the test: it is never skipped. */
 public enum ServerProgram {
@@ -41,8 +36,6 @@ public enum ServerProgram {
   /** Set by plain {@code ./verify}, which must pass on a machine without servers. */
   private static final String FORBIDDEN = "incumbent.test.no.servers";
 
-  private static final Path DEBIAN_POSTGRESQL = Path.of("/usr/lib/postgresql");
-
   private final String file;
   private final String variable;
   private final String suite;
@@ -60,10 +53,9 @@ public enum ServerProgram {
           "This test starts %s but belongs to no suite. Add @Tag(\"%s\").".formatted(file, suite));
     }
     String named = System.getenv(variable);
-    Stream<Path> candidates = named == null ? installed() : Stream.of(Path.of(named));
-    return candidates
+    Optional<Path> candidate = named == null ? installed() : Optional.of(Path.of(named));
+    return candidate
         .filter(Files::isExecutable)
-        .findFirst()
         .orElseThrow(
             () ->
                 new IllegalStateException(
@@ -71,26 +63,11 @@ public enum ServerProgram {
                         .formatted(named == null ? file : named, suite, variable)));
   }
 
-  private Stream<Path> installed() {
+  private Optional<Path> installed() {
     // On Debian, the mysqld on the PATH is MariaDB. A weed there has another version.
     if (this == MYSQLD || this == OLD_WEED) {
-      return Stream.empty();
+      return Optional.empty();
     }
-    String path = Objects.toString(System.getenv("PATH"), "") + File.pathSeparator + "/usr/sbin";
-    return Stream.concat(
-            debianPostgresql().stream(), Stream.of(path.split(File.pathSeparator)).map(Path::of))
-        .map(directory -> directory.resolve(file));
-  }
-
-  /** Debian keeps each version's programs off the PATH. Returns the newest first. */
-  private static List<Path> debianPostgresql() {
-    if (!Files.isDirectory(DEBIAN_POSTGRESQL)) {
-      return List.of();
-    }
-    try (Stream<Path> versions = Files.list(DEBIAN_POSTGRESQL)) {
-      return versions.sorted(Comparator.reverseOrder()).map(it -> it.resolve("bin")).toList();
-    } catch (IOException e) {
-      throw new UncheckedIOException(e);
-    }
+    return ServerBinaries.find(file);
   }
 }
