@@ -6,6 +6,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.lab.servers.EtcdMember;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.Proxy;
@@ -13,7 +14,6 @@ import java.net.URI;
 import java.net.URLConnection;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.TreeMap;
@@ -92,18 +92,16 @@ final class EtcdServers implements PeerServers {
         IntStream.range(0, OurSystem.SERVERS)
             .mapToObj(i -> name(i) + "=" + peerUrl(i))
             .collect(Collectors.joining(","));
-    List<String> command = new ArrayList<>(List.of("etcd"));
+    EtcdMember member =
+        new EtcdMember(
+            name(server),
+            directory.resolve(name(server)),
+            clientUrl(server),
+            peerUrl(server),
+            cluster);
+    List<String> command = member.command("etcd");
     command.addAll(options);
-    command.addAll(
-        List.of(
-            "--name=" + name(server),
-            "--data-dir=" + directory.resolve(name(server)),
-            "--listen-client-urls=" + clientUrl(server),
-            "--advertise-client-urls=" + clientUrl(server),
-            "--listen-peer-urls=" + peerUrl(server),
-            "--initial-advertise-peer-urls=" + peerUrl(server),
-            "--initial-cluster=" + cluster,
-            "--initial-cluster-state=new"));
+    command.add("--initial-cluster-state=new");
     return hosts.isEmpty() ? command : hosts.get(server).inside(command);
   }
 

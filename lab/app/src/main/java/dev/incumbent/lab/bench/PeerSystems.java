@@ -1,7 +1,7 @@
 package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
-import java.io.File;
+import dev.incumbent.lab.servers.ServerBinaries;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,10 +122,8 @@ final class PeerSystems {
   }
 
   private static void requireEtcd(String path) {
-    for (String folder : path.split(File.pathSeparator, -1)) {
-      if (Files.isExecutable(Path.of(folder, "etcd"))) {
-        return;
-      }
+    if (ServerBinaries.findOnPath("etcd", path).isPresent()) {
+      return;
     }
     throw CommandFailedException.badInput(
         "--against 'etcd' is refused: no etcd on the PATH; on Debian: apt-get install etcd-server");

@@ -6,6 +6,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.hosts.ChildProcess;
+import dev.incumbent.lab.servers.Readiness;
 import java.time.Duration;
 import java.util.OptionalInt;
 import java.util.function.BooleanSupplier;
@@ -28,14 +29,10 @@ final class ServerStart {
    */
   static void await(ChildProcesses children, ChildProcess server, BooleanSupplier serves)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!serves.getAsBoolean()) {
-      if (!server.isAlive() || System.nanoTime() > deadline) {
-        String words = server.name() + " does not serve: " + children.lastWords(server.name());
-        throw new CommandFailedException(
-            ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, words));
-      }
-      Thread.sleep(LOOK_MILLIS);
+    Duration interval = Duration.ofMillis(LOOK_MILLIS);
+    if (!Readiness.await(server::isAlive, serves::getAsBoolean, PATIENCE, interval)) {
+      String words = server.name() + " does not serve: " + children.lastWords(server.name());
+      throw new CommandFailedException(ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, words));
     }
   }
 

@@ -1,15 +1,15 @@
 package dev.incumbent.lab.peers;
 
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.lab.servers.Readiness;
 import java.io.BufferedReader;
 import java.io.File;
 import java.io.IOException;
 import java.lang.ProcessBuilder.Redirect;
-import java.net.InetAddress;
-import java.net.Socket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +21,7 @@ import java.util.Optional;
  */
 record CoordinatorServer(Process process, int port, String url) implements AutoCloseable {
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final int LOOKS = 600;
+  private static final Duration START_TIMEOUT = Duration.ofSeconds(30);
 
   /** Who starts a JVM with the classes of a module, its tests, and all that it depends on. */
   static List<String> java(String module, String main, String... arguments) {
@@ -81,18 +81,8 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
         java("lab/peers", "org.apache.zookeeper.server.ZooKeeperServerMain", file.toString());
     Redirect said = Redirect.appendTo(log.toFile());
     Process process = new ProcessBuilder(command).redirectOutput(said).redirectError(said).start();
-    for (int i = 0; i < LOOKS && !listens(port); i++) {
-      Thread.sleep(50);
-    }
+    var unused = Readiness.await(process::isAlive, () -> Readiness.acceptsTcp(port), START_TIMEOUT);
     return new CoordinatorServer(process, port, "zookeeper://127.0.0.1:" + port + "/incumbent");
-  }
-
-  private static boolean listens(int port) {
-    try (Socket socket = new Socket(InetAddress.getLoopbackAddress(), port)) {
-      return socket.isConnected();
-    } catch (IOException e) {
-      return false;
-    }
   }
 
   String address() {

@@ -5,7 +5,11 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.fence.jdbc.SqlDialect;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
+import dev.incumbent.hosts.Shell;
 import dev.incumbent.lab.faults.machine.Postgres;
+import dev.incumbent.lab.servers.MysqlCommands;
+import dev.incumbent.lab.servers.Readiness;
+import dev.incumbent.lab.servers.ServerBinaries;
 import java.nio.file.Path;
 import java.sql.Connection;
 import java.sql.DriverManager;
@@ -20,12 +24,6 @@ import java.util.List;
 public final class BenchDatabase {
   private static final Duration PATIENCE = Duration.ofMinutes(1);
   private static final String NAME = "postgres";
-
-  private static final String MARIADB =
-      """
-      PATH=$PATH:/usr/sbin; set -- --no-defaults --user="$(id -un)" --datadir="$0" "$@"
-      mariadb-install-db "$@" >&2 && exec mariadbd "$@" --bind-address=127.0.0.1 --socket=socket \\
-        --skip-grant-tables --innodb-monitor-enable=trx_rw_commits,log_lsn_current""";
 
   private static final String MARIADB_LOAD =
       """
@@ -49,7 +47,7 @@ public final class BenchDatabase {
     this.children = children;
     this.isMariadb = isMariadb;
     if (isMariadb) {
-      command = List.of("sh", "-c", MARIADB, directory.toString(), "--port=" + port);
+      command = initializeMariadb(directory, port);
       server = start();
       return;
     }
@@ -62,20 +60,30 @@ public final class BenchDatabase {
     execute(NAME, "CREATE EXTENSION pg_stat_statements");
   }
 
+  /** Initializes the data directory, and returns the server's command. */
+  private static List<String> initializeMariadb(Path directory, int port) {
+    Path program =
+        ServerBinaries.find("mariadbd")
+            .orElseThrow(
+                () ->
+                    new IllegalStateException(
+                        "the database did not start: mariadbd was not found"));
+    MysqlCommands commands = new MysqlCommands(program, directory);
+    Shell.run(commands.initialize());
+    List<String> command = commands.server(port);
+    command.add("--skip-grant-tables");
+    command.add("--innodb-monitor-enable=trx_rw_commits,log_lsn_current");
+    return command;
+  }
+
   SqlDialect dialect() {
     return isMariadb ? SqlDialect.MARIADB : SqlDialect.POSTGRESQL;
   }
 
   private ChildProcess start() throws InterruptedException {
     ChildProcess started = children.start(command, NAME, line -> {});
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (started.isAlive() && System.nanoTime() - deadline < 0) {
-      try {
-        DriverManager.getConnection(url(NAME)).close();
-        return started;
-      } catch (SQLException e) {
-        Thread.sleep(50);
-      }
+    if (Readiness.await(started::isAlive, () -> Readiness.acceptsJdbc(url(NAME)), PATIENCE)) {
+      return started;
     }
     throw new IllegalStateException("the database did not start: " + children.lastWords(NAME));
   }
