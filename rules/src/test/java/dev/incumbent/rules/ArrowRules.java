@@ -73,10 +73,17 @@ final class ArrowRules {
       arrows.put(
           tool, EnumSet.of(Module.API, Module.CLIENT, Module.PERIODIC, Module.JOBS, Module.OUTPUT));
     }
+    arrows.put(Module.SERVERS, EnumSet.noneOf(Module.class));
     arrows.put(Module.HARNESS, EnumSet.of(Module.API, Module.FENCES));
     arrows.put(
         Module.FAULTS,
-        EnumSet.of(Module.API, Module.HISTORY, Module.FENCES, Module.HOSTS, Module.HARNESS));
+        EnumSet.of(
+            Module.API,
+            Module.HISTORY,
+            Module.FENCES,
+            Module.HOSTS,
+            Module.HARNESS,
+            Module.SERVERS));
     arrows.put(
         Module.CLI,
         EnumSet.of(

@@ -119,6 +119,7 @@ class ArrowRulesTest {
     "HISTORY, HistoryUsesCluster",
     "FAULTS, FaultsUseCluster",
     "HARNESS, HarnessUsesCluster",
+    "SERVERS, ServersUseCluster",
     "KITS, KitUsesFence",
     "CLI, CliUsesBreaks",
     "BREAKS, BreaksUsesExamples",

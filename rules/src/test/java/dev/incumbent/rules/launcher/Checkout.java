@@ -54,6 +54,7 @@ final class Checkout {
           "apps/agent",
           "apps/monitor",
           "lab/harness",
+          "lab/servers",
           "lab/faults",
           "lab/app",
           "testing/breaks",
