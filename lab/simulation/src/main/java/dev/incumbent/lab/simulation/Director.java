@@ -6,13 +6,17 @@ import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimLeadership;
+import dev.incumbent.lab.simulation.cluster.SimNode;
+import dev.incumbent.lab.simulation.runtime.Draw;
 import java.util.List;
 
 /**
  * Where a script directs a world that otherwise its seed would draw, and is told what its parts do.
  * A soak has no script.
  */
-interface Director {
+public interface Director {
   /** Leaves everything to the seed, and watches nothing. */
   Director NONE = new Director() {};
 

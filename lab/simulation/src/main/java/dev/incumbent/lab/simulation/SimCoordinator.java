@@ -2,11 +2,17 @@ package dev.incumbent.lab.simulation;
 
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimReplica;
+import dev.incumbent.lab.simulation.client.SimWire;
+import dev.incumbent.lab.simulation.fault.Injector;
+import dev.incumbent.lab.simulation.fault.SimFault;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
 /** What the processes of a world hold their elections in: a cluster, or a store of records. */
-interface SimCoordinator {
+public interface SimCoordinator {
   /** The faults that only this kind of coordinator has. */
   interface Faults {
     /**

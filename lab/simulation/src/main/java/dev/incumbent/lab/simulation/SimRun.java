@@ -1,5 +1,6 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.lab.simulation.check.ViolationException;
 import java.util.List;
 import java.util.Optional;
 

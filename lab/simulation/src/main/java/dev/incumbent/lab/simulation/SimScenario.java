@@ -1,5 +1,7 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.lab.simulation.fault.SimFault;
+import dev.incumbent.lab.simulation.runtime.Draw;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -61,7 +63,7 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
       boolean refusals,
       int fences,
       boolean fencing) {
-    LeaseTimings timings() {
+    public LeaseTimings timings() {
       return LeaseTimings.ofTtl(Duration.ofMillis(ttlMillis));
     }
 
@@ -71,7 +73,7 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     }
 
     /** The longest time to live of a session: a restored cluster holds off for as long. */
-    long maxTtlMillis() {
+    public long maxTtlMillis() {
       return ttlMillis + ttlMillis / 2;
     }
   }

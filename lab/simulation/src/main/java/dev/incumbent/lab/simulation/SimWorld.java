@@ -1,33 +1,44 @@
 package dev.incumbent.lab.simulation;
 
+import dev.incumbent.lab.simulation.check.SimJudge;
+import dev.incumbent.lab.simulation.client.SimReplica;
+import dev.incumbent.lab.simulation.cluster.SimCluster;
+import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.SimClock;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.lab.simulation.runtime.SimNetwork;
+import dev.incumbent.lab.simulation.runtime.Trace;
+import dev.incumbent.lab.simulation.store.SimRecords;
+import dev.incumbent.lab.simulation.workload.SimStorage;
 import java.util.ArrayList;
 import java.util.List;
 
 /** What all parts of one simulated world share: time, network, randomness, trace and judge. */
-final class SimWorld {
-  static final String CLUSTER = "00000000000000000000000000000001";
+public final class SimWorld {
+  public static final String CLUSTER = "00000000000000000000000000000001";
 
-  final SimScenario scenario;
-  final Tampering tampering;
-  final Director director;
-  final Agenda agenda = new Agenda();
-  final Trace trace;
-  final Tally tally = new Tally();
-  final SimNetwork network;
-  final SimJudge judge;
-  final SimCoordinator coordinator;
-  final SimStorage storage;
+  public final SimScenario scenario;
+  public final Tampering tampering;
+  public final Director director;
+  public final Agenda agenda = new Agenda();
+  public final Trace trace;
+  public final Tally tally = new Tally();
+  public final SimNetwork network;
+  public final SimJudge judge;
+  public final SimCoordinator coordinator;
+  public final SimStorage storage;
 
   /** Nothing goes wrong any more, and work returns only when told to. */
-  boolean calm;
+  public boolean calm;
 
-  final List<SimReplica> processes = new ArrayList<>();
+  public final List<SimReplica> processes = new ArrayList<>();
 
   SimWorld(SimScenario scenario, Tampering tampering, boolean fullTrace) {
     this(scenario, tampering, Director.NONE, fullTrace);
   }
 
-  SimWorld(SimScenario scenario, Tampering tampering, Director director, boolean fullTrace) {
+  public SimWorld(SimScenario scenario, Tampering tampering, Director director, boolean fullTrace) {
     this.scenario = scenario;
     this.tampering = tampering;
     this.director = director;
@@ -43,12 +54,12 @@ final class SimWorld {
     }
   }
 
-  Draw draw(String label) {
+  public Draw draw(String label) {
     return director.draw(scenario.seed(), label);
   }
 
   /** A machine with clocks of its own. */
-  SimMachine machine(int number, String name) {
+  public SimMachine machine(int number, String name) {
     Draw draw = draw("clock " + name);
     long ppm = scenario.shape().withinRateBound() ? draw.between(-4_900, 4_900) : wild(draw);
     long origin = draw.between(-1L << 60, 1L << 60);
@@ -61,14 +72,14 @@ final class SimWorld {
   }
 
   /** Everything starts. */
-  void begin() {
+  public void begin() {
     storage.machine().start();
     coordinator.begin();
     processes.forEach(SimReplica::start);
   }
 
   /** Lets the time pass; the invariants hold after every event. */
-  void run(long untilNanos) {
+  public void run(long untilNanos) {
     while (agenda.step(untilNanos)) {
       judge.check(this);
     }

@@ -1,6 +1,15 @@
 package dev.incumbent.lab.simulation;
 
 import dev.incumbent.election.EndReason;
+import dev.incumbent.lab.simulation.check.Progress;
+import dev.incumbent.lab.simulation.check.ViolationException;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimReplica;
+import dev.incumbent.lab.simulation.fault.Injector;
+import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.store.DeadProcesses;
+import dev.incumbent.lab.simulation.workload.Keys;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -37,7 +46,7 @@ public final class Simulation {
     return run(scenario, Tampering.NONE, false);
   }
 
-  static SimRun run(SimScenario scenario, Tampering tampering, boolean fullTrace) {
+  public static SimRun run(SimScenario scenario, Tampering tampering, boolean fullTrace) {
     Simulation simulation = new Simulation(scenario, tampering, fullTrace);
     try {
       simulation.pass();

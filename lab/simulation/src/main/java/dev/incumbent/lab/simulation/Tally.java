@@ -9,7 +9,7 @@ public final class Tally {
   private long grants;
   private long events;
 
-  void count(Exercised what) {
+  public void count(Exercised what) {
     counts.merge(what, 1L, Long::sum);
   }
 

@@ -16,7 +16,7 @@ import java.util.List;
  * Where a test undoes one rule between the production code and the hosts that obey it: a simulation
  * that has never convicted anything proves nothing. What is shipped changes nothing.
  */
-interface Tampering {
+public interface Tampering {
   /** Obeys. */
   Tampering NONE = new Tampering() {};
 

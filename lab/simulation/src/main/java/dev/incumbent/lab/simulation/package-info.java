@@ -1,6 +1,20 @@
 /**
- * The production protocol code in virtual time: clients, nodes, log, storages, network and clocks
- * of one seed, every fault that the seed draws, and the invariants after every event.
+ * A deterministic simulation of the production protocol code in virtual time. A seed determines a
+ * {@link SimScenario}: the coordinator, the processes and a fault schedule. {@link Simulation} runs
+ * it in a {@link SimWorld}, and checks the invariants of {@code docs/spec.md} after every event.
+ * {@link SimSoak} runs many seeds.
+ *
+ * <p>Start with {@link Simulation}, and then read {@code check}.
+ *
+ * <ul>
+ *   <li>{@code check}: the invariants.
+ *   <li>{@code fault}: the kinds of fault, and their injection.
+ *   <li>{@code client}: the application processes, which run the production client.
+ *   <li>{@code workload}: what those processes do, and the fenced storage that they write to.
+ *   <li>{@code cluster} and {@code store}: the two kinds of coordinator.
+ *   <li>{@code runtime}: time, randomness, machines and the network.
+ *   <li>{@code election}: the election lab, which compares algorithms.
+ * </ul>
  */
 @NullMarked
 package dev.incumbent.lab.simulation;

@@ -15,6 +15,7 @@ import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.core.session.RenewedLease;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
+import dev.incumbent.lab.simulation.runtime.Agenda;
 import dev.incumbent.store.StoredRecord;
 import java.util.ArrayList;
 import java.util.List;

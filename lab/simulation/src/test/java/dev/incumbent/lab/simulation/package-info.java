@@ -1,4 +1,7 @@
-/** What the simulation itself is held to: it repeats itself, and it convicts. */
+/**
+ * Tests of the simulation itself: it finds no violation in the production code, a seed always gives
+ * the same run, and it detects each deliberate defect.
+ */
 @NullMarked
 package dev.incumbent.lab.simulation;
 

@@ -1,8 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
 import dev.incumbent.election.Revocation;
-import dev.incumbent.lab.simulation.ProductionTestbed;
-import dev.incumbent.lab.simulation.Testbed;
 import java.util.Optional;
 
 /** What elects the leader in a row of the lab. */

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
 
 /**
  * Bully: the highest node that answers is the leader. There is no quorum, so each side of a

@@ -1,9 +1,8 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;

@@ -1,8 +1,7 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.Agenda;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.Testbed;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.runtime.Agenda;
 import java.util.List;
 
 /** A column of the lab: what happens to the leader. The same script runs against every row. */

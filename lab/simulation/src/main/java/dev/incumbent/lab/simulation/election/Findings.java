@@ -1,7 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import java.util.List;
 
 /**

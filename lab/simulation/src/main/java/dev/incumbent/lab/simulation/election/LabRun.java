@@ -1,10 +1,8 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.Agenda;
-import dev.incumbent.lab.simulation.Draw;
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.Testbed;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Draw;
 import java.util.List;
 
 /**

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
 
 /**
  * A plain lease from one server, which numbers its grants. The holder counts the lease from the

@@ -1,9 +1,8 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.Agenda;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.ElectionTrace.Reason;
-import dev.incumbent.lab.simulation.Testbed;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.runtime.Agenda;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 

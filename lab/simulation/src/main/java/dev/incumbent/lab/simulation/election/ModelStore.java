@@ -1,7 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 
 /** The store that a model's leaders write to, or one replica of it. */
 final class ModelStore {

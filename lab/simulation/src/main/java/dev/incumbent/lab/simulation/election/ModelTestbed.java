@@ -1,14 +1,11 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.Agenda;
-import dev.incumbent.lab.simulation.Draw;
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.ElectionTrace.Reason;
-import dev.incumbent.lab.simulation.SimClock;
-import dev.incumbent.lab.simulation.SimMachine;
-import dev.incumbent.lab.simulation.Testbed;
-import dev.incumbent.lab.simulation.WriteHooks;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.SimClock;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BiFunction;

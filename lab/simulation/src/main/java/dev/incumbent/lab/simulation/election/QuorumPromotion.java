@@ -1,9 +1,8 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.Agenda;
-import dev.incumbent.lab.simulation.Draw;
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Draw;
 import java.util.ArrayList;
 import java.util.List;
 

@@ -1,8 +1,7 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Findings.Period;
 import java.util.ArrayList;
 import java.util.BitSet;

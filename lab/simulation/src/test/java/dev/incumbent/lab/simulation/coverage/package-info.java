@@ -1,4 +1,4 @@
-/** What of the protocol code the simulation runs, as a table. */
+/** The table that shows how much of the protocol code the simulation runs. */
 @NullMarked
 package dev.incumbent.lab.simulation.coverage;
 

@@ -2,9 +2,9 @@ package dev.incumbent.lab.simulation.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
 import java.util.ArrayList;
 import java.util.List;
 import org.junit.jupiter.api.Test;

@@ -11,8 +11,7 @@ import static dev.incumbent.lab.simulation.election.FailureMode.SPLIT_VOTE;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatIllegalArgumentException;
 
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;

@@ -2,11 +2,10 @@ package dev.incumbent.lab.simulation.election;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.lab.simulation.Agenda;
-import dev.incumbent.lab.simulation.ElectionTrace;
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Findings.Period;
+import dev.incumbent.lab.simulation.runtime.Agenda;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 

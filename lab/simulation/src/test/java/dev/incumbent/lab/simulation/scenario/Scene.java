@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.scenario;
 
-import dev.incumbent.lab.simulation.Moment;
-import dev.incumbent.lab.simulation.Stage;
+import dev.incumbent.lab.simulation.cluster.Moment;
+import dev.incumbent.lab.simulation.cluster.Stage;
 import java.util.List;
 
 /** Who does what when; the file of its transcript is named after it. */

@@ -1,4 +1,7 @@
-/** The scenarios that readers should know, played by the production code, as transcripts. */
+/**
+ * The scenarios that explain the protocol, run by the production code and compared with their
+ * transcripts.
+ */
 @NullMarked
 package dev.incumbent.lab.simulation.scenario;
 

@@ -1,0 +1,21 @@
+/**
+ * The invariants, under their ids in {@code docs/spec.md}. The checks see the true state of the
+ * whole world, and throw {@link ViolationException} at the first violation. {@link SimJudge} is the
+ * entry point.
+ *
+ * <ul>
+ *   <li>Fencing and durability (I1, I4): {@link SimFenceCheck}, {@link SimStoreCheck}, {@link
+ *       RecordCheck}, {@link AnswerCheck}.
+ *   <li>Tokens (I2, I3, C-1): {@link GrantCheck}.
+ *   <li>Reads (I6): {@link SimStoreCheck}, {@link RecordViewCheck}.
+ *   <li>Leases and deadlines (I7, I9): {@link LeaseCheck}.
+ *   <li>The start and end of work (I8, S-4): {@link CallbackCheck}, {@link PromotionCheck}.
+ *   <li>Raft terms (I10): {@link LeaderCheck}.
+ *   <li>Liveness (I11, I12, L-3): {@link Progress}, {@link SilenceCheck}.
+ *   <li>Observers (I13): {@link ObserverCheck}.
+ * </ul>
+ */
+@NullMarked
+package dev.incumbent.lab.simulation.check;
+
+import org.jspecify.annotations.NullMarked;

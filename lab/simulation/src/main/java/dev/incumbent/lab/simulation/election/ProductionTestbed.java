@@ -1,0 +1,256 @@
+package dev.incumbent.lab.simulation.election;
+
+import dev.incumbent.core.machine.ApplyResult;
+import dev.incumbent.core.node.HostAction;
+import dev.incumbent.core.node.HostEvent;
+import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.election.ElectionEvent;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.lab.simulation.Director;
+import dev.incumbent.lab.simulation.SimScenario;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.Tampering;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimLeadership;
+import dev.incumbent.lab.simulation.cluster.SimNode;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
+import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.lab.simulation.runtime.SteadyDraw;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+
+/**
+ * The production client, session host, state machine and fence rule as a row of the election lab.
+ * The simulator's own invariants stay on, and a violation is thrown.
+ *
+ * <p>As in the models, the application ignores the store's answers. If it stopped at its first
+ * rejected write, an overlap would end much sooner here than in any other row.
+ */
+final class ProductionTestbed implements Testbed {
+  private final SimWorld world;
+  private final ElectionTrace trace;
+  private final WriteHooks writes;
+  private final Map<Long, Integer> holders = new HashMap<>();
+  private final Map<Integer, SimLeadership> leading = new HashMap<>();
+  private final long[] deadlineNanos = new long[CANDIDATES];
+  private final Map<Integer, SimLeadership> writers = new HashMap<>();
+  private final boolean fenced;
+  private long lastWrite;
+
+  /**
+   * @param fenced false if the writes bypass the fence, and go to a store that accepts them all
+   * @param withinRateBound false if the failure breaks the assumption about clock rates, which
+   *     turns off the simulator's invariants that depend on it
+   */
+  ProductionTestbed(long seed, Revocation revocation, boolean fenced, boolean withinRateBound) {
+    this.fenced = fenced;
+    SimScenario.Shape shape =
+        new SimScenario.Shape(
+            CANDIDATES,
+            CANDIDATES,
+            /* elections= */ 1,
+            SESSION_MILLIS,
+            /* suspected= */ revocation == Revocation.ON_SUSPICION ? -1 : 0,
+            withinRateBound,
+            /* healthChecked= */ false,
+            /* preferred= */ false,
+            /* lockDelayMillis= */ 0,
+            ElectionTrace.END_MILLIS,
+            Optional.empty(),
+            /* keys= */ false,
+            /* people= */ false,
+            /* refusals= */ false,
+            /* fences= */ 1,
+            /* fencing= */ false);
+    SimScenario scenario = new SimScenario(seed, shape, List.of());
+    world = new SimWorld(scenario, Tampering.NONE, new Recorder(), false);
+    world.calm = true;
+    trace = new ElectionTrace(world.agenda);
+    writes = new WriteHooks(world.agenda);
+  }
+
+  @Override
+  public ElectionTrace trace() {
+    return trace;
+  }
+
+  @Override
+  public WriteHooks writes() {
+    return writes;
+  }
+
+  @Override
+  public void run() {
+    world.begin();
+    while (world.agenda.step(ElectionTrace.END_MILLIS * Agenda.MILLI)) {
+      world.judge.check(world);
+      for (int candidate = 0; candidate < CANDIDATES; candidate++) {
+        recordLeadership(candidate);
+      }
+    }
+  }
+
+  private void recordLeadership(int candidate) {
+    SimClient client = world.processes.get(candidate).client();
+    if (client == null || !client.machine().runs()) {
+      return;
+    }
+    long nowNanos = client.machine().clock().nanos();
+    SimLeadership previous = leading.get(candidate);
+    if (previous != null && !previous.leadsOn()) {
+      leading.remove(candidate);
+      // An ended leadership has no time left, whatever ended it, so use the last deadline seen.
+      Reason reason = nowNanos < deadlineNanos[candidate] ? Reason.REVOKED : Reason.LEASE_EXPIRED;
+      trace.add(Kind.STEPPED_DOWN, candidate, previous.token().value(), reason);
+    }
+    for (SimLeadership leadership : client.standing().leaderships()) {
+      if (leadership.leadsOn()) {
+        deadlineNanos[candidate] = nowNanos + leadership.remainingNanos();
+        if (leading.put(candidate, leadership) == null) {
+          trace.add(Kind.ELECTED, candidate, leadership.token().value());
+        }
+      }
+    }
+  }
+
+  @Override
+  public void crash(int candidate) {
+    world.processes.get(candidate).crash(false);
+  }
+
+  @Override
+  public SimMachine machine(int candidate) {
+    return world.processes.get(candidate).machine();
+  }
+
+  @Override
+  public void link(int site, int otherSite, boolean up) {
+    for (SimMachine one : machinesAt(site)) {
+      for (SimMachine other : machinesAt(otherSite)) {
+        if (up) {
+          world.network.heal(one, other);
+          world.network.heal(other, one);
+        } else {
+          world.network.cut(one, other);
+          world.network.cut(other, one);
+        }
+      }
+    }
+    world.coordinator.reconsider();
+  }
+
+  private List<SimMachine> machinesAt(int site) {
+    return site == SERVER_SITE
+        ? List.of()
+        : List.of(machine(site), world.coordinator.machines().get(site));
+  }
+
+  private final class Recorder implements Director {
+    /** Clocks are exact unless the failure changes them, as in the models. */
+    @Override
+    public Draw draw(long seed, String label) {
+      return label.startsWith("clock ") ? new SteadyDraw(seed) : Draw.of(seed, label);
+    }
+
+    @Override
+    public void turned(SimClient client, ClientEvent event, List<ClientAction> actions) {
+      for (ClientAction action : actions) {
+        if (action instanceof ClientAction.Send) {
+          trace.add(Kind.MESSAGE, candidate(client));
+        } else if (action instanceof ClientAction.Promote promote) {
+          holders.put(promote.grant().token().value(), candidate(client));
+        }
+      }
+    }
+
+    @Override
+    public void turned(SimNode node, HostEvent event, List<HostAction> actions) {
+      for (HostAction action : actions) {
+        if (action instanceof HostAction.Send || action instanceof HostAction.SendPeer) {
+          trace.add(Kind.MESSAGE, node.machine().number());
+        }
+      }
+    }
+
+    @Override
+    public void committed(ApplyResult applied) {
+      for (ElectionEvent event : applied.electionEvents()) {
+        // The candidates are named c1 to c5.
+        int candidate = Integer.parseInt(event.candidate().toString().substring(1)) - 1;
+        switch (event.kind()) {
+          case JOINED -> trace.add(Kind.CAMPAIGNED, candidate);
+          case LEFT -> trace.add(Kind.WITHDREW, candidate);
+          case ENDED ->
+              trace.add(
+                  Kind.REVOKED,
+                  candidate,
+                  event.token().orElseThrow().value(),
+                  reason(event.reason().orElseThrow()));
+          case GRANTED, PROMOTED, WITHDRAWN, UPDATED -> {}
+        }
+      }
+    }
+
+    private static Reason reason(EndReason reason) {
+      return switch (reason) {
+        case EXPIRED, LOST -> Reason.LEASE_EXPIRED;
+        case SILENT, CRASHED -> Reason.SUSPECTED;
+        default -> Reason.NONE;
+      };
+    }
+
+    @Override
+    public void claimed(FencingToken token, boolean refused) {
+      if (fenced) {
+        answered(refused ? Kind.CLAIM_REJECTED : Kind.CLAIM_ACCEPTED, token, 0);
+      }
+    }
+
+    @Override
+    public void wrote(FencingToken token, boolean refused) {
+      answered(refused ? Kind.WRITE_REJECTED : Kind.WRITE_ACCEPTED, token, ++lastWrite);
+    }
+
+    @Override
+    public void looked(SimClient client, SimLeadership leadership) {
+      writers.put(candidate(client), leadership);
+      writes.checked(candidate(client));
+    }
+
+    @Override
+    public Runnable sending(SimClient client, Runnable arrival) {
+      SimLeadership writer = Objects.requireNonNull(writers.get(candidate(client)));
+      return writes.sending(candidate(client), () -> writeWithoutReply(writer));
+    }
+
+    private void writeWithoutReply(SimLeadership writer) {
+      if (fenced) {
+        GrantId grant = writer.promote().grant().grant();
+        long value = world.judge.fences().next();
+        world.storage.write(writer.fences().get(0), writer.token(), grant, value);
+      } else {
+        wrote(writer.token(), /* refused= */ false);
+      }
+    }
+
+    private void answered(Kind kind, FencingToken token, long write) {
+      int holder = Objects.requireNonNull(holders.get(token.value()));
+      trace.add(kind, holder, token.value(), 0, write);
+    }
+
+    /** The coordinator's machines are numbered first. */
+    private int candidate(SimClient client) {
+      return client.machine().number() - CANDIDATES;
+    }
+  }
+}
