@@ -1,10 +1,10 @@
 #!/bin/sh
-# What of the protocol code does the simulation run? Runs seeds with JaCoCo's agent, and prints lines and
-# branches a package, and each method of the pure protocol code that no seed reached.
+# Measures how much of the protocol code the simulation runs. Runs seeds with JaCoCo's agent, and prints the line and
+# branch coverage of each package, and the protocol methods that no seed reached.
 #
-#   lab/simulation/coverage.sh [SEEDS] [FROM]     600 from 1 on
+#   lab/simulation/coverage.sh [SEEDS] [FROM]     default: 600 seeds, starting at 1
 #
-# Maven fetches JaCoCo once. Writes below lab/simulation/target only; the whole report is coverage/html there.
+# Maven downloads JaCoCo once. The output is in lab/simulation/target/coverage, with the full report in html/.
 set -eu
 
 program=coverage
@@ -24,7 +24,7 @@ version=$(sed -n 's:.*<jacoco.version>\(.*\)</jacoco.version>.*:\1:p' pom.xml)
 agent=org.jacoco.agent-$version-runtime.jar
 cli=org.jacoco.cli-$version-nodeps.jar
 
-# fetch FILE ARTIFACT: unless it is there.
+# fetch FILE ARTIFACT: downloads the artifact unless the file exists.
 fetch() {
   [ -f "$out/$1" ] || mvn -q -B dependency:copy -N "-Dartifact=org.jacoco:$2" "-DoutputDirectory=$out" </dev/null
 }

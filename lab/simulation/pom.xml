@@ -19,7 +19,7 @@
     <maven.install.skip>true</maven.install.skip>
     <maven.deploy.skip>true</maven.deploy.skip>
     <module.name>dev.incumbent.lab.simulation</module.name>
-    <!-- A thousand worlds, for a minute: on one JDK. -->
+    <!-- The 1,000 seeds take a minute, so they run on one JDK only. -->
     <newest.jvm.skip>true</newest.jvm.skip>
   </properties>
 

@@ -3,8 +3,8 @@ package dev.incumbent.lab.report;
 import static dev.incumbent.lab.report.Wording.count;
 import static dev.incumbent.lab.report.Wording.name;
 
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.LabRun;
 import java.util.List;

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.report;
 
-import static dev.incumbent.lab.simulation.ElectionTrace.END_MILLIS;
+import static dev.incumbent.lab.simulation.election.ElectionTrace.END_MILLIS;
 
 import dev.incumbent.lab.simulation.election.Findings.Period;
 import java.util.EnumSet;

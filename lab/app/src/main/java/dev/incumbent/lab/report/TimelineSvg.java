@@ -8,11 +8,11 @@ import static dev.incumbent.lab.report.TimelineCanvas.MIDDLE;
 import static dev.incumbent.lab.report.TimelineCanvas.format;
 import static dev.incumbent.lab.report.TimelineCanvas.width;
 import static dev.incumbent.lab.report.TimelineCanvas.x;
-import static dev.incumbent.lab.simulation.ElectionTrace.END_MILLIS;
+import static dev.incumbent.lab.simulation.election.ElectionTrace.END_MILLIS;
 
 import dev.incumbent.lab.report.TimelineCanvas.Mark;
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Findings.Period;
 import dev.incumbent.lab.simulation.election.LabRun;
 import java.util.List;

@@ -2,8 +2,8 @@ package dev.incumbent.lab.report;
 
 import static dev.incumbent.lab.report.Wording.name;
 
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.LabRun;
 import java.util.List;

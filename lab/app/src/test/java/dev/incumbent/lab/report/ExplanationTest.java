@@ -2,8 +2,8 @@ package dev.incumbent.lab.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.lab.simulation.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.ElectionTrace.Kind;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
+import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Algorithm;
 import dev.incumbent.lab.simulation.election.FailureMode;
 import dev.incumbent.lab.simulation.election.Findings;

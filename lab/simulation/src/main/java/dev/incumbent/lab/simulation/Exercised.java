@@ -1,52 +1,88 @@
 package dev.incumbent.lab.simulation;
 
 /**
- * What a simulation can exercise: each must happen in a soak, or the soak shows less than it says.
+ * The faults and outcomes that a run counts. A long soak must reach each of them, or it covers less than it claims. {@code incumbent simulate} prints these names.
  */
 public enum Exercised {
-  /** A world whose coordinator was a cluster. */
+  /**
+   * The coordinator was a cluster.
+   */
   CLUSTER,
-  /** A world whose coordinator was a store of records. */
+  /**
+   * The coordinator was a compare-and-set store.
+   */
   RECORDS,
-  /** A process died. */
+  /**
+   * A process crashed.
+   */
   PROCESS_CRASH,
-  /** A process stood still for a while. */
+  /**
+   * A process was paused.
+   */
   PROCESS_PAUSE,
-  /** A node died. */
+  /**
+   * A node crashed.
+   */
   NODE_CRASH,
-  /** A node stood still for a while. */
+  /**
+   * A node was paused.
+   */
   NODE_PAUSE,
-  /** A process or a node was started again. */
+  /**
+   * A process or a node was restarted.
+   */
   RESTART,
-  /** All nodes lost their power at once. */
+  /**
+   * All nodes lost power at the same time.
+   */
   POWER_LOSS,
-  /** A node's folder was put back from a copy made since its last start. */
+  /**
+   * A node's data directory was rolled back to a copy taken since its last start.
+   */
   COPIED_FOLDER,
-  /** A direction between two machines was cut. */
+  /**
+   * One direction of the link between two machines was cut.
+   */
   CUT,
-  /** A machine was cut off from several others. */
+  /**
+   * A machine was partitioned from several others.
+   */
   PARTITION,
-  /** A Raft leader was cut off together with a process. */
+  /**
+   * The Raft leader was partitioned off together with a process.
+   */
   LEADER_ISOLATED,
-  /** A Raft leader's log stood still, and it was elected anew meanwhile. */
+  /**
+   * The Raft leader's log stalled, and the node was re-elected meanwhile.
+   */
   LOG_STALLED,
-  /** A Raft leader's log took nothing for a while, within a term. */
+  /**
+   * The Raft leader's log rejected entries for a while, within one term.
+   */
   LOG_REFUSES,
   /** A connection was reset. */
   RESET,
   /** The network was slow. */
   SLOW_NETWORK,
-  /** Another node took the lead. */
+  /**
+   * The Raft leader changed.
+   */
   FAILOVER,
   /** An entry was submitted and never committed. */
   LOST_ENTRY,
   /** A node's state was replaced by a snapshot. */
   SNAPSHOT,
-  /** A node applied late. */
+  /**
+   * A node applied entries late.
+   */
   APPLY_LAG,
-  /** A wall clock was set. */
+  /**
+   * A wall clock jumped.
+   */
   WALL_JUMP,
-  /** Clock rates were beyond the bound. */
+  /**
+   * Clock drift exceeded the bound.
+   */
   CLOCK_RATE,
   /** A cluster was restored from a backup. */
   RESTORE,
@@ -54,15 +90,23 @@ public enum Exercised {
   SUSPICION,
   /** A session expired. */
   EXPIRY,
-  /** The storage refused a write of a stale leader. */
+  /**
+   * The fenced storage rejected a stale leader's write.
+   */
   STALE_WRITE_REFUSED,
-  /** The storage refused a claim. */
+  /**
+   * The fenced storage rejected a claim.
+   */
   CLAIM_REFUSED,
-  /** A fencing action made a predecessor harmless. */
+  /**
+   * A fencing action fenced a predecessor.
+   */
   PREDECESSOR_FENCED,
   /** A fencing action failed. */
   FENCING_FAILED,
-  /** A write had passed its check when a claim came. */
+  /**
+   * A write passed its token check in a transaction that commits later, so a claim could race it.
+   */
   HALF_WRITE,
   /** Work did not return in time. */
   DRAIN_OVERRUN,
@@ -78,66 +122,116 @@ public enum Exercised {
   OPERATOR_PAUSE,
   /** An operator raised the floor. */
   RAISE_FLOOR,
-  /** An operator stated that a fence or a predecessor is over. */
+  /**
+   * An operator retired a fence, forgot a predecessor or confirmed its death.
+   */
   OPERATOR_FORGETS,
   /** An operator removed an election. */
   ELECTION_REMOVED,
-  /** A backup was made, and read back. */
+  /**
+   * A backup was taken and read back.
+   */
   BACKUP,
-  /** A planned hand-over was asked for. */
+  /**
+   * A planned handover was requested.
+   */
   HANDOVER,
-  /** A hand-over was planned for later. */
+  /**
+   * A handover was scheduled for later.
+   */
   HANDOVER_LATER,
-  /** A node stopped in good order. */
+  /**
+   * A node shut down gracefully.
+   */
   NODE_STOPPED,
-  /** A candidate left and came back. */
+  /**
+   * A candidate left and rejoined the election.
+   */
   LEAVE,
-  /** A write of a record took effect and nobody heard of it. */
+  /**
+   * A record write took effect, but its reply was lost.
+   */
   RECORD_REPLY_LOST,
-  /** A write of a record took effect after it was given up. */
+  /**
+   * A record write took effect after its caller had given up on it.
+   */
   RECORD_WRITE_LATE,
-  /** A write of a record found that another one had been faster. */
+  /**
+   * A record write lost a compare-and-set race.
+   */
   RECORD_CONFLICT,
-  /** A record was read as it was before. */
+  /**
+   * A read returned the previous version of a record.
+   */
   RECORD_READ_STALE,
-  /** A record was read as it was at some time, where that is all that a read promises. */
+  /**
+   * A read returned an arbitrary earlier version, on a store that declares stale reads.
+   */
   RECORDS_STALE,
-  /** The store of records took long. */
+  /**
+   * The store was slow.
+   */
   RECORDS_SLOW,
-  /** The store of records refused everything, or said nothing. */
+  /**
+   * The store rejected every call, or did not answer.
+   */
   RECORDS_UNAVAILABLE,
   /** A record was deleted. */
   RECORD_DELETED,
-  /** Records were put back to what they once were. */
+  /**
+   * The records were rolled back to an earlier state.
+   */
   RECORDS_RESTORED,
-  /** A replica of the records that lagged took over. */
+  /**
+   * The store failed over to a lagging replica.
+   */
   RECORDS_FAILOVER,
-  /** A record that had gone back was written anew from what a process remembered. */
+  /**
+   * A process rewrote a rolled-back record from the state that it remembered.
+   */
   RECORD_HEALED,
-  /** A standby joined a queue in a record and crashed, again and again. */
+  /**
+   * A standby repeatedly joined the queue in a record and crashed.
+   */
   STANDBY_CRASH_LOOP,
   /** After a holder crashed, only callers that do not wait were left. */
   SHORT_LIVED_CALLERS,
   /** After a holder crashed, only an operator was left. */
   OPERATOR_ALONE,
-  /** A holder whose claim was refused raised the floor. */
+  /**
+   * A holder whose claim was rejected raised the floor.
+   */
   FLOOR_RAISED,
   /** A node denied a client's requests for lack of a permission. */
   DENIAL,
-  /** A leader wrote a key of the cluster's. */
+  /**
+   * A leader wrote a key in the cluster's key-value store.
+   */
   KEY_WRITTEN,
   /** A leader deleted a key. */
   KEY_DELETED,
-  /** A write of a key was refused: its leadership was over. */
+  /**
+   * A key write was rejected because its leadership had ended.
+   */
   KEY_WRITE_STALE,
-  /** A write of a key was refused: another version was there. */
+  /**
+   * A key write was rejected because the version did not match.
+   */
   KEY_COMPARE_FAILED,
-  /** A write of a key was refused for its form, its size or its key. */
+  /**
+   * A key write was rejected as malformed, as too large, or for its key.
+   */
   KEY_WRITE_REJECTED,
-  /** Nobody knew what became of a write of a key. */
+  /**
+   * The outcome of a key write was unknown.
+   */
   KEY_WRITE_UNKNOWN,
-  /** A read of a key, called linearizable, was answered. */
+  /**
+   * A key read was answered as linearizable.
+   */
   KEY_READ,
-  /** A read of a key was answered as stale. */
+  /**
+   * A key read was answered as stale.
+   */
   KEY_READ_STALE
 }

@@ -2,24 +2,28 @@ package dev.incumbent.lab.simulation;
 
 import java.util.Optional;
 
-/** Takes faults out of a schedule for as long as the rest of it still violates something. */
+/**
+ * Minimizes a failing scenario: removes one fault at a time while the rest still violates an invariant.
+ */
 final class Shrinker {
   private Shrinker() {}
 
-  /** Returns the smallest violating run that leaving out one fault after another leads to. */
-  static SimRun shrink(SimRun violated, Tampering tampering) {
+  /**
+   * Returns a violating run from which no single fault can be removed.
+   */
+  static SimRun shrink(SimRun violated, Mutation mutation) {
     SimRun smallest = violated;
-    Optional<SimRun> smaller = withoutOne(smallest, tampering);
+    Optional<SimRun> smaller = withoutOneFault(smallest, mutation);
     while (smaller.isPresent()) {
       smallest = smaller.get();
-      smaller = withoutOne(smallest, tampering);
+      smaller = withoutOneFault(smallest, mutation);
     }
     return smallest;
   }
 
-  private static Optional<SimRun> withoutOne(SimRun violated, Tampering tampering) {
+  private static Optional<SimRun> withoutOneFault(SimRun violated, Mutation mutation) {
     for (int fault = 0; fault < violated.scenario().faults().size(); fault++) {
-      SimRun run = Simulation.run(violated.scenario().without(fault), tampering, false);
+      SimRun run = Simulation.run(violated.scenario().without(fault), mutation, false);
       if (run.violation().isPresent()) {
         return Optional.of(run);
       }

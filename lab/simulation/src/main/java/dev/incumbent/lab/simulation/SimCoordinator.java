@@ -3,52 +3,66 @@ package dev.incumbent.lab.simulation;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.client.SimReplica;
-import dev.incumbent.lab.simulation.client.SimWire;
-import dev.incumbent.lab.simulation.fault.Injector;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.client.SimTransport;
+import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
-/** What the processes of a world hold their elections in: a cluster, or a store of records. */
+/**
+ * The coordinator of a world: either a cluster or a compare-and-set store.
+ */
 public interface SimCoordinator {
-  /** The faults that only this kind of coordinator has. */
+  /**
+   * The faults that are specific to this kind of coordinator.
+   */
   interface Faults {
     /**
-     * Lets one happen.
+     * Injects one fault.
      *
-     * @param process whom it hits, if it hits a process
+     * @param process the affected process, if the fault affects one
      */
-    void inject(SimFault fault, SimReplica process);
+    void inject(SimFault fault, SimProcess process);
 
-    /** Nothing of the coordinator's is down, slow or behind any more. */
+    /**
+     * Ends every outage, slowdown and lag of the coordinator.
+     */
     void heal();
   }
 
   /** Its machines, in order. */
   List<SimMachine> machines();
 
-  /** Where a client connects to. */
+  /**
+   * The addresses that clients connect to.
+   */
   List<String> addresses();
 
   /**
-   * A client's way to it.
+   * Creates a client's transport to this coordinator.
    *
-   * @param number no other life of a process has it
+   * @param clientId unique among all incarnations of all processes
    */
-  SimWire wire(SimClient client, long number);
+  SimTransport newTransport(SimClient client, long clientId);
 
-  Faults faults(Injector injector);
+  Faults faults(FaultInjector injector);
 
-  void begin();
+  void start();
 
-  /** Something about machines or the network has changed. */
-  void reconsider();
+  /**
+   * Called after a machine has stopped or resumed, or a link was cut or healed.
+   */
+  void connectivityChanged();
 
-  /** An election as it is, whoever may know it. */
+  /**
+   * The true state of an election, whether or not any process knows it.
+   */
   Optional<ElectionView> election(ElectionName name);
 
-  /** The last token of that election, or a floor that was raised. */
+  /**
+   * The last token of that election, or its floor if that was raised.
+   */
   long lastToken(ElectionName name);
 }

@@ -5,11 +5,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What became of one scenario.
+ * The result of running one scenario.
  *
- * @param digest of everything that happened, in order: equal for equal runs
- * @param virtualMillis how much time passed in it
- * @param lastLines what happened last; empty if nothing was violated
+ * @param digest a hash of the whole trace; equal runs have equal digests
+ * @param virtualMillis the virtual time that elapsed
+ * @param lastLines the end of the trace; empty if no invariant was violated
  */
 public record SimRun(
     SimScenario scenario,

@@ -6,13 +6,15 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Seeds one after the other, until one violates an invariant or there is no time left.
+ * Runs consecutive seeds until one violates an invariant, all have run, or the caller stops it.
  *
- * <p>Threads: one. Time: none of its own; who runs it says when it is over.
+ * <p>It is single-threaded and reads no clock: the caller enforces any time limit.
  */
 public final class SimSoak {
-  /** From so many seeds on, a soak must have exercised everything. */
-  public static final long WHOLE = 10_000;
+  /**
+   * A soak of at least this many seeds must cover every {@link Exercised} constant.
+   */
+  public static final long FULL_COVERAGE_SEEDS = 10_000;
 
   private final long from;
   private final long seeds;
@@ -22,17 +24,19 @@ public final class SimSoak {
 
   /**
    * @param from the first seed
-   * @param seeds how many, at most
+   * @param seeds the maximum number of seeds
    */
   public SimSoak(long from, long seeds) {
     this.from = from;
     this.seeds = seeds;
   }
 
-  /** Runs the next seeds while {@code more} says so; returns whether there are more to run. */
-  public boolean run(BooleanSupplier more) {
+  /**
+   * Runs seeds while {@code keepGoing} returns true. Returns whether seeds remain to be run.
+   */
+  public boolean run(BooleanSupplier keepGoing) {
     while (violated.isEmpty() && done < seeds) {
-      if (!more.getAsBoolean()) {
+      if (!keepGoing.getAsBoolean()) {
         return true;
       }
       SimRun run = Simulation.run(from + done);
@@ -43,27 +47,35 @@ public final class SimSoak {
     return false;
   }
 
-  /** How many seeds were run. */
+  /**
+   * The number of seeds run so far.
+   */
   public long done() {
     return done;
   }
 
-  /** What they exercised. */
+  /**
+   * The coverage counters of all seeds run so far.
+   */
   public Tally tally() {
     return tally;
   }
 
-  /** The run that violated an invariant, with as few faults as it takes. */
+  /**
+   * The run that violated an invariant, shrunk to a minimal set of faults.
+   */
   public Optional<SimRun> violated() {
-    return violated.map(run -> Shrinker.shrink(run, Tampering.NONE));
+    return violated.map(run -> Shrinker.shrink(run, Mutation.NONE));
   }
 
-  /** What a soak of that many seeds should have exercised and did not; empty for a short one. */
+  /**
+   * The faults and outcomes that never occurred. Empty below {@link #FULL_COVERAGE_SEEDS}.
+   */
   public List<Exercised> missing() {
     List<Exercised> missing = new ArrayList<>();
-    for (Exercised one : Exercised.values()) {
-      if (done >= WHOLE && tally.of(one) == 0) {
-        missing.add(one);
+    for (Exercised kind : Exercised.values()) {
+      if (done >= FULL_COVERAGE_SEEDS && tally.of(kind) == 0) {
+        missing.add(kind);
       }
     }
     return missing;

@@ -1,87 +1,100 @@
 package dev.incumbent.lab.simulation;
 
-import dev.incumbent.lab.simulation.check.SimJudge;
-import dev.incumbent.lab.simulation.client.SimReplica;
+import dev.incumbent.lab.simulation.check.InvariantChecks;
+import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.cluster.SimCluster;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimClock;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
 import dev.incumbent.lab.simulation.runtime.Trace;
-import dev.incumbent.lab.simulation.store.SimRecords;
-import dev.incumbent.lab.simulation.workload.SimStorage;
+import dev.incumbent.lab.simulation.store.SimStore;
+import dev.incumbent.lab.simulation.workload.FencedStorage;
 import java.util.ArrayList;
 import java.util.List;
 
-/** What all parts of one simulated world share: time, network, randomness, trace and judge. */
+/**
+ * The state that all components of one run share: virtual time, the network, the coordinator, the processes, the fenced storage, the trace and the invariant checks.
+ */
 public final class SimWorld {
-  public static final String CLUSTER = "00000000000000000000000000000001";
+  public static final String CLUSTER_ID = "00000000000000000000000000000001";
 
   public final SimScenario scenario;
-  public final Tampering tampering;
-  public final Director director;
-  public final Agenda agenda = new Agenda();
+  public final Mutation mutation;
+  public final WorldListener listener;
+  public final Scheduler scheduler = new Scheduler();
   public final Trace trace;
   public final Tally tally = new Tally();
   public final SimNetwork network;
-  public final SimJudge judge;
+  public final InvariantChecks invariants;
   public final SimCoordinator coordinator;
-  public final SimStorage storage;
+  public final FencedStorage storage;
 
-  /** Nothing goes wrong any more, and work returns only when told to. */
-  public boolean calm;
+  /**
+   * If set, no more faults occur, and work returns only when it is signalled to stop.
+   */
+  public boolean faultFree;
 
-  public final List<SimReplica> processes = new ArrayList<>();
+  public final List<SimProcess> processes = new ArrayList<>();
 
-  SimWorld(SimScenario scenario, Tampering tampering, boolean fullTrace) {
-    this(scenario, tampering, Director.NONE, fullTrace);
+  SimWorld(SimScenario scenario, Mutation mutation, boolean fullTrace) {
+    this(scenario, mutation, WorldListener.NONE, fullTrace);
   }
 
-  public SimWorld(SimScenario scenario, Tampering tampering, Director director, boolean fullTrace) {
+  public SimWorld(SimScenario scenario, Mutation mutation, WorldListener listener, boolean fullTrace) {
     this.scenario = scenario;
-    this.tampering = tampering;
-    this.director = director;
-    trace = new Trace(agenda, fullTrace);
+    this.mutation = mutation;
+    this.listener = listener;
+    trace = new Trace(scheduler, fullTrace);
     SimScenario.Shape shape = scenario.shape();
-    int machines = shape.coordinatorMachines();
-    network = new SimNetwork(agenda, draw("network"), machines + shape.processes() + 1);
-    judge = new SimJudge(agenda, shape);
-    coordinator = shape.records().isPresent() ? new SimRecords(this) : new SimCluster(this);
-    storage = new SimStorage(this, machine(machines + shape.processes(), "storage"));
+    int coordinatorMachines = shape.coordinatorMachines();
+    network = new SimNetwork(scheduler, random("network"), coordinatorMachines + shape.processes() + 1);
+    invariants = new InvariantChecks(scheduler, shape);
+    coordinator = shape.store().isPresent() ? new SimStore(this) : new SimCluster(this);
+    storage = new FencedStorage(this, newMachine(coordinatorMachines + shape.processes(), "storage"));
     for (int i = 0; i < shape.processes(); i++) {
-      processes.add(new SimReplica(this, i, machine(machines + i, "p" + (i + 1))));
+      processes.add(new SimProcess(this, i, newMachine(coordinatorMachines + i, "p" + (i + 1))));
     }
   }
 
-  public Draw draw(String label) {
-    return director.draw(scenario.seed(), label);
+  /**
+   * The random stream of the component with that label.
+   */
+  public SeededRandom random(String label) {
+    return listener.random(scenario.seed(), label);
   }
 
-  /** A machine with clocks of its own. */
-  public SimMachine machine(int number, String name) {
-    Draw draw = draw("clock " + name);
-    long ppm = scenario.shape().withinRateBound() ? draw.between(-4_900, 4_900) : wild(draw);
-    long origin = draw.between(-1L << 60, 1L << 60);
-    SimClock clock = new SimClock(agenda, origin, ppm, draw.between(-100_000_000, 100_000_000));
-    return new SimMachine(number, name, agenda, clock);
+  /**
+   * Creates a machine whose clocks have a random origin, offset and drift.
+   */
+  public SimMachine newMachine(int number, String name) {
+    SeededRandom random = random("clock " + name);
+    long ppm = scenario.shape().withinRateBound() ? random.between(-4_900, 4_900) : excessiveDriftPpm(random);
+    long origin = random.between(-1L << 60, 1L << 60);
+    SimClock clock = new SimClock(scheduler, origin, ppm, random.between(-100_000_000, 100_000_000));
+    return new SimMachine(number, name, scheduler, clock);
   }
 
-  private static long wild(Draw draw) {
-    return draw.between(-300_000, 300_000);
+  private static long excessiveDriftPpm(SeededRandom random) {
+    return random.between(-300_000, 300_000);
   }
 
-  /** Everything starts. */
-  public void begin() {
+  /**
+   * Starts the storage, the coordinator and the processes.
+   */
+  public void start() {
     storage.machine().start();
-    coordinator.begin();
-    processes.forEach(SimReplica::start);
+    coordinator.start();
+    processes.forEach(SimProcess::start);
   }
 
-  /** Lets the time pass; the invariants hold after every event. */
-  public void run(long untilNanos) {
-    while (agenda.step(untilNanos)) {
-      judge.check(this);
+  /**
+   * Runs until that time, and checks the invariants after every event.
+   */
+  public void runUntil(long untilNanos) {
+    while (scheduler.step(untilNanos)) {
+      invariants.check(this);
     }
   }
 }

@@ -1,39 +1,36 @@
 package dev.incumbent.lab.simulation;
 
 import dev.incumbent.election.EndReason;
-import dev.incumbent.lab.simulation.check.Progress;
+import dev.incumbent.lab.simulation.check.LivenessCheck;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.client.SimReplica;
-import dev.incumbent.lab.simulation.fault.Injector;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
-import dev.incumbent.lab.simulation.store.DeadProcesses;
-import dev.incumbent.lab.simulation.workload.Keys;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.fault.FaultInjector;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import dev.incumbent.lab.simulation.store.DeadProcessScenario;
+import dev.incumbent.lab.simulation.workload.KeyClient;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs scenarios: faults first, then everything is healed, and progress is required; then nothing
- * goes wrong, and nothing may change; then, over a store, processes die; then everybody leaves.
+ * Runs one scenario in phases: inject its faults; heal them and require a leader (I11); run without faults and require that nothing changes (I12); on a store, crash processes (L-1); read back all keys; close every client.
  *
- * <p>Guarantees: one scenario gives one run, on every machine and in every JVM. Threads: none; two
- * runs share nothing.
+ * <p>Determinism: a scenario gives the same run on every machine and in every JVM. A run starts no threads, and two runs share no state.
  *
- * <p>Errors: a violated invariant is a result, not an exception; so is an exception that the
- * protocol code throws.
+ * <p>Errors: a violated invariant is returned in the result, not thrown. So is an exception from the protocol code.
  */
 public final class Simulation {
-  private static final long STEP_NANOS = 50 * Agenda.MILLI;
-  private static final int PERCENT_WITH_DEATHS = 50;
+  private static final long STEP_NANOS = 50 * Scheduler.MILLI;
+  private static final int PERCENT_WITH_DEAD_PROCESSES = 50;
 
   private final SimWorld world;
-  private final Injector injector;
+  private final FaultInjector injector;
 
-  private Simulation(SimScenario scenario, Tampering tampering, boolean fullTrace) {
-    world = new SimWorld(scenario, tampering, fullTrace);
-    injector = new Injector(world);
+  private Simulation(SimScenario scenario, Mutation mutation, boolean fullTrace) {
+    world = new SimWorld(scenario, mutation, fullTrace);
+    injector = new FaultInjector(world);
   }
 
   /** Runs the scenario of a seed. */
@@ -43,13 +40,13 @@ public final class Simulation {
 
   /** Runs a scenario. */
   public static SimRun run(SimScenario scenario) {
-    return run(scenario, Tampering.NONE, false);
+    return run(scenario, Mutation.NONE, false);
   }
 
-  public static SimRun run(SimScenario scenario, Tampering tampering, boolean fullTrace) {
-    Simulation simulation = new Simulation(scenario, tampering, fullTrace);
+  public static SimRun run(SimScenario scenario, Mutation mutation, boolean fullTrace) {
+    Simulation simulation = new Simulation(scenario, mutation, fullTrace);
     try {
-      simulation.pass();
+      simulation.runPhases();
       return simulation.result(Optional.empty());
     } catch (ViolationException e) {
       return simulation.result(Optional.of(e));
@@ -61,25 +58,25 @@ public final class Simulation {
   }
 
   private SimRun result(Optional<ViolationException> violation) {
-    count();
+    countOutcomes();
     return new SimRun(
         world.scenario,
         world.trace.digest(),
-        world.agenda.now() / Agenda.MILLI,
+        world.scheduler.now() / Scheduler.MILLI,
         world.tally,
         violation,
-        violation.isPresent() ? world.trace.last() : List.of());
+        violation.isPresent() ? world.trace.lastLines() : List.of());
   }
 
-  private void count() {
-    world.tally.events(world.agenda.done());
-    world.tally.grants(world.judge.grants().granted());
+  private void countOutcomes() {
+    world.tally.addEvents(world.scheduler.executedCount());
+    world.tally.addGrants(world.invariants.grants().grantCount());
     world.tally.count(
-        world.scenario.shape().records().isPresent() ? Exercised.RECORDS : Exercised.CLUSTER);
+        world.scenario.shape().store().isPresent() ? Exercised.RECORDS : Exercised.CLUSTER);
     if (!world.scenario.shape().withinRateBound()) {
       world.tally.count(Exercised.CLOCK_RATE);
     }
-    for (EndReason reason : world.judge.grants().ends()) {
+    for (EndReason reason : world.invariants.grants().endReasons()) {
       if (reason == EndReason.EXPIRED) {
         world.tally.count(Exercised.EXPIRY);
       } else if (reason == EndReason.CRASHED || reason == EndReason.SILENT) {
@@ -88,80 +85,88 @@ public final class Simulation {
     }
   }
 
-  private void pass() {
-    world.begin();
-    injector.plan();
-    world.run(world.scenario.shape().activeMillis() * Agenda.MILLI);
-    world.trace.line("world", 4, () -> "heals");
-    world.calm = true;
-    injector.heal();
-    progress();
-    quiet();
-    deadProcesses();
-    readBack();
-    leave();
+  private void runPhases() {
+    world.start();
+    injector.scheduleFaults();
+    world.runUntil(world.scenario.shape().faultPhaseMillis() * Scheduler.MILLI);
+    world.trace.record("world", 4, () -> "heals");
+    world.faultFree = true;
+    injector.healAll();
+    awaitLeaders();
+    checkStability();
+    runDeadProcessScenario();
+    readBackKeys();
+    closeClients();
   }
 
   /** I11: each election has a leader within L-2's bound. */
-  private void progress() {
+  private void awaitLeaders() {
     SimScenario.Shape shape = world.scenario.shape();
     long boundMillis =
         3_000 + 4 * shape.ttlMillis() + shape.lockDelayMillis() + shape.maxTtlMillis();
-    long until = world.agenda.now() + boundMillis * Agenda.MILLI;
-    while (!Progress.everyElectionIsLed(world)) {
-      if (world.agenda.now() >= until) {
+    long deadlineNanos = world.scheduler.now() + boundMillis * Scheduler.MILLI;
+    while (!LivenessCheck.everyElectionHasLeader(world)) {
+      if (world.scheduler.now() >= deadlineNanos) {
         throw new ViolationException(
-            "I11", "no leader " + boundMillis + " ms after the heal: " + Progress.state(world));
+            "I11", "no leader " + boundMillis + " ms after the heal: " + LivenessCheck.describeElections(world));
       }
-      world.run(world.agenda.now() + STEP_NANOS);
+      world.runUntil(world.scheduler.now() + STEP_NANOS);
     }
   }
 
-  /** I12: nothing changes without a cause. */
-  private void quiet() {
+  /**
+   * I12: without faults, no leadership ends except by a handover.
+   */
+  private void checkStability() {
     SimScenario.Shape shape = world.scenario.shape();
-    world.run(world.agenda.now() + 4 * shape.ttlMillis() * Agenda.MILLI);
-    int ends = world.judge.grants().ends().size();
-    world.run(world.agenda.now() + 3 * shape.ttlMillis() * Agenda.MILLI);
-    Progress.unchanged(world, ends);
+    world.runUntil(world.scheduler.now() + 4 * shape.ttlMillis() * Scheduler.MILLI);
+    int ends = world.invariants.grants().endReasons().size();
+    world.runUntil(world.scheduler.now() + 3 * shape.ttlMillis() * Scheduler.MILLI);
+    LivenessCheck.checkNoEndsSince(world, ends);
   }
 
-  /** L-1 over a store: what dead processes leave behind blocks an election for a bounded time. */
-  private void deadProcesses() {
+  /**
+   * L-1 on a store: the entries of dead processes block an election only for a bounded time.
+   */
+  private void runDeadProcessScenario() {
     SimScenario.Shape shape = world.scenario.shape();
-    Draw draw = world.draw("dead processes");
-    if (shape.records().isPresent()
+    SeededRandom random = world.random("dead processes");
+    if (shape.store().isPresent()
         && shape.withinRateBound()
-        && draw.chance(PERCENT_WITH_DEATHS)) {
-      new DeadProcesses(world, draw).run();
-      progress();
+        && random.chance(PERCENT_WITH_DEAD_PROCESSES)) {
+      new DeadProcessScenario(world, random).run();
+      awaitLeaders();
     }
   }
 
-  /** I4, at the end: every process reads every key once more. */
-  private void readBack() {
+  /**
+   * I4: at the end, every process reads every key once more.
+   */
+  private void readBackKeys() {
     if (world.scenario.shape().keys()) {
-      List<Keys> all =
+      List<KeyClient> keyClients =
           world.processes.stream()
-              .map(SimReplica::client)
+              .map(SimProcess::client)
               .flatMap(Stream::ofNullable)
-              .map(it -> it.standing().keys())
+              .map(it -> it.application().keys())
               .toList();
-      all.forEach(Keys::readBack);
-      world.run(world.agenda.now() + 2 * world.scenario.shape().ttlMillis() * Agenda.MILLI);
-      all.forEach(Keys::allRead);
+      keyClients.forEach(KeyClient::readBack);
+      world.runUntil(world.scheduler.now() + 2 * world.scenario.shape().ttlMillis() * Scheduler.MILLI);
+      keyClients.forEach(KeyClient::checkAllReadsAnswered);
     }
   }
 
-  /** Every process closes its client: whoever leads is told the end, and the sessions are gone. */
-  private void leave() {
-    for (SimReplica process : world.processes) {
+  /**
+   * Closes every client. Each leader must be notified of its end (I8), and the sessions close.
+   */
+  private void closeClients() {
+    for (SimProcess process : world.processes) {
       SimClient client = process.client();
       if (client != null) {
         client.close();
       }
     }
-    world.run(world.agenda.now() + 2 * world.scenario.shape().ttlMillis() * Agenda.MILLI);
-    world.judge.callbacks().closed();
+    world.runUntil(world.scheduler.now() + 2 * world.scenario.shape().ttlMillis() * Scheduler.MILLI);
+    world.invariants.callbacks().checkAllEnded();
   }
 }

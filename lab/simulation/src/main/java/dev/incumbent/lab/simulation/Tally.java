@@ -3,46 +3,56 @@ package dev.incumbent.lab.simulation;
 import java.util.EnumMap;
 import java.util.Map;
 
-/** How often each thing was exercised. Not for use by several threads. */
+/**
+ * The coverage counters of one or more runs. Not thread-safe.
+ */
 public final class Tally {
   private final EnumMap<Exercised, Long> counts = new EnumMap<>(Exercised.class);
   private long grants;
   private long events;
 
-  public void count(Exercised what) {
-    counts.merge(what, 1L, Long::sum);
+  public void count(Exercised kind) {
+    counts.merge(kind, 1L, Long::sum);
   }
 
-  void grants(long number) {
-    grants += number;
+  void addGrants(long amount) {
+    grants += amount;
   }
 
-  void events(long number) {
-    events += number;
+  void addEvents(long amount) {
+    events += amount;
   }
 
   void add(Tally other) {
-    other.counts.forEach((what, number) -> counts.merge(what, number, Long::sum));
+    other.counts.forEach((kind, amount) -> counts.merge(kind, amount, Long::sum));
     grants += other.grants;
     events += other.events;
   }
 
-  /** How often that happened. */
-  public long of(Exercised what) {
-    return counts.getOrDefault(what, 0L);
+  /**
+   * How often that fault or outcome occurred.
+   */
+  public long of(Exercised kind) {
+    return counts.getOrDefault(kind, 0L);
   }
 
-  /** All that happened, in the order of the enum. */
+  /**
+   * The counts of all that occurred, in the enum's order.
+   */
   public Map<Exercised, Long> counts() {
     return new EnumMap<>(counts);
   }
 
-  /** Leaderships granted. */
+  /**
+   * The number of leaderships granted.
+   */
   public long grants() {
     return grants;
   }
 
-  /** Events simulated. */
+  /**
+   * The number of events simulated.
+   */
   public long events() {
     return events;
   }

@@ -2,7 +2,9 @@ package dev.incumbent.lab.simulation;
 
 import java.util.StringJoiner;
 
-/** Prints the digests of some seeds' whole traces; run in a JVM of its own too. */
+/**
+ * Prints the digests of the full traces of a range of seeds, to compare runs across JVMs.
+ */
 final class Digests {
   private Digests() {}
 
@@ -13,7 +15,7 @@ final class Digests {
   static String of(long from, long seeds) {
     StringJoiner digests = new StringJoiner(" ");
     for (long seed = from; seed < from + seeds; seed++) {
-      SimRun run = Simulation.run(SimScenario.of(seed), Tampering.NONE, true);
+      SimRun run = Simulation.run(SimScenario.of(seed), Mutation.NONE, true);
       digests.add(Long.toHexString(run.digest()));
     }
     return digests.toString();

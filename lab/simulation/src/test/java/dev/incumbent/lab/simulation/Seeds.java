@@ -2,15 +2,16 @@ package dev.incumbent.lab.simulation;
 
 import java.util.stream.LongStream;
 
-/** Which seeds may convict what is broken. */
+/**
+ * The seeds to search for a violation that a mutation causes.
+ */
 final class Seeds {
   private Seeds() {}
 
   /**
-   * The one that did when this was written, and then {@code most} from 1 on: after a change of what
-   * a seed draws another one convicts it.
+   * A seed known to detect the mutation, followed by seeds 1 to {@code maxSeeds}, in case a change to the simulation has altered what that seed generates.
    */
-  static long[] from(long likely, long most) {
-    return LongStream.concat(LongStream.of(likely), LongStream.rangeClosed(1, most)).toArray();
+  static long[] from(long knownSeed, long maxSeeds) {
+    return LongStream.concat(LongStream.of(knownSeed), LongStream.rangeClosed(1, maxSeeds)).toArray();
   }
 }

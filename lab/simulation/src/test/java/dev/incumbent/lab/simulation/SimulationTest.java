@@ -13,23 +13,23 @@ class SimulationTest {
 
   @Test
   void violatesNothingInTheFirstSeeds() {
-    violatesNothingIn(FIRST_SEEDS);
+    assertNoViolationIn(FIRST_SEEDS);
   }
 
   @Test
   @Tag("simulation")
   @Tag("ci")
   void violatesNothingInAThousandSeedsThatExerciseEverything() {
-    SimSoak soak = violatesNothingIn(SEEDS);
+    SimSoak soak = assertNoViolationIn(SEEDS);
 
-    for (Exercised one : Exercised.values()) {
-      assertThat(one == Exercised.CLAIM_REFUSED || soak.tally().of(one) > 0)
-          .as(one + " was exercised")
+    for (Exercised kind : Exercised.values()) {
+      assertThat(kind == Exercised.CLAIM_REFUSED || soak.tally().of(kind) > 0)
+          .as(kind + " was exercised")
           .isTrue();
     }
   }
 
-  private static SimSoak violatesNothingIn(long seeds) {
+  private static SimSoak assertNoViolationIn(long seeds) {
     SimSoak soak = new SimSoak(1, seeds);
 
     soak.run(() -> true);
@@ -40,7 +40,7 @@ class SimulationTest {
   }
 
   @Test
-  void oneSeedIsOneRunByteForByteInEveryJvm() throws Exception {
+  void aSeedGivesTheSameTraceInAnotherJvm() throws Exception {
     Process other =
         new ProcessBuilder(
                 Path.of(System.getProperty("java.home"), "bin", "java").toString(),
@@ -51,15 +51,15 @@ class SimulationTest {
                 "25")
             .redirectError(ProcessBuilder.Redirect.INHERIT)
             .start();
-    String there =
+    String otherDigests =
         new String(other.getInputStream().readAllBytes(), StandardCharsets.UTF_8).strip();
 
-    assertThat(Digests.of(1, 25)).isEqualTo(there);
-    assertThat(there.split(" ")).hasSize(25).doesNotHaveDuplicates();
+    assertThat(Digests.of(1, 25)).isEqualTo(otherDigests);
+    assertThat(otherDigests.split(" ")).hasSize(25).doesNotHaveDuplicates();
   }
 
   @Test
-  void stopsWhenItIsToldTo() {
+  void soakStopsWhenItsCallerAsks() {
     SimSoak soak = new SimSoak(1, SEEDS);
 
     assertThat(soak.run(() -> soak.done() < 3)).isTrue();

@@ -2,55 +2,61 @@ package dev.incumbent.lab.simulation.check;
 
 import java.util.TreeMap;
 
-/** I8: for each candidate, every "elected" has exactly one "ended", in order, no token twice. */
+/**
+ * Checks I8: for each candidate, every start of work is followed by exactly one end, and tokens increase.
+ */
 public final class CallbackCheck {
   private static final class Candidate {
     private long lastToken;
-    private boolean leads;
+    private boolean leading;
   }
 
   private final TreeMap<String, Candidate> candidates = new TreeMap<>();
 
-  public void elected(Object process, String candidate, long token) {
-    Candidate one = find(process, candidate);
-    if (one.leads) {
+  public void onElected(Object process, String candidate, long token) {
+    Candidate state = stateOf(process, candidate);
+    if (state.leading) {
       throw new ViolationException(
-          "I8", candidate + " is elected with " + token + " while it leads with " + one.lastToken);
+          "I8", candidate + " is elected with " + token + " while it leads with " + state.lastToken);
     }
-    if (token <= one.lastToken) {
+    if (token <= state.lastToken) {
       throw new ViolationException(
-          "I8", candidate + " is elected with " + token + " after " + one.lastToken);
+          "I8", candidate + " is elected with " + token + " after " + state.lastToken);
     }
-    one.leads = true;
-    one.lastToken = token;
+    state.leading = true;
+    state.lastToken = token;
   }
 
-  public void ended(Object process, String candidate, long token) {
-    Candidate one = find(process, candidate);
-    if (!one.leads || one.lastToken != token) {
+  public void onEnded(Object process, String candidate, long token) {
+    Candidate state = stateOf(process, candidate);
+    if (!state.leading || state.lastToken != token) {
       throw new ViolationException(
           "I8", candidate + " is told the end of " + token + ", which it does not lead");
     }
-    one.leads = false;
+    state.leading = false;
   }
 
-  /** Everything has ended: nobody waits for an end. */
-  public void closed() {
+  /**
+   * Called after all clients have closed: no leadership may still be waiting for its end.
+   */
+  public void checkAllEnded() {
     candidates.forEach(
-        (name, one) -> {
-          if (one.leads) {
+        (name, state) -> {
+          if (state.leading) {
             throw new ViolationException(
-                "I8", name + " was never told the end of " + one.lastToken);
+                "I8", name + " was never told the end of " + state.lastToken);
           }
         });
   }
 
-  /** That process is dead: nobody is told anything there. */
-  public void died(Object process) {
+  /**
+   * Forgets the candidates of a crashed process, which gets no more callbacks.
+   */
+  public void onCrash(Object process) {
     candidates.keySet().removeIf(name -> name.startsWith(process + " "));
   }
 
-  private Candidate find(Object process, String candidate) {
+  private Candidate stateOf(Object process, String candidate) {
     return candidates.computeIfAbsent(process + " " + candidate, name -> new Candidate());
   }
 }

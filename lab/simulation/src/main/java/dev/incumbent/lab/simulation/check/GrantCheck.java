@@ -6,90 +6,87 @@ import dev.incumbent.election.EndReason;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.TreeMap;
-import org.jspecify.annotations.Nullable;
 
 /**
- * I2 (no token is granted twice), I3 (a later grant has the larger token) and the coordinator's
- * half of C-1 (one end for each grant), in the order of the log or of a record's writes.
+ * Checks I2 (no token is granted twice), I3 (a later grant has a larger token) and the coordinator's half of C-1 (each grant has one end), in the order of the log or of a record's writes.
  */
 public final class GrantCheck {
-  private static final class Contest {
+  private static final class ElectionTokens {
     private long lastToken;
-    private long openToken;
+    private long heldToken;
   }
 
-  private final TreeMap<String, Contest> contests = new TreeMap<>();
-  private final List<EndReason> ends = new ArrayList<>();
-  private long granted;
+  private final TreeMap<String, ElectionTokens> elections = new TreeMap<>();
+  private final List<EndReason> endReasons = new ArrayList<>();
+  private long grantCount;
 
-  void applied(List<ElectionEvent> events) {
+  void onEvents(List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
-      Contest contest = contests.computeIfAbsent(event.election().value(), name -> new Contest());
+      ElectionTokens tokens = elections.computeIfAbsent(event.election().value(), name -> new ElectionTokens());
       if (event.kind() == ElectionEvent.Kind.GRANTED) {
-        granted(contest, event);
+        onGranted(tokens, event);
       } else if (event.kind() == ElectionEvent.Kind.ENDED) {
-        ended(contest, event);
+        onEnded(tokens, event);
       }
     }
   }
 
-  private void granted(Contest contest, ElectionEvent event) {
+  private void onGranted(ElectionTokens tokens, ElectionEvent event) {
     long token = event.token().orElseThrow().value();
-    if (token == contest.lastToken) {
+    if (token == tokens.lastToken) {
       throw new ViolationException("I2", "token " + token + " is granted twice: " + event);
     }
-    if (token < contest.lastToken) {
-      throw new ViolationException("I3", event + " comes after token " + contest.lastToken);
+    if (token < tokens.lastToken) {
+      throw new ViolationException("I3", event + " comes after token " + tokens.lastToken);
     }
-    if (contest.openToken > 0) {
-      throw new ViolationException("C-1", event + " is granted over " + contest.openToken);
+    if (tokens.heldToken > 0) {
+      throw new ViolationException("C-1", event + " is granted over " + tokens.heldToken);
     }
-    contest.lastToken = token;
-    contest.openToken = token;
-    granted++;
+    tokens.lastToken = token;
+    tokens.heldToken = token;
+    grantCount++;
   }
 
-  private void ended(Contest contest, ElectionEvent event) {
-    if (contest.openToken != event.token().orElseThrow().value()) {
+  private void onEnded(ElectionTokens tokens, ElectionEvent event) {
+    if (tokens.heldToken != event.token().orElseThrow().value()) {
       throw new ViolationException(
-          "C-1", event + " ends what is not held: that is " + contest.openToken);
+          "C-1", event + " ends what is not held: that is " + tokens.heldToken);
     }
-    contest.openToken = 0;
-    event.reason().ifPresent(ends::add);
-  }
-
-  /** The cluster goes on from a copy: what was open in it has ended without an event. */
-  void restored() {
-    contests.values().forEach(contest -> contest.openToken = 0);
-  }
-
-  /** What a removing write ended before is told by no event; its tokens stay used. */
-  void removed(ElectionName election) {
-    contests.computeIfAbsent(election.value(), name -> new Contest()).openToken = 0;
+    tokens.heldToken = 0;
+    event.reason().ifPresent(endReasons::add);
   }
 
   /**
-   * A record goes on from what it once was, or from what a process remembers of it.
-   *
-   * @param openToken the leadership that is held; 0 if none is
+   * The cluster was restored from a backup, whose open leaderships end without an event.
    */
-  void goesOn(ElectionName election, long lastToken, long openToken) {
-    Contest contest = contests.computeIfAbsent(election.value(), name -> new Contest());
-    contest.lastToken = lastToken;
-    contest.openToken = openToken;
+  void onRestore() {
+    elections.values().forEach(tokens -> tokens.heldToken = 0);
   }
 
-  public long granted() {
-    return granted;
+  /**
+   * The write that removes an election reports no event for the leadership that it ends. The election's tokens stay used.
+   */
+  void onRemoval(ElectionName election) {
+    elections.computeIfAbsent(election.value(), name -> new ElectionTokens()).heldToken = 0;
+  }
+
+  /**
+   * Continues from a rolled-back record, or from the state that a process rewrote it with.
+   *
+   * @param heldToken the token of the current leadership; 0 if there is none
+   */
+  void resetTo(ElectionName election, long lastToken, long heldToken) {
+    ElectionTokens tokens = elections.computeIfAbsent(election.value(), name -> new ElectionTokens());
+    tokens.lastToken = lastToken;
+    tokens.heldToken = heldToken;
+  }
+
+  public long grantCount() {
+    return grantCount;
   }
 
   /** Why leaderships ended, in order. */
-  public List<EndReason> ends() {
-    return ends;
-  }
-
-  /** Why the last one ended. */
-  @Nullable EndReason last() {
-    return ends.isEmpty() ? null : ends.get(ends.size() - 1);
+  public List<EndReason> endReasons() {
+    return endReasons;
   }
 }

@@ -13,43 +13,53 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** What the coordinator's keys hold and held, made from the writes that took effect alone. */
+/**
+ * A reference model of the cluster's key-value store, with each key's history. It is built only from the writes that took effect.
+ */
 final class KeyModel {
-  /** What a key held from that entry of the log on. */
-  private record Held(long index, Optional<Answer.Stored> stored) {}
+  /**
+   * A key's value from that log index on; empty if the key did not exist.
+   */
+  private record Revision(long index, Optional<Answer.Stored> stored) {}
 
-  private final TreeMap<String, List<Held>> keys = new TreeMap<>();
+  private final TreeMap<String, List<Revision>> keys = new TreeMap<>();
   private final TreeMap<ElectionName, TreeSet<Long>> holders = new TreeMap<>();
-  private final TreeSet<String> values = new TreeSet<>();
+  private final TreeSet<String> writtenValues = new TreeSet<>();
 
-  /** From now on that key is looked at. */
-  void know(String key) {
+  /**
+   * Includes the key in all later comparisons.
+   */
+  void track(String key) {
     history(key);
   }
 
-  private List<Held> history(String key) {
+  private List<Revision> history(String key) {
     return keys.computeIfAbsent(key, it -> startingWith(0, Optional.empty()));
   }
 
-  private static List<Held> startingWith(long index, Optional<Answer.Stored> stored) {
-    return new ArrayList<>(List.of(new Held(index, stored)));
+  private static List<Revision> startingWith(long index, Optional<Answer.Stored> stored) {
+    return new ArrayList<>(List.of(new Revision(index, stored)));
   }
 
-  /** Who may write within this entry: whoever held before it, or is granted by it. */
-  void grants(List<ElectionEvent> events) {
-    each(events, ElectionEvent.Kind.GRANTED, Set::add);
+  /**
+   * Call before an entry's writes: they may come from an earlier holder, or one that it grants.
+   */
+  void addHolders(List<ElectionEvent> events) {
+    updateHolders(events, ElectionEvent.Kind.GRANTED, Set::add);
   }
 
-  /** Who may write no more after it. */
-  void ends(List<ElectionEvent> events) {
-    each(events, ElectionEvent.Kind.ENDED, Set::remove);
+  /**
+   * Call after an entry's writes: the leaderships that it ended may no longer write.
+   */
+  void removeHolders(List<ElectionEvent> events) {
+    updateHolders(events, ElectionEvent.Kind.ENDED, Set::remove);
   }
 
   private interface Change {
     boolean apply(Set<Long> tokens, Long token);
   }
 
-  private void each(List<ElectionEvent> events, ElectionEvent.Kind kind, Change change) {
+  private void updateHolders(List<ElectionEvent> events, ElectionEvent.Kind kind, Change change) {
     for (ElectionEvent event : events) {
       if (event.kind() == kind) {
         change.apply(
@@ -59,18 +69,20 @@ final class KeyModel {
     }
   }
 
-  /** A write took effect, in that entry of the log. */
-  void took(Operation operation, long version, long index) {
+  /**
+   * Applies a write that took effect at that log index.
+   */
+  void apply(Operation operation, long version, long index) {
     if (operation instanceof Operation.Put put) {
-      fenced(put.election(), put.token(), operation);
-      if (!values.add(put.value().toUtf8())) {
+      checkHolder(put.election(), put.token(), operation);
+      if (!writtenValues.add(put.value().toUtf8())) {
         throw new ViolationException("I4", put + " took effect twice");
       }
-      newer(put.key(), version, operation);
-      hold(put.key(), index, stored(put, version));
+      checkVersionGrows(put.key(), version, operation);
+      addRevision(put.key(), index, stored(put, version));
     } else if (operation instanceof Operation.Delete delete) {
-      fenced(delete.election(), delete.token(), operation);
-      hold(delete.key(), index, Optional.empty());
+      checkHolder(delete.election(), delete.token(), operation);
+      addRevision(delete.key(), index, Optional.empty());
     }
   }
 
@@ -78,65 +90,73 @@ final class KeyModel {
     return Optional.of(new Answer.Stored(put.value(), version, put.election(), put.token()));
   }
 
-  private void fenced(ElectionName election, FencingToken token, Operation operation) {
-    Set<Long> may = holders.getOrDefault(election, new TreeSet<>());
-    if (!may.contains(token.value())) {
-      throw new ViolationException("I1", operation + " took effect, and those who hold are " + may);
+  private void checkHolder(ElectionName election, FencingToken token, Operation operation) {
+    Set<Long> allowed = holders.getOrDefault(election, new TreeSet<>());
+    if (!allowed.contains(token.value())) {
+      throw new ViolationException("I1", operation + " took effect, and those who hold are " + allowed);
     }
   }
 
-  private void newer(String key, long version, Operation operation) {
-    long before = now(key).map(Answer.Stored::version).orElse(0L);
+  private void checkVersionGrows(String key, long version, Operation operation) {
+    long before = current(key).map(Answer.Stored::version).orElse(0L);
     if (version <= before) {
       throw new ViolationException(
           "I4", operation + " has version " + version + " after " + before);
     }
   }
 
-  private void hold(String key, long index, Optional<Answer.Stored> stored) {
-    history(key).add(new Held(index, stored));
+  private void addRevision(String key, long index, Optional<Answer.Stored> stored) {
+    history(key).add(new Revision(index, stored));
   }
 
-  private Optional<Answer.Stored> now(String key) {
+  private Optional<Answer.Stored> current(String key) {
     return at(key, Long.MAX_VALUE);
   }
 
-  /** What the key held after that entry of the log. */
+  /**
+   * The key's value after the entry at that log index.
+   */
   Optional<Answer.Stored> at(String key, long index) {
-    List<Held> all = keys.getOrDefault(key, List.of());
-    for (int i = all.size() - 1; i >= 0; i--) {
-      if (all.get(i).index() <= index) {
-        return all.get(i).stored();
+    List<Revision> revisions = keys.getOrDefault(key, List.of());
+    for (int i = revisions.size() - 1; i >= 0; i--) {
+      if (revisions.get(i).index() <= index) {
+        return revisions.get(i).stored();
       }
     }
     return Optional.empty();
   }
 
-  /** Nothing is lost, and nothing is there that never took effect. */
-  void compare(CoordinatorState state) {
-    compare(state, Long.MAX_VALUE);
+  /**
+   * I4: the state has lost no write, and contains none that never took effect.
+   */
+  void checkMatches(CoordinatorState state) {
+    checkMatchesAt(state, Long.MAX_VALUE);
   }
 
-  /** A copy has what was there then. */
-  void compareAt(CoordinatorState copy) {
-    compare(copy, copy.index());
+  /**
+   * A backup must match the model at the backup's index.
+   */
+  void checkBackup(CoordinatorState backup) {
+    checkMatchesAt(backup, backup.index());
   }
 
-  private void compare(CoordinatorState state, long index) {
+  private void checkMatchesAt(CoordinatorState state, long index) {
     for (String key : keys.keySet()) {
-      Optional<Answer.Stored> there = state.value(key);
-      Optional<Answer.Stored> should = at(key, index);
-      if (!there.equals(should)) {
+      Optional<Answer.Stored> actual = state.value(key);
+      Optional<Answer.Stored> expected = at(key, index);
+      if (!actual.equals(expected)) {
         throw new ViolationException(
-            "I4", "key '" + key + "' holds " + there + " and should hold " + should);
+            "I4", "key '" + key + "' holds " + actual + " and should hold " + expected);
       }
     }
   }
 
-  /** It goes on from a copy, and nobody holds anything. */
-  void restored(CoordinatorState state) {
+  /**
+   * Resets the model to a restored state, in which no election has a holder.
+   */
+  void onRestore(CoordinatorState state) {
     holders.clear();
-    values.clear();
-    keys.replaceAll((key, held) -> startingWith(state.index(), state.value(key)));
+    writtenValues.clear();
+    keys.replaceAll((key, revisions) -> startingWith(state.index(), state.value(key)));
   }
 }

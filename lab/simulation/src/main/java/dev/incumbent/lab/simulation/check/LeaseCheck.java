@@ -8,8 +8,8 @@ import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
-import dev.incumbent.lab.simulation.client.SimReplica;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.session.SessionId;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,31 +17,38 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * I7 (two leaderships of one election do not call themselves valid at once, if the older is one of
- * {@code AFTER_LEASE}; no session expires while its client's lease is valid) and I9 (a holder is
- * told to stop by its deadline, whatever the coordinator does).
+ * Checks I7 and I9.
+ *
+ * <p>I7: two leaderships of one election are never valid at the same time if the older one is {@code AFTER_LEASE}, and no session expires while its client's lease is valid.
+ *
+ * <p>I9: a leader gets its stop signal by its deadline, whatever the coordinator does.
  */
 public final class LeaseCheck {
-  /** How late a process that runs may be told: what happens at one time happens in some order. */
-  static final long SLACK_NANOS = 2 * Agenda.MILLI;
+  /**
+   * How late a running process may get the signal, since simultaneous events run in some order.
+   */
+  static final long SLACK_NANOS = 2 * Scheduler.MILLI;
 
-  /** One leadership as its process sees it. */
-  public record Seen(
-      String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
+  /**
+   * A leadership as its own process sees it.
+   *
+   * @param leadsOn whether its work is running and has had no stop signal
+   */
+  public record Seen(String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
 
   private final List<SimLeadership> valid = new ArrayList<>();
 
-  void check(SimWorld world, boolean judgesLeases, long nowNanos) {
+  void check(SimWorld world, boolean checksLeases, long nowNanos) {
     valid.clear();
-    for (SimReplica process : world.processes) {
+    for (SimProcess process : world.processes) {
       SimClient client = process.client();
       if (client != null) {
-        for (SimLeadership leadership : client.standing().leaderships()) {
-          if (process.machine().runs()) {
-            stopsByItsDeadline(leadership, process, nowNanos);
+        for (SimLeadership leadership : client.application().leaderships()) {
+          if (process.machine().isRunning()) {
+            checkDeadline(leadership, process, nowNanos);
           }
-          if (judgesLeases && leadership.saysValid()) {
-            disjoint(world, leadership);
+          if (checksLeases && leadership.isValidByClock()) {
+            checkDisjoint(world, leadership);
             valid.add(leadership);
           }
         }
@@ -49,60 +56,66 @@ public final class LeaseCheck {
     }
   }
 
-  /** No session expires while its client's lease is valid. */
-  static void applied(SimWorld world, ApplyResult applied, CoordinatorState state) {
+  /**
+   * I7: no session that this entry expires may have a valid lease at its client.
+   */
+  static void checkExpiries(SimWorld world, ApplyResult applied, CoordinatorState state) {
     for (Command command : applied.entry().commands()) {
       if (command instanceof Command.ExpireSession expiry
           && state.session(expiry.session()).isEmpty()) {
-        world.processes.forEach(process -> expired(process.client(), expiry.session()));
+        world.processes.forEach(process -> checkExpiry(process.client(), expiry.session()));
       }
     }
   }
 
-  /** A session expires. */
-  static void expired(@Nullable SimClient client, SessionId session) {
+  /**
+   * I7: if the expiring session is this client's, the client must have no valid lease.
+   */
+  static void checkExpiry(@Nullable SimClient client, SessionId session) {
     if (client != null
         && client.session().equals(Optional.of(session))
-        && client.standing().leases().anyValid()) {
+        && client.application().leases().anyValid()) {
       throw new ViolationException(
           "I7", "session " + session + " expires while the lease of " + client + " is valid");
     }
   }
 
-  private void disjoint(SimWorld world, SimLeadership added) {
+  private void checkDisjoint(SimWorld world, SimLeadership leadership) {
     for (SimLeadership other : valid) {
-      if (other.election().equals(added.election())
-          && !world.judge.records().excuses(other, added)) {
-        overlap(other.seen(), added.seen());
+      if (other.election().equals(leadership.election())
+          && !world.invariants.records().allowsOverlap(other, leadership)) {
+        checkOverlapAllowed(other.seen(), leadership.seen());
       }
     }
   }
 
-  /** Both are valid now. */
-  static void overlap(Seen one, Seen other) {
+  /**
+   * Both leaderships are valid now, which is legal only if the older is {@code ON_SUSPICION}.
+   */
+  static void checkOverlapAllowed(Seen one, Seen other) {
     Seen older = one.token() < other.token() ? one : other;
     if (one.token() != other.token() && older.revocation() == Revocation.AFTER_LEASE) {
       throw new ViolationException("I7", one + " and " + other + " are valid at once");
     }
   }
 
-  private static void stopsByItsDeadline(
-      SimLeadership leadership, SimReplica process, long nowNanos) {
+  private static void checkDeadline(
+      SimLeadership leadership, SimProcess process, long nowNanos) {
     Optional<RenewedLease> lease = leadership.lease();
-    if (leadership.leadsOn()
+    if (leadership.isLeading()
         && lease.isPresent()
-        && nowNanos - process.machine().runsSince() > SLACK_NANOS) {
-      stops(leadership.seen(), process.machine().clock().nanos() - lease.get().deadlineNanos());
+        && nowNanos - process.machine().runningSinceNanos() > SLACK_NANOS) {
+      checkStopped(leadership.seen(), process.machine().clock().nanos() - lease.get().deadlineNanos());
     }
   }
 
   /**
-   * @param lateNanos since when its deadline is over
+   * @param lateNanos the time since the leadership's deadline
    */
-  static void stops(Seen seen, long lateNanos) {
-    if (seen.leadsOn() && lateNanos > SLACK_NANOS) {
+  static void checkStopped(Seen leadership, long lateNanos) {
+    if (leadership.leadsOn() && lateNanos > SLACK_NANOS) {
       throw new ViolationException(
-          "I9", seen + " was not told to stop " + lateNanos + " ns after its deadline");
+          "I9", leadership + " was not told to stop " + lateNanos + " ns after its deadline");
     }
   }
 }

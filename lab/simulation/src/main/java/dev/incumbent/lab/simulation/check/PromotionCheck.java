@@ -15,47 +15,49 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * S-4: no work begins before its leadership has claimed every fence, its own and its predecessors',
- * and then fenced each predecessor by each action that must succeed, the oldest first.
+ * Checks S-4: work starts only after its leadership has claimed every fence, its own and its predecessors', and has then run each mandatory fencing action on each predecessor, oldest first.
  */
 public final class PromotionCheck {
-  /** What was done for one grant, in the order in which it took effect. */
-  private record Done(GrantId grant, List<String> steps) {}
+  /**
+   * The steps of one grant's promotion, in the order in which they took effect.
+   */
+  private record CompletedSteps(GrantId grant, List<String> steps) {}
 
-  private final TreeMap<String, Done> byToken = new TreeMap<>();
+  private final TreeMap<String, CompletedSteps> byToken = new TreeMap<>();
 
   private static String key(TokenSpace space, FencingToken token) {
     return space.election() + " " + token;
   }
 
-  public void claimed(Claim claim, String fence) {
-    // A record that went back may grant a token again.
+  public void onClaimed(Claim claim, String fence) {
+    // A rolled-back record may grant the same token again.
     byToken
         .compute(
             key(claim.space(), claim.token()),
-            (key, done) ->
-                done == null || !done.grant.equals(claim.grant())
-                    ? new Done(claim.grant(), new ArrayList<>())
-                    : done)
+            (key, completed) ->
+                completed == null || !completed.grant.equals(claim.grant())
+                    ? new CompletedSteps(claim.grant(), new ArrayList<>())
+                    : completed)
         .steps
         .add("claims " + fence);
   }
 
-  public void fenced(FencingTarget target, String action) {
-    Done done = byToken.get(key(target.space(), target.successor()));
-    if (done == null) {
+  public void onFenced(FencingTarget target, String action) {
+    CompletedSteps completed = byToken.get(key(target.space(), target.successor()));
+    if (completed == null) {
       throw new ViolationException("S-4", target + " is fenced before any fence was claimed");
     }
-    done.steps.add(fences(action, target.predecessor()));
+    completed.steps.add(fencingStep(action, target.predecessor()));
   }
 
-  private static String fences(String action, Predecessor predecessor) {
+  private static String fencingStep(String action, Predecessor predecessor) {
     return "fences " + predecessor.token() + " by " + action;
   }
 
-  /** The work of that leadership begins. */
-  public void begins(
-      ClientAction.Grant grant, Collection<String> fences, List<FencingStep> actions) {
+  /**
+   * The leadership's work starts, so exactly the expected steps must have completed.
+   */
+  public void onWorkStarted(ClientAction.Grant grant, Collection<String> fences, List<FencingStep> actions) {
     TreeSet<String> claimed = new TreeSet<>(fences);
     claimed.addAll(grant.fencesToClaim());
     List<String> expected = new ArrayList<>();
@@ -63,10 +65,10 @@ public final class PromotionCheck {
     for (Predecessor predecessor : grant.predecessors()) {
       actions.stream()
           .filter(FencingStep::must)
-          .forEach(it -> expected.add(fences(it.action().name(), predecessor)));
+          .forEach(it -> expected.add(fencingStep(it.action().name(), predecessor)));
     }
-    Done done = byToken.remove(key(grant.space(), grant.token()));
-    List<String> steps = done == null ? List.of() : done.steps;
+    CompletedSteps completed = byToken.remove(key(grant.space(), grant.token()));
+    List<String> steps = completed == null ? List.of() : completed.steps;
     if (!steps.equals(expected)) {
       throw new ViolationException(
           "S-4", grant + " begins its work after " + steps + " instead of " + expected);

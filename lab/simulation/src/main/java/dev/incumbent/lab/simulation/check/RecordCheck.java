@@ -8,9 +8,9 @@ import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
-import dev.incumbent.lab.simulation.client.SimReplica;
+import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.store.PrivateNode;
-import dev.incumbent.lab.simulation.store.SimRecords;
+import dev.incumbent.lab.simulation.store.SimStore;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoredRecord;
 import java.util.ArrayList;
@@ -20,18 +20,15 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * What a store of records is held to, in the order in which writes take effect: I2, I3 and C-1 (by
- * {@link GrantCheck}), I7's sharper half (who holds does not expire while its client's lease is
- * valid), and I4: a write replaces what its writer knew, and nothing else.
+ * Checks the writes to a compare-and-set store, in the order in which they take effect: I2, I3 and C-1 (through {@link GrantCheck}); the stricter half of I7 (a holder does not expire while its client's lease is valid); and I4 (a write replaces only a state that its writer knew).
  *
- * <p>Behind a record that was deleted or put back, S-1 and S-2 promise less, and exactly this is
- * asked for: a process grants nothing up to the largest token that it was shown, and nothing while
- * a lease may run that it was shown. After a failover to another server S-2 holds for every process
- * that had read the record before.
+ * <p>After a record is deleted or rolled back, S-1 and S-2 promise less, and this class requires exactly that: a process grants only tokens above the largest that it has seen, and grants nothing while a lease that it has seen may still be valid. After a failover to another server, S-2 holds for every process that had read the record before.
  */
 public final class RecordCheck {
-  /** A lease that a record lost, and the processes that had seen the record as it was then. */
-  private record Lost(
+  /**
+   * A lease that a rollback removed from a record, and the processes that had seen it there.
+   */
+  private record LostLease(
       ElectionName election, Optional<RecordState.Lease> lease, List<SimClient> witnesses) {
     long token() {
       return lease.map(it -> it.token().value()).orElse(0L);
@@ -49,82 +46,93 @@ public final class RecordCheck {
     }
   }
 
-  /** What was written last, so that it is not decoded again. */
+  /**
+   * Caches the last write, to avoid decoding it again.
+   */
   private record Decoded(StoredRecord stored, RecordState state) {}
 
   private final GrantCheck grants;
-  private final boolean judgesLeases;
+  private final boolean checksLeases;
   private final RecordObserverCheck observers = new RecordObserverCheck();
-  private final List<Lost> lost = new ArrayList<>();
-  private final TreeMap<ElectionName, Decoded> last = new TreeMap<>();
-  private final TreeSet<ElectionName> wentBack = new TreeSet<>();
+  private final List<LostLease> lostLeases = new ArrayList<>();
+  private final TreeMap<ElectionName, Decoded> lastWritten = new TreeMap<>();
+  private final TreeSet<ElectionName> rolledBack = new TreeSet<>();
 
-  RecordCheck(GrantCheck grants, boolean judgesLeases) {
+  RecordCheck(GrantCheck grants, boolean checksLeases) {
     this.grants = grants;
-    this.judgesLeases = judgesLeases;
+    this.checksLeases = checksLeases;
   }
 
   ObserverCheck observers() {
     return observers;
   }
 
-  /** A write has taken effect. */
-  public void wrote(SimWorld world, SimRecords.Write write, Optional<StoredRecord> replaced) {
+  /**
+   * Checks a write that has taken effect.
+   */
+  public void onWrite(SimWorld world, SimStore.Write write, Optional<StoredRecord> replaced) {
     RecordState before = state(write.election(), replaced);
-    RecordState after = SimRecords.decode(write.election(), write.next());
-    last.put(write.election(), new Decoded(write.next(), after));
-    world.judge.views().wrote(after);
+    RecordState after = SimStore.decode(write.election(), write.next());
+    lastWritten.put(write.election(), new Decoded(write.next(), after));
+    world.invariants.recordReads().onWrite(after);
     List<ElectionEvent> events = after.eventsAfter(after.index() - 1).orElse(List.of());
-    if (judgesLeases) {
-      expires(world, write, events);
+    if (checksLeases) {
+      checkExpiries(world, write, events);
     }
-    if (!follows(before, after)) {
-      heals(world, replaced, after, events);
+    if (!descendsFrom(before, after)) {
+      onRepair(world, replaced, after, events);
     } else {
-      observers.wrote(write.election(), events);
+      observers.onWrite(write.election(), events);
     }
-    grants.applied(events);
+    grants.onEvents(events);
     if (after.view().isEmpty()) {
-      grants.removed(after.name());
+      grants.onRemoval(after.name());
     }
-    events.forEach(event -> aboveWhatWasSeen(write, event));
-    write.writer().answers().wrote(after);
-    holdsAgain(write, after);
+    events.forEach(event -> checkAboveSeenToken(write, event));
+    write.writer().replies().onWrite(after);
+    forgetRewrittenLeases(write, after);
   }
 
   private RecordState state(ElectionName name, Optional<StoredRecord> stored) {
-    Decoded known = last.get(name);
+    Decoded known = lastWritten.get(name);
     if (known != null && stored.filter(known.stored()::equals).isPresent()) {
       return known.state();
     }
-    return stored.map(it -> SimRecords.decode(name, it)).orElseGet(() -> RecordState.none(name));
+    return stored.map(it -> SimStore.decode(name, it)).orElseGet(() -> RecordState.none(name));
   }
 
-  /** Whether the writer knew what it replaced. */
-  private static boolean follows(RecordState before, RecordState after) {
+  /**
+   * Whether the writer knew the state that it replaced.
+   */
+  private static boolean descendsFrom(RecordState before, RecordState after) {
     return before
         .lastMark()
         .map(mark -> after.has(mark).equals(Optional.of(true)))
         .orElse(after.index() == 1);
   }
 
-  private void heals(
+  /**
+   * A write replaced a state that its writer did not know, which is legal only after a rollback.
+   */
+  private void onRepair(
       SimWorld world,
       Optional<StoredRecord> replaced,
       RecordState after,
       List<ElectionEvent> events) {
-    if (!wentBack.contains(after.name())) {
+    if (!rolledBack.contains(after.name())) {
       throw new ViolationException(
           "I4", "a write of '" + after.name() + "' replaces one that its writer did not know");
     }
     world.tally.count(Exercised.RECORD_HEALED);
-    replaced.ifPresent(it -> loses(world, after.name(), it, false));
-    grants.goesOn(after.name(), 0, heldBefore(after, events));
-    observers.goesOn(after);
+    replaced.ifPresent(it -> recordLostLease(world, after.name(), it, false));
+    grants.resetTo(after.name(), 0, heldTokenBefore(after, events));
+    observers.startBranch(after);
   }
 
-  /** The leadership that was held before these events. */
-  private static long heldBefore(RecordState after, List<ElectionEvent> events) {
+  /**
+   * The token that was held before these events; 0 if none was.
+   */
+  private static long heldTokenBefore(RecordState after, List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
       if (event.kind() == ElectionEvent.Kind.ENDED) {
         return event.token().orElseThrow().value();
@@ -132,14 +140,14 @@ public final class RecordCheck {
         return 0;
       }
     }
-    return held(after);
+    return heldToken(after);
   }
 
-  private static long held(RecordState state) {
+  private static long heldToken(RecordState state) {
     return state.lease().map(it -> it.token().value()).orElse(0L);
   }
 
-  private static void aboveWhatWasSeen(SimRecords.Write write, ElectionEvent event) {
+  private static void checkAboveSeenToken(SimStore.Write write, ElectionEvent event) {
     if (event.kind() == ElectionEvent.Kind.GRANTED
         && event.token().orElseThrow().value() <= write.seenToken()) {
       throw new ViolationException(
@@ -147,91 +155,99 @@ public final class RecordCheck {
     }
   }
 
-  private void expires(SimWorld world, SimRecords.Write write, List<ElectionEvent> events) {
+  private void checkExpiries(SimWorld world, SimStore.Write write, List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
       if (event.reason().equals(Optional.of(EndReason.EXPIRED))) {
-        for (SimReplica process : world.processes) {
+        for (SimProcess process : world.processes) {
           SimClient client = process.client();
           if (client != null && client != write.writer().client()) {
-            expires(event, client, write.writer().client());
+            checkExpiry(event, client, write.writer().client());
           }
         }
       }
     }
   }
 
-  private void expires(ElectionEvent event, SimClient holder, SimClient by) {
+  private void checkExpiry(ElectionEvent event, SimClient holder, SimClient other) {
     long token = event.token().orElseThrow().value();
-    boolean mayBeLongOver = wentBack.contains(event.election());
-    if (missed(event.election(), token, by)
-        || (mayBeLongOver && !holder.standing().saysValid(event.election(), token))) {
+    boolean mayHaveEndedEarlier = rolledBack.contains(event.election());
+    if (wasLostUnseen(event.election(), token, other)
+        || (mayHaveEndedEarlier && !holder.application().isValidByClock(event.election(), token))) {
       return;
     }
-    LeaseCheck.expired(holder, event.session());
+    LeaseCheck.checkExpiry(holder, event.session());
   }
 
-  /** The record is about to become an older one, or none: nobody is told. */
-  public void goesBack(
+  /**
+   * The record is about to be rolled back or deleted. No process is notified.
+   */
+  public void onRollback(
       SimWorld world,
       ElectionName name,
       Optional<StoredRecord> from,
       Optional<StoredRecord> to,
       boolean toAnotherServer) {
-    wentBack.add(name);
-    from.ifPresent(it -> loses(world, name, it, toAnotherServer));
+    rolledBack.add(name);
+    from.ifPresent(it -> recordLostLease(world, name, it, toAnotherServer));
     RecordState state = state(name, to);
-    grants.goesOn(name, state.lastToken(), held(state));
-    observers.goesOn(state);
-    for (SimReplica process : world.processes) {
+    grants.resetTo(name, state.lastToken(), heldToken(state));
+    observers.startBranch(state);
+    for (SimProcess process : world.processes) {
       SimClient client = process.client();
-      if (client != null && client.wire() instanceof PrivateNode node) {
-        node.answers().forget();
+      if (client != null && client.transport() instanceof PrivateNode node) {
+        node.replies().onRollback();
       }
     }
   }
 
   /**
-   * @param isToldToAll whether each process that had read the record finds out that it went back
+   * @param allReadersNotice whether every process that had read the record detects the rollback
    */
-  private void loses(SimWorld world, ElectionName name, StoredRecord stored, boolean isToldToAll) {
-    Optional<RecordState.Lease> lease = SimRecords.decode(name, stored).lease();
+  private void recordLostLease(SimWorld world, ElectionName name, StoredRecord stored, boolean allReadersNotice) {
+    Optional<RecordState.Lease> lease = SimStore.decode(name, stored).lease();
     List<SimClient> witnesses = new ArrayList<>();
-    for (SimReplica process : world.processes) {
+    for (SimProcess process : world.processes) {
       SimClient client = process.client();
       if (client != null
-          && client.wire() instanceof PrivateNode node
-          && (isToldToAll ? node.wasShown(name) : node.wasShown(name, stored.version()))) {
+          && client.transport() instanceof PrivateNode node
+          && (allReadersNotice ? node.hasSeen(name) : node.lastSaw(name, stored.version()))) {
         witnesses.add(client);
       }
     }
-    lost.add(new Lost(name, lease, witnesses));
+    lostLeases.add(new LostLease(name, lease, witnesses));
   }
 
-  /** The holder has written its lease into the record again: from now on everybody can see it. */
-  private void holdsAgain(SimRecords.Write write, RecordState after) {
+  /**
+   * Once the holder has written its lease into the record again, every process can see it.
+   */
+  private void forgetRewrittenLeases(SimStore.Write write, RecordState after) {
     Optional<SessionId> writer = write.writer().client().session();
     if (after.lease().map(RecordState.Lease::session).equals(writer)) {
-      lost.removeIf(it -> it.isHeldAgainIn(after));
+      lostLeases.removeIf(it -> it.isHeldAgainIn(after));
     }
   }
 
-  /** Whether nothing was promised about these two leaderships. */
-  boolean excuses(SimLeadership one, SimLeadership other) {
-    return missed(one, other.client()) || missed(other, one.client());
+  /**
+   * Whether a rollback exempts these two leaderships from I7.
+   */
+  boolean allowsOverlap(SimLeadership one, SimLeadership other) {
+    return wasLostUnseen(one, other.client()) || wasLostUnseen(other, one.client());
   }
 
-  private boolean missed(SimLeadership holder, SimClient by) {
-    return !lost.isEmpty()
-        && missed(new ElectionName(holder.election()), holder.token().value(), by);
+  private boolean wasLostUnseen(SimLeadership holder, SimClient other) {
+    return !lostLeases.isEmpty()
+        && wasLostUnseen(new ElectionName(holder.election()), holder.token().value(), other);
   }
 
-  /** Whether a record has lost that lease, and the other process had not seen it. */
-  private boolean missed(ElectionName election, long token, SimClient by) {
-    return lost.stream()
+  /**
+   * Whether a rollback removed that lease before the other process had seen it.
+   */
+  private boolean wasLostUnseen(ElectionName election, long token, SimClient other) {
+    return lostLeases.stream()
         .anyMatch(
             it ->
                 it.election().equals(election)
                     && it.token() == token
-                    && !it.witnesses().contains(by));
+                    && !it.witnesses().contains(other));
   }
 }

@@ -8,71 +8,74 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * I13 of a store of records, whose events have an order in each record alone. What an observer is
- * told has positions of its process' own, so an event is recognised by what it says: an observer
- * can be at several places, of which the next event must be the next one of at least one.
+ * Checks I13 on a store, where events are ordered only within each record. The positions that an observer receives are local to its process, so events are matched by content. An observer can therefore be at several places, and each event must be the successor of at least one of them.
  *
- * <p>A record that goes back begins another line of events, which an observer can follow without a
- * resync only if what it was told last is in that line, too.
+ * <p>A rollback starts a new branch of the record's history. An observer may follow that branch without a resync only if its last event is also in it.
  */
 final class RecordObserverCheck implements ObserverCheck {
-  /** The events of one record, until it went back. */
-  private static final class Line {
+  /**
+   * The events of one record between two rollbacks.
+   */
+  private static final class Branch {
     private final TreeMap<ElectionEvent.Position, ElectionEvent> events = new TreeMap<>();
   }
 
-  /** Where an observer can be. */
-  private record Place(Line line, ElectionEvent event) {
-    boolean isNext(ElectionEvent told) {
-      var next = line.events.higherEntry(event.position());
-      return next != null && says(next.getValue(), told);
+  /**
+   * A possible position of an observer.
+   */
+  private record Place(Branch branch, ElectionEvent event) {
+    boolean isNext(ElectionEvent received) {
+      var next = branch.events.higherEntry(event.position());
+      return next != null && isSameEvent(next.getValue(), received);
     }
 
     Place next() {
-      return new Place(line, line.events.higherEntry(event.position()).getValue());
+      return new Place(branch, branch.events.higherEntry(event.position()).getValue());
     }
   }
 
-  private final TreeMap<ElectionName, List<Line>> lines = new TreeMap<>();
+  private final TreeMap<ElectionName, List<Branch>> branches = new TreeMap<>();
   private final TreeMap<String, TreeMap<ElectionName, List<Place>>> places = new TreeMap<>();
 
-  private List<Line> lines(ElectionName name) {
-    return lines.computeIfAbsent(name, it -> new ArrayList<>(List.of(new Line())));
+  private List<Branch> branches(ElectionName name) {
+    return branches.computeIfAbsent(name, it -> new ArrayList<>(List.of(new Branch())));
   }
 
-  private Line current(ElectionName name) {
-    List<Line> all = lines(name);
-    return all.get(all.size() - 1);
+  private Branch current(ElectionName name) {
+    List<Branch> history = branches(name);
+    return history.get(history.size() - 1);
   }
 
-  void wrote(ElectionName name, List<ElectionEvent> events) {
-    Line line = current(name);
-    events.forEach(event -> line.events.put(event.position(), event));
+  void onWrite(ElectionName name, List<ElectionEvent> events) {
+    Branch branch = current(name);
+    events.forEach(event -> branch.events.put(event.position(), event));
   }
 
-  /** From now on the record has these events, and what is written to it. */
-  void goesOn(RecordState state) {
-    Line line = new Line();
-    long forgottenUpTo = forgottenUpTo(state);
+  /**
+   * Starts a branch with the events that this state retains. Later writes extend it.
+   */
+  void startBranch(RecordState state) {
+    Branch branch = new Branch();
+    long compactedUpTo = compactedUpTo(state);
     state
-        .eventsAfter(forgottenUpTo)
+        .eventsAfter(compactedUpTo)
         .orElse(List.of())
-        .forEach(event -> line.events.put(event.position(), event));
-    lines(state.name()).add(line);
-    for (TreeMap<ElectionName, List<Place>> of : places.values()) {
-      List<Place> known = of.getOrDefault(state.name(), new ArrayList<>());
+        .forEach(event -> branch.events.put(event.position(), event));
+    branches(state.name()).add(branch);
+    for (TreeMap<ElectionName, List<Place>> byElection : places.values()) {
+      List<Place> known = byElection.getOrDefault(state.name(), new ArrayList<>());
       for (Place place : List.copyOf(known)) {
         ElectionEvent.Position at = place.event().position();
-        // An observer that was told the newest of the forgotten events has missed nothing.
-        if (place.event().equals(line.events.get(at)) || at.index() == forgottenUpTo) {
-          known.add(new Place(line, place.event()));
+        // An observer that received the newest compacted event has missed nothing.
+        if (place.event().equals(branch.events.get(at)) || at.index() == compactedUpTo) {
+          known.add(new Place(branch, place.event()));
         }
       }
     }
   }
 
   /** The index after which the record has all events. */
-  private static long forgottenUpTo(RecordState state) {
+  private static long compactedUpTo(RecordState state) {
     long from = state.index();
     while (from > 0 && state.eventsAfter(from - 1).isPresent()) {
       from--;
@@ -81,35 +84,37 @@ final class RecordObserverCheck implements ObserverCheck {
   }
 
   @Override
-  public void resync(String observer, ElectionEvent.Position at) {
+  public void onResync(String observer, ElectionEvent.Position at) {
     places.remove(observer);
   }
 
   @Override
-  public void told(String observer, ElectionEvent event) {
-    TreeMap<ElectionName, List<Place>> of =
+  public void onEvent(String observer, ElectionEvent event) {
+    TreeMap<ElectionName, List<Place>> byElection =
         places.computeIfAbsent(observer, name -> new TreeMap<>());
-    List<Place> before = of.get(event.election());
-    List<Place> now = new ArrayList<>();
+    List<Place> before = byElection.get(event.election());
+    List<Place> after = new ArrayList<>();
     if (before == null) {
-      lines(event.election()).forEach(line -> find(line, event, now));
+      branches(event.election()).forEach(branch -> find(branch, event, after));
     } else {
-      before.stream().filter(it -> it.isNext(event)).map(Place::next).forEach(now::add);
+      before.stream().filter(it -> it.isNext(event)).map(Place::next).forEach(after::add);
     }
-    if (now.isEmpty()) {
+    if (after.isEmpty()) {
       throw new ViolationException("I13", observer + " is told " + event + " after " + before);
     }
-    of.put(event.election(), now);
+    byElection.put(event.election(), after);
   }
 
-  private static void find(Line line, ElectionEvent told, List<Place> found) {
-    line.events.values().stream()
-        .filter(event -> says(event, told))
-        .forEach(event -> found.add(new Place(line, event)));
+  private static void find(Branch branch, ElectionEvent received, List<Place> found) {
+    branch.events.values().stream()
+        .filter(event -> isSameEvent(event, received))
+        .forEach(event -> found.add(new Place(branch, event)));
   }
 
-  /** Whether both say the same, wherever they stand. */
-  private static boolean says(ElectionEvent one, ElectionEvent other) {
+  /**
+   * Whether two events have the same content, ignoring their positions.
+   */
+  private static boolean isSameEvent(ElectionEvent one, ElectionEvent other) {
     return one.kind() == other.kind()
         && one.candidate().equals(other.candidate())
         && one.session().equals(other.session())

@@ -1,17 +1,17 @@
 /**
  * The invariants, under their ids in {@code docs/spec.md}. The checks see the true state of the
- * whole world, and throw {@link ViolationException} at the first violation. {@link SimJudge} is the
- * entry point.
+ * whole world, and throw {@link ViolationException} at the first violation. {@link InvariantChecks}
+ * is the entry point.
  *
  * <ul>
- *   <li>Fencing and durability (I1, I4): {@link SimFenceCheck}, {@link SimStoreCheck}, {@link
- *       RecordCheck}, {@link AnswerCheck}.
+ *   <li>Fencing and durability (I1, I4): {@link FenceCheck}, {@link KeyValueCheck}, {@link
+ *       RecordCheck}, {@link ReplyCheck}.
  *   <li>Tokens (I2, I3, C-1): {@link GrantCheck}.
- *   <li>Reads (I6): {@link SimStoreCheck}, {@link RecordViewCheck}.
+ *   <li>Reads (I6): {@link KeyValueCheck}, {@link RecordReadCheck}.
  *   <li>Leases and deadlines (I7, I9): {@link LeaseCheck}.
  *   <li>The start and end of work (I8, S-4): {@link CallbackCheck}, {@link PromotionCheck}.
- *   <li>Raft terms (I10): {@link LeaderCheck}.
- *   <li>Liveness (I11, I12, L-3): {@link Progress}, {@link SilenceCheck}.
+ *   <li>Raft terms (I10): {@link RaftTermCheck}.
+ *   <li>Liveness (I11, I12, L-3): {@link LivenessCheck}, {@link SuspicionCheck}.
  *   <li>Observers (I13): {@link ObserverCheck}.
  * </ul>
  */

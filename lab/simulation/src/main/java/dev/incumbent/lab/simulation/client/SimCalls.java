@@ -10,100 +10,107 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.error.Failure;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.check.SimStoreCheck;
+import dev.incumbent.lab.simulation.check.KeyValueCheck;
 import dev.incumbent.lab.simulation.cluster.SimBackups;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.function.Consumer;
 
-/** A process' changes and reads that are under way, and what became of them. */
+/**
+ * A process's pending changes and reads. It reports those of keys, and their results, to the invariant checks.
+ */
 public final class SimCalls {
-  private record OpenWrite(SimStoreCheck.Write asked, Consumer<OperationResult> then) {}
+  private record PendingWrite(KeyValueCheck.Write tracked, Consumer<OperationResult> callback) {}
 
-  private record OpenRead(
-      Optional<SimStoreCheck.Read> asked,
+  private record PendingRead(
+      Optional<KeyValueCheck.Read> tracked,
       int era,
-      Consumer<Optional<ServerMessage.ReadAnswer>> then) {}
+      Consumer<Optional<ServerMessage.ReadAnswer>> callback) {}
 
   private final SimWorld world;
-  private final TreeMap<Long, OpenWrite> writes = new TreeMap<>();
-  private final TreeMap<Long, OpenRead> reads = new TreeMap<>();
+  private final TreeMap<Long, PendingWrite> writes = new TreeMap<>();
+  private final TreeMap<Long, PendingRead> reads = new TreeMap<>();
   private final TreeSet<Long> changes = new TreeSet<>();
-  private long last;
+  private long lastCallId;
 
   SimCalls(SimWorld world) {
     this.world = world;
   }
 
-  public long next() {
-    return ++last;
+  public long nextCallId() {
+    return ++lastCallId;
   }
 
   public void change(SimClient client, Operation operation) {
-    long call = next();
+    long call = nextCallId();
     changes.add(call);
-    client.tell(new ClientEvent.Change(call, operation));
+    client.deliver(new ClientEvent.Change(call, operation));
   }
 
-  public boolean hasOpenChange() {
+  public boolean hasPendingChange() {
     return !changes.isEmpty();
   }
 
-  /** A write of a key, or a deletion; {@code then} is told what became of it. */
-  public void write(
-      SimClient client, Operation operation, String key, Consumer<OperationResult> then) {
-    long call = next();
-    writes.put(call, new OpenWrite(world.judge.store().asks(operation, key), then));
-    client.tell(new ClientEvent.Change(call, operation));
+  /**
+   * Writes or deletes a key, and passes the result to {@code callback}.
+   */
+  public void write(SimClient client, Operation operation, String key, Consumer<OperationResult> callback) {
+    long call = nextCallId();
+    writes.put(call, new PendingWrite(world.invariants.keyValues().startWrite(operation, key), callback));
+    client.deliver(new ClientEvent.Change(call, operation));
   }
 
-  /** A read; {@code then} is told the answer, or nothing if it failed. */
+  /**
+   * Sends a read, and passes the answer to {@code callback}; empty if the read failed.
+   */
   public void read(
-      SimClient client, ClientEvent.Ask ask, Consumer<Optional<ServerMessage.ReadAnswer>> then) {
-    Optional<SimStoreCheck.Read> asked =
+      SimClient client, ClientEvent.Ask ask, Consumer<Optional<ServerMessage.ReadAnswer>> callback) {
+    Optional<KeyValueCheck.Read> tracked =
         ask.query() instanceof Query.Key key
-            ? Optional.of(world.judge.store().reads(key.key(), ask.stale()))
+            ? Optional.of(world.invariants.keyValues().startRead(key.key(), ask.stale()))
             : Optional.empty();
-    reads.put(ask.call(), new OpenRead(asked, world.judge.store().era(), then));
-    client.tell(ask);
+    reads.put(ask.call(), new PendingRead(tracked, world.invariants.keyValues().era(), callback));
+    client.deliver(ask);
   }
 
-  /** A request leaves: under its number in its session it takes effect, if it does. */
-  void sent(ClientMessage.Request request) {
-    for (OpenWrite one : writes.values()) {
-      if (one.asked.isOf(request.operation())) {
-        world.judge.store().sent(one.asked, request.session(), request.sequence());
+  /**
+   * Records a sent request by session and sequence number, which identify it in the log.
+   */
+  void onSent(ClientMessage.Request request) {
+    for (PendingWrite write : writes.values()) {
+      if (write.tracked.isFor(request.operation())) {
+        world.invariants.keyValues().onSent(write.tracked, request.session(), request.sequence());
       }
     }
   }
 
-  void answered(long call, OperationResult result) {
+  void onAnswer(long call, OperationResult result) {
     changes.remove(call);
-    OpenWrite write = writes.remove(call);
+    PendingWrite write = writes.remove(call);
     if (write != null) {
-      world.judge.store().answered(write.asked, result);
-      write.then.accept(result);
+      world.invariants.keyValues().onReply(write.tracked, result);
+      write.callback.accept(result);
     }
   }
 
-  void answered(long call, ServerMessage.ReadAnswer answer) {
-    OpenRead read = reads.remove(call);
+  void onAnswer(long call, ServerMessage.ReadAnswer answer) {
+    PendingRead read = reads.remove(call);
     if (read != null) {
-      read.asked.ifPresent(it -> world.judge.store().answered(it, answer));
+      read.tracked.ifPresent(it -> world.invariants.keyValues().onReply(it, answer));
       if (answer.answer() instanceof Answer.Piece piece) {
         world.tally.count(Exercised.BACKUP);
-        world.judge.store().backedUp(SimBackups.read(piece.bytes()), read.era);
+        world.invariants.keyValues().checkBackup(SimBackups.read(piece.bytes()), read.era);
       }
-      read.then.accept(Optional.of(answer));
+      read.callback.accept(Optional.of(answer));
     }
   }
 
-  void failed(long call, Failure failure) {
-    answered(call, new OperationResult.Failed(failure));
-    OpenRead read = reads.remove(call);
+  void onFailure(long call, Failure failure) {
+    onAnswer(call, new OperationResult.Failed(failure));
+    PendingRead read = reads.remove(call);
     if (read != null) {
-      read.then.accept(Optional.empty());
+      read.callback.accept(Optional.empty());
     }
   }
 }

@@ -12,36 +12,38 @@ import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.cluster.SimCredentials;
 import dev.incumbent.lab.simulation.cluster.SimStream;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.session.SessionId;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** One life of an application process: the production client protocol, and what obeys it. */
+/**
+ * The client of one incarnation of a process. It hosts the production {@link ClientProtocol}.
+ */
 public final class SimClient {
   private final SimWorld world;
   private final SimMachine machine;
-  private final Draw draw;
+  private final SeededRandom random;
   private final ClientProtocol protocol;
   private final SimClientActions actions;
-  private final SimStanding standing;
+  private final SimApplication application;
   private final String name;
-  private final SimWire wire;
-  private long wakeAtReal = Long.MIN_VALUE;
-  private long wakes;
+  private final SimTransport transport;
+  private long scheduledWakeUpNanos = Long.MIN_VALUE;
+  private long wakeUpCount;
   private Optional<SessionId> session = Optional.empty();
 
-  SimClient(SimWorld world, SimMachine machine, int number, int life) {
+  SimClient(SimWorld world, SimMachine machine, int number, int incarnation) {
     this.world = world;
     this.machine = machine;
-    draw = world.draw("client " + machine + " " + life);
-    name = machine + "#" + life;
-    wire = world.coordinator.wire(this, number * 1_000L + life);
-    standing = new SimStanding(world, this, number, life);
-    actions = new SimClientActions(world, this, standing);
-    protocol = new ClientProtocol(settings(), draw, machine.clock().read());
+    random = world.random("client " + machine + " " + incarnation);
+    name = machine + "#" + incarnation;
+    transport = world.coordinator.newTransport(this, number * 1_000L + incarnation);
+    application = new SimApplication(world, this, number, incarnation);
+    actions = new SimClientActions(world, this, application);
+    protocol = new ClientProtocol(settings(), random, machine.clock().read());
   }
 
   private ClientSettings settings() {
@@ -53,7 +55,7 @@ public final class SimClient {
             world.coordinator.addresses(),
             OptionalLong.of(3 * shape.timings().ttl().toNanos()),
             OptionalLong.of(ClientSettings.defaultMaxWallGainMillis(shape.timings())),
-            shape.records().isEmpty())
+            shape.store().isEmpty())
         .withOwner(() -> owner);
   }
 
@@ -61,77 +63,81 @@ public final class SimClient {
     return machine;
   }
 
-  public Draw draw() {
-    return draw;
+  public SeededRandom random() {
+    return random;
   }
 
-  public SimStanding standing() {
-    return standing;
+  public SimApplication application() {
+    return application;
   }
 
-  void start(SimStanding.Role role) {
-    tell(new ClientEvent.Started());
-    standing.begin(role);
+  void start(SimApplication.Role role) {
+    deliver(new ClientEvent.Started());
+    application.start(role);
   }
 
-  void died(boolean seen) {
-    wire.died(seen);
-    standing.died();
-    world.judge.callbacks().died(this);
+  void onCrash(boolean peersNotice) {
+    transport.onCrash(peersNotice);
+    application.onCrash();
+    world.invariants.callbacks().onCrash(this);
   }
 
   public void close() {
-    standing.close();
-    tell(new ClientEvent.Close());
+    application.close();
+    deliver(new ClientEvent.Close());
   }
 
-  /** One turn of the protocol, now or when the machine goes on. */
-  public void tell(ClientEvent event) {
-    machine.after(0, () -> turn(event));
+  /**
+   * Delivers an event to the protocol now, or when the machine resumes.
+   */
+  public void deliver(ClientEvent event) {
+    machine.after(0, () -> handle(event));
   }
 
-  private void turn(ClientEvent event) {
-    world.trace.line(machine, event.getClass().getName().hashCode(), event::toString);
+  private void handle(ClientEvent event) {
+    world.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
     ClockReading now = machine.clock().read();
-    List<ClientAction> decided = world.tampering.clientActions(protocol.on(event, now));
-    world.director.turned(this, event, decided);
+    List<ClientAction> decided = world.mutation.clientActions(protocol.on(event, now));
+    world.listener.onEvent(this, event, decided);
     decided.forEach(action -> action.match(actions));
-    planWake();
+    scheduleWakeUp();
   }
 
-  private void planWake() {
+  private void scheduleWakeUp() {
     OptionalLong wakeAt = protocol.wakeAtNanos();
     if (wakeAt.isEmpty()) {
       return;
     }
-    long real = Math.max(machine.clock().realAt(wakeAt.getAsLong()), world.agenda.now());
-    if (real != wakeAtReal) {
-      wakeAtReal = real;
-      long asked = ++wakes;
+    long realNanos = Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+    if (realNanos != scheduledWakeUpNanos) {
+      scheduledWakeUpNanos = realNanos;
+      long wakeUp = ++wakeUpCount;
       machine.at(
-          real,
+          realNanos,
           () -> {
-            if (asked == wakes) {
-              wakeAtReal = Long.MIN_VALUE;
-              turn(new ClientEvent.Woken());
+            if (wakeUp == wakeUpCount) {
+              scheduledWakeUpNanos = Long.MIN_VALUE;
+              handle(new ClientEvent.Woken());
             }
           });
     }
   }
 
-  public void received(long connection, ServerMessage message) {
-    for (ServerMessage one : world.tampering.received(message)) {
-      if (wire.serves(connection)) {
-        turn(new ClientEvent.Received(connection, one));
+  public void receive(long connection, ServerMessage message) {
+    for (ServerMessage delivered : world.mutation.clientMessages(message)) {
+      if (transport.isOpen(connection)) {
+        handle(new ClientEvent.Received(connection, delivered));
       }
     }
   }
 
-  public SimWire wire() {
-    return wire;
+  public SimTransport transport() {
+    return transport;
   }
 
-  /** The session that it speaks of to the coordinator. */
+  /**
+   * The session that it last opened or renewed.
+   */
   public Optional<SessionId> session() {
     return session;
   }
@@ -142,13 +148,13 @@ public final class SimClient {
     } else if (action.message() instanceof ClientMessage.Open open) {
       session = Optional.of(open.session());
     } else if (action.message() instanceof ClientMessage.Request request) {
-      standing.calls().sent(request);
+      application.calls().onSent(request);
     }
-    wire.send(action.connection(), action.message());
+    transport.send(action.connection(), action.message());
   }
 
   public List<SimStream> streams() {
-    return wire.streams();
+    return transport.streams();
   }
 
   @Override

@@ -4,30 +4,32 @@ import dev.incumbent.core.session.ClientAction;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.Optional;
 
-/** Does what the protocol says, as the hands of the real client do. */
+/**
+ * Performs the protocol's actions, as the real client's threads do.
+ */
 final class SimClientActions implements ClientAction.Cases<Boolean> {
   private final SimWorld world;
   private final SimClient client;
-  private final SimStanding standing;
+  private final SimApplication application;
 
-  SimClientActions(SimWorld world, SimClient client, SimStanding standing) {
+  SimClientActions(SimWorld world, SimClient client, SimApplication application) {
     this.world = world;
     this.client = client;
-    this.standing = standing;
+    this.application = application;
   }
 
   @Override
   public Boolean connect(ClientAction.Connect action) {
-    client.wire().connect(action.connection(), action.address());
+    client.transport().connect(action.connection(), action.address());
     return true;
   }
 
   @Override
   public Boolean disconnect(ClientAction.Disconnect action) {
-    client.wire().disconnect(action.connection());
+    client.transport().disconnect(action.connection());
     return true;
   }
 
@@ -39,12 +41,12 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
 
   @Override
   public Boolean leaseMoved(ClientAction.LeaseMoved action) {
-    return standing.leases().moved(action.generation(), action.lease());
+    return application.leases().renew(action.generation(), action.lease());
   }
 
   @Override
   public Boolean leaseLost(ClientAction.LeaseLost action) {
-    return standing.leases().lost(action.generation());
+    return application.leases().markLost(action.generation());
   }
 
   @Override
@@ -65,42 +67,42 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
     client
         .machine()
         .after(
-            5 * Agenda.MILLI,
+            5 * Scheduler.MILLI,
             () -> {
-              Optional<String> why =
-                  standing.isSick() ? Optional.of("it is sick") : Optional.empty();
-              client.tell(new ClientEvent.Checked(action.candidacy(), action.check(), why));
+              Optional<String> failure =
+                  application.isUnhealthy() ? Optional.of("it is sick") : Optional.empty();
+              client.deliver(new ClientEvent.Checked(action.candidacy(), action.check(), failure));
             });
     return true;
   }
 
   @Override
   public Boolean answer(ClientAction.Answer action) {
-    standing.calls().answered(action.call(), action.result());
+    application.calls().onAnswer(action.call(), action.result());
     return true;
   }
 
   @Override
   public Boolean answerRead(ClientAction.AnswerRead action) {
-    standing.calls().answered(action.call(), action.answer());
+    application.calls().onAnswer(action.call(), action.answer());
     return true;
   }
 
   @Override
   public Boolean fail(ClientAction.Fail action) {
-    standing.calls().failed(action.call(), action.failure());
+    application.calls().onFailure(action.call(), action.failure());
     return true;
   }
 
   @Override
   public Boolean resync(ClientAction.Resync action) {
-    standing.observer().resync(action);
+    application.observer().onResync(action);
     return true;
   }
 
   @Override
   public Boolean observedEvents(ClientAction.ObservedEvents action) {
-    standing.observer().observedEvents(action);
+    application.observer().onEvents(action);
     return true;
   }
 
@@ -111,27 +113,27 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
 
   @Override
   public Boolean promote(ClientAction.Promote action) {
-    return standing.promote(action);
+    return application.promote(action);
   }
 
   @Override
   public Boolean lead(ClientAction.Lead action) {
-    return standing.with(action.candidacy(), action.token(), SimLeadership::lead);
+    return application.withLeadership(action.candidacy(), action.token(), SimLeadership::startWork);
   }
 
   @Override
   public Boolean freeze(ClientAction.Freeze action) {
-    return standing.with(action.candidacy(), action.token(), SimLeadership::freeze);
+    return application.withLeadership(action.candidacy(), action.token(), SimLeadership::freeze);
   }
 
   @Override
   public Boolean stop(ClientAction.Stop action) {
-    return standing.with(action.candidacy(), action.token(), it -> it.stop(action.cause()));
+    return application.withLeadership(action.candidacy(), action.token(), it -> it.stop(action.cause()));
   }
 
   @Override
   public Boolean ended(ClientAction.Ended action) {
-    return standing.with(action.candidacy(), action.token(), it -> it.ended(action.reason()));
+    return application.withLeadership(action.candidacy(), action.token(), it -> it.onEnded(action.reason()));
   }
 
   @Override
@@ -141,19 +143,19 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
 
   @Override
   public Boolean finished(ClientAction.Finished action) {
-    standing.finished(action.candidacy());
+    application.onCandidacyFinished(action.candidacy());
     return true;
   }
 
   @Override
   public Boolean cannotLead(ClientAction.CannotLead action) {
-    world.trace.line(client.machine(), 2, action::why);
+    world.trace.record(client.machine(), 2, action::why);
     return true;
   }
 
   @Override
   public Boolean log(ClientAction.Log action) {
-    world.trace.line(client.machine(), 2, action::message);
+    world.trace.record(client.machine(), 2, action::message);
     return true;
   }
 

@@ -11,15 +11,14 @@ import dev.incumbent.error.Failure;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.check.LeaseCheck;
-import dev.incumbent.lab.simulation.workload.KeyWork;
-import dev.incumbent.lab.simulation.workload.SimWork;
+import dev.incumbent.lab.simulation.workload.KeyWriter;
+import dev.incumbent.lab.simulation.workload.LeaderWork;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership in its process: claims, then works until it is told to stop or finds its time
- * over.
+ * One leadership in its process. It claims its fences, and then runs its work until it gets the stop signal or finds that its lease has expired.
  */
 public final class SimLeadership {
   private final SimWorld world;
@@ -27,11 +26,11 @@ public final class SimLeadership {
   private final ClientAction.Promote promote;
   private final Revocation revocation;
   private final SimPromotion promotion;
-  private final SimWork work;
+  private final LeaderWork work;
   private SimLeases.SimLease lease;
-  private @Nullable Cause signal;
-  private boolean began;
-  private boolean returned;
+  private @Nullable Cause stopCause;
+  private boolean workStarted;
+  private boolean workReturned;
 
   SimLeadership(
       SimWorld world, SimClient client, ClientAction.Promote promote, SimLeases.SimLease lease) {
@@ -39,9 +38,9 @@ public final class SimLeadership {
     this.client = client;
     this.promote = promote;
     this.lease = lease;
-    revocation = client.standing().revocation(promote.candidacy());
+    revocation = client.application().revocation(promote.candidacy());
     promotion = new SimPromotion(world, client, this);
-    work = new SimWork(world, client, this);
+    work = new LeaderWork(world, client, this);
   }
 
   public ClientAction.Promote promote() {
@@ -64,89 +63,93 @@ public final class SimLeadership {
     return promote.grant().election().value();
   }
 
-  Revocation revocation() {
-    return revocation;
+  void start() {
+    promotion.start();
   }
 
-  void begin() {
-    promotion.begin();
-  }
-
-  /** What it lives by; empty once it is lost. */
+  /**
+   * Its lease; empty once that is lost.
+   */
   public Optional<RenewedLease> lease() {
-    return lease.now().renewed();
+    return lease.peek().renewed();
   }
 
   /** The fences that its candidate can claim. */
   public List<String> fences() {
-    return client.standing().fences(election());
+    return client.application().fences(election());
   }
 
   public LeaseCheck.Seen seen() {
-    return new LeaseCheck.Seen(election(), token().value(), revocation, saysValid(), leadsOn());
+    return new LeaseCheck.Seen(election(), token().value(), revocation, isValidByClock(), isLeading());
   }
 
-  /** Whether a clock's reading alone says that it is valid now: what the judge looks at. */
-  public boolean saysValid() {
-    return lease.now().remainingNanos(client.machine().clock().read()) > 0;
+  /**
+   * Whether its lease is valid by the clock alone. It has no side effect, so the checks use it.
+   */
+  public boolean isValidByClock() {
+    return lease.peek().remainingNanos(client.machine().clock().read()) > 0;
   }
 
-  /** Whether its work runs and was not told to stop. */
-  public boolean leadsOn() {
-    return began && !returned && signal == null;
+  /**
+   * Whether its work is running and has had no stop signal.
+   */
+  public boolean isLeading() {
+    return workStarted && !workReturned && stopCause == null;
   }
 
-  public boolean works() {
-    return began && !returned;
+  public boolean isWorking() {
+    return workStarted && !workReturned;
   }
 
   public boolean isStopped() {
-    return signal != null || remainingNanos() == 0;
+    return stopCause != null || remainingNanos() == 0;
   }
 
   public long remainingNanos() {
     return lease.remainingNanos(client.machine().clock().read());
   }
 
-  /** The time left in which something may be begun: none once it was told to stop. */
+  /**
+   * The time left to start new work: 0 after the stop signal.
+   */
   long nanosUntilStop() {
-    return signal == null ? remainingNanos() : 0;
+    return stopCause == null ? remainingNanos() : 0;
   }
 
-  void promoted(Optional<Failure> failure) {
-    client.tell(
+  void onPromotionEnded(Optional<Failure> failure) {
+    client.deliver(
         failure
-            .<ClientEvent>map(why -> new ClientEvent.ClaimFailed(promote.candidacy(), token(), why))
+            .<ClientEvent>map(cause -> new ClientEvent.ClaimFailed(promote.candidacy(), token(), cause))
             .orElseGet(() -> new ClientEvent.Claimed(promote.candidacy(), token())));
   }
 
-  void lead() {
+  void startWork() {
     if (remainingNanos() == 0) {
-      workReturned();
+      onWorkReturned();
       return;
     }
-    began = true;
-    world.judge.promotions().begins(promote.grant(), fences(), client.standing().fencing());
-    world.judge.callbacks().elected(client, candidate() + "@" + election(), token().value());
-    work.begin();
+    workStarted = true;
+    world.invariants.promotions().onWorkStarted(promote.grant(), fences(), client.application().fencingSteps());
+    world.invariants.callbacks().onElected(client, candidate() + "@" + election(), token().value());
+    work.start();
     if (world.scenario.shape().keys()) {
-      new KeyWork(world, client, this).begin();
+      new KeyWriter(world, client, this).start();
     }
-    if (signal != null) {
+    if (stopCause != null) {
       work.stop();
     }
   }
 
-  public void workReturned() {
-    if (!returned) {
-      returned = true;
-      client.tell(new ClientEvent.WorkReturned(promote.candidacy(), token()));
+  public void onWorkReturned() {
+    if (!workReturned) {
+      workReturned = true;
+      client.deliver(new ClientEvent.WorkReturned(promote.candidacy(), token()));
     }
   }
 
   /** As {@code Leadership.giveUp} does: reports first, and is invalid immediately. */
   public void giveUp() {
-    client.tell(new ClientEvent.GaveUp(promote.candidacy(), token(), "the store lost the claim"));
+    client.deliver(new ClientEvent.GaveUp(promote.candidacy(), token(), "the store lost the claim"));
     stop(Cause.LOST);
   }
 
@@ -158,20 +161,20 @@ public final class SimLeadership {
     if (cause == Cause.LOST) {
       lease = SimLeases.SimLease.lost();
     }
-    if (signal == null) {
-      signal = cause;
-      if (works()) {
+    if (stopCause == null) {
+      stopCause = cause;
+      if (isWorking()) {
         work.stop();
       }
     }
   }
 
-  void ended(EndReason reason) {
+  void onEnded(EndReason reason) {
     lease = SimLeases.SimLease.lost();
-    if (began) {
-      world.judge.callbacks().ended(client, candidate() + "@" + election(), token().value());
+    if (workStarted) {
+      world.invariants.callbacks().onEnded(client, candidate() + "@" + election(), token().value());
     }
-    client.standing().over(this);
+    client.application().remove(this);
   }
 
   @Override

@@ -7,39 +7,51 @@ import dev.incumbent.core.session.RenewedLease;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/** The leases of a client's generations, as the threads of its users read them. */
+/**
+ * A client's leases by session generation, as application threads read them.
+ */
 public final class SimLeases {
-  /** Publishes a {@link GenerationLease}, where one thread is all threads. */
+  /**
+   * Holds a {@link GenerationLease}. It needs no synchronization, since the simulation has one thread.
+   */
   static final class SimLease {
     private GenerationLease lease;
-    private final Runnable seenExpired;
+    private final Runnable onSeenExpired;
 
-    SimLease(GenerationLease lease, Runnable seenExpired) {
+    SimLease(GenerationLease lease, Runnable onSeenExpired) {
       this.lease = lease;
-      this.seenExpired = seenExpired;
+      this.onSeenExpired = onSeenExpired;
     }
 
-    /** What a clock's reading alone would say. */
-    GenerationLease now() {
+    /**
+     * The lease as it is. Unlike {@link #remainingNanos}, this never marks it as lost.
+     */
+    GenerationLease peek() {
       return lease;
     }
 
-    /** One of its own for a leadership that holds the lease as it is, and is never moved. */
+    /**
+     * A private copy for a leadership whose deadline is frozen. Renewals do not extend it.
+     */
     SimLease frozen() {
       return new SimLease(lease, () -> {});
     }
 
-    /** One of its own for a leadership that has ended. */
+    /**
+     * A private lease for a leadership that has ended.
+     */
     static SimLease lost() {
       return new SimLease(GenerationLease.LOST, () -> {});
     }
 
-    /** The time left, as a user's thread is told it. */
+    /**
+     * The remaining time as an application thread sees it. Seeing it expired marks the lease as lost.
+     */
     long remainingNanos(ClockReading now) {
       boolean wasLost = lease.isLost();
       lease = lease.askedAt(now);
       if (lease.isLost() && !wasLost) {
-        seenExpired.run();
+        onSeenExpired.run();
       }
       return lease.remainingNanos(now);
     }
@@ -56,27 +68,29 @@ public final class SimLeases {
     return byGeneration.get(generation);
   }
 
-  /** Whether a lease is valid, by the clocks' reading alone. */
+  /**
+   * Whether any lease is valid by the clocks alone.
+   */
   public boolean anyValid() {
     ClockReading now = client.machine().clock().read();
     return byGeneration.values().stream().anyMatch(it -> it.lease.remainingNanos(now) > 0);
   }
 
-  boolean moved(long generation, RenewedLease later) {
-    Runnable seenExpired = () -> client.tell(new ClientEvent.LeaseSeenExpired(generation));
+  boolean renew(long generation, RenewedLease renewed) {
+    Runnable onSeenExpired = () -> client.deliver(new ClientEvent.LeaseSeenExpired(generation));
     SimLease held = byGeneration.get(generation);
     if (held == null) {
-      byGeneration.put(generation, new SimLease(GenerationLease.of(later), seenExpired));
+      byGeneration.put(generation, new SimLease(GenerationLease.of(renewed), onSeenExpired));
       return true;
     }
-    held.lease = held.lease.renewedBy(later);
+    held.lease = held.lease.renewedBy(renewed);
     if (held.lease.isLost()) {
-      seenExpired.run();
+      onSeenExpired.run();
     }
     return !held.lease.isLost();
   }
 
-  boolean lost(long generation) {
+  boolean markLost(long generation) {
     SimLease held = byGeneration.remove(generation);
     if (held != null) {
       held.lease = GenerationLease.LOST;

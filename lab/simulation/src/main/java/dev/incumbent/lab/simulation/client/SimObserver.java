@@ -6,39 +6,45 @@ import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.lab.simulation.SimWorld;
 import java.util.List;
 
-/** One process' observer of all elections. */
+/**
+ * One process's observer of all elections. It reports what it receives to the check of I13.
+ */
 public final class SimObserver {
   private final SimWorld world;
   private final SimClient client;
-  private long last;
+  private long observerId;
 
   SimObserver(SimWorld world, SimClient client) {
     this.world = world;
     this.client = client;
   }
 
-  void begin() {
-    client.tell(new ClientEvent.Observe(++last, List.of()));
+  void start() {
+    client.deliver(new ClientEvent.Observe(++observerId, List.of()));
   }
 
-  /** Observes no more, and begins anew. */
-  public void again() {
-    client.tell(new ClientEvent.Unobserve(last));
-    begin();
+  /**
+   * Closes the observer, and starts a new one.
+   */
+  public void restart() {
+    client.deliver(new ClientEvent.Unobserve(observerId));
+    start();
   }
 
-  /** It falls behind by more than a queue holds. */
-  public void overflows() {
-    client.tell(new ClientEvent.ObserverOverflowed(last));
+  /**
+   * Simulates an observer that falls so far behind that its queue overflows.
+   */
+  public void overflow() {
+    client.deliver(new ClientEvent.ObserverOverflowed(observerId));
   }
 
-  void resync(ClientAction.Resync action) {
-    world.judge.observers().resync(client.toString(), action.at());
+  void onResync(ClientAction.Resync action) {
+    world.invariants.observers().onResync(client.toString(), action.at());
   }
 
-  void observedEvents(ClientAction.ObservedEvents action) {
+  void onEvents(ClientAction.ObservedEvents action) {
     for (ElectionEvent event : action.events()) {
-      world.judge.observers().told(client.toString(), event);
+      world.invariants.observers().onEvent(client.toString(), event);
     }
   }
 }

@@ -6,12 +6,14 @@ import dev.incumbent.fencing.FencingAction;
 import dev.incumbent.fencing.FencingTarget;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.check.ViolationException;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Consumer;
 
-/** Takes the steps of a promotion, each over the network to the storage and back. */
+/**
+ * Hosts the production {@link PromotionProtocol}. Each claim and fencing action is a round trip over the network to the fenced storage.
+ */
 final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
   private final SimWorld world;
   private final SimClient client;
@@ -26,51 +28,51 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
         new PromotionProtocol(
             leadership.promote(),
             leadership.fences(),
-            client.standing().fencing(),
+            client.application().fencingSteps(),
             client.machine().clock()::nanos,
             leadership::nanosUntilStop);
   }
 
-  void begin() {
-    client.machine().after(0, this::next);
+  void start() {
+    client.machine().after(0, this::nextStep);
   }
 
-  private void next() {
+  private void nextStep() {
     protocol.next().match(this);
   }
 
   @Override
   public Boolean claim(PromotionProtocol.ClaimFence step) {
-    StepAnswer<Optional<Failure>> answer =
-        new StepAnswer<>(
+    StepReply<Optional<Failure>> reply =
+        new StepReply<>(
             refusal -> refusal.ifPresentOrElse(protocol::refused, protocol::claimed),
             () -> protocol.unanswered("it did not answer"));
     client
-        .standing()
-        .toStorage(
+        .application()
+        .sendToStorage(
             () ->
                 world.storage.claim(
                     step.fence(),
                     step.claim(),
-                    refusal -> client.standing().fromStorage(() -> answer.arrived(refusal))));
-    answer.awaitFor(step.claim().remaining().get());
+                    refusal -> client.application().replyFromStorage(() -> reply.receive(refusal))));
+    reply.timeOutAfter(step.claim().remaining().get());
     return true;
   }
 
   @Override
   public Boolean fence(PromotionProtocol.FencePredecessor step) {
-    StepAnswer<Optional<String>> answer =
-        new StepAnswer<>(
-            why -> why.ifPresentOrElse(it -> protocol.notFenced(step, it), protocol::fenced),
+    StepReply<Optional<String>> reply =
+        new StepReply<>(
+            error -> error.ifPresentOrElse(it -> protocol.notFenced(step, it), protocol::fenced),
             () -> protocol.notFenced(step, "it did not end in time"));
     client
-        .standing()
-        .toStorage(
+        .application()
+        .sendToStorage(
             () -> {
-              Optional<String> why = run(step.action().action(), step.target());
-              client.standing().fromStorage(() -> answer.arrived(why));
+              Optional<String> error = run(step.action().action(), step.target());
+              client.application().replyFromStorage(() -> reply.receive(error));
             });
-    answer.awaitFor(step.target().remaining().get());
+    reply.timeOutAfter(step.target().remaining().get());
     return true;
   }
 
@@ -87,34 +89,36 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
 
   @Override
   public Boolean end(PromotionProtocol.PromotionEnd end) {
-    leadership.promoted(end.failure());
+    leadership.onPromotionEnded(end.failure());
     return true;
   }
 
-  /** The answer to one step, or that none came in time: whichever is first. */
-  private final class StepAnswer<T> {
-    private final Consumer<T> arrives;
-    private final Runnable silence;
-    private boolean over;
+  /**
+   * Completes one step with its reply or its timeout, whichever comes first.
+   */
+  private final class StepReply<T> {
+    private final Consumer<T> onReply;
+    private final Runnable onTimeout;
+    private boolean completed;
 
-    StepAnswer(Consumer<T> arrives, Runnable silence) {
-      this.arrives = arrives;
-      this.silence = silence;
+    StepReply(Consumer<T> onReply, Runnable onTimeout) {
+      this.onReply = onReply;
+      this.onTimeout = onTimeout;
     }
 
-    void awaitFor(Duration time) {
-      client.machine().after(time.toNanos() + Agenda.MILLI, () -> end(silence));
+    void timeOutAfter(Duration timeout) {
+      client.machine().after(timeout.toNanos() + Scheduler.MILLI, () -> complete(onTimeout));
     }
 
-    void arrived(T answer) {
-      end(() -> arrives.accept(answer));
+    void receive(T value) {
+      complete(() -> onReply.accept(value));
     }
 
-    private void end(Runnable outcome) {
-      if (!over) {
-        over = true;
+    private void complete(Runnable outcome) {
+      if (!completed) {
+        completed = true;
         outcome.run();
-        next();
+        nextStep();
       }
     }
   }

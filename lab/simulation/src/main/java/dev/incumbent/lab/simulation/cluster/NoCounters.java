@@ -2,7 +2,9 @@ package dev.incumbent.lab.simulation.cluster;
 
 import dev.incumbent.spi.Counters;
 
-/** Counts nothing: the simulation has its own tally. */
+/**
+ * Discards a node's metrics. The simulation keeps its own counters.
+ */
 enum NoCounters implements Counters {
   INSTANCE;
 

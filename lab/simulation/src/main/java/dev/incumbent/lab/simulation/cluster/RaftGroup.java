@@ -7,8 +7,8 @@ import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.LogEntry;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.time.Duration;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -17,58 +17,57 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Raft as the nodes see it: one log, and leaders that come, go, and are deposed without knowing.
+ * A model of Raft as the nodes observe it: one shared log, and leaders that are elected and deposed, possibly without knowing it.
  *
- * <pre>
- * a leader is effective      while it runs and a majority that runs reaches it, both ways
- * an entry is committed      when its leader is effective a round trip after it was submitted
- * a leader is elected        an election timeout after the last one stopped being effective: one whose
- *                            disk has all that a majority's disks have, and so all that is committed;
- *                            any prefix of what was under way survives
- * a deposed leader           learns it from the new one, or gives up by itself later; until then it
- *                            takes entries, which are lost
- * </pre>
+ * <ul>
+ * <li>A leader has a quorum while it is running and connected, in both directions, to a majority of running nodes.
+ * <li>An entry is committed if its leader has a quorum one round trip after it was submitted.
+ * <li>A new leader is elected one election timeout after the last one lost its quorum. Its log is at least as long as those of a majority, and so has every committed entry. Any prefix of the uncommitted entries may survive.
+ * <li>A deposed leader learns of that from its successor, or steps down by itself later. Until then it accepts entries, which are lost.
+ * </ul>
  */
 final class RaftGroup {
-  private static final long MIN_TIMEOUT_NANOS = 150 * Agenda.MILLI;
-  private static final long MAX_TIMEOUT_NANOS = 450 * Agenda.MILLI;
+  private static final long MIN_TIMEOUT_NANOS = 150 * Scheduler.MILLI;
+  private static final long MAX_TIMEOUT_NANOS = 450 * Scheduler.MILLI;
 
-  /** An entry under way; the leader's own first one has none. */
-  private static final class Pending {
+  /**
+   * An uncommitted entry. {@code entry} is empty for the no-op with which a leader starts its term.
+   */
+  private static final class PendingEntry {
     private final long term;
     private final Optional<LogEntry> entry;
     private boolean replicated;
 
-    Pending(long term, Optional<LogEntry> entry) {
+    PendingEntry(long term, Optional<LogEntry> entry) {
       this.term = term;
       this.entry = entry;
     }
   }
 
   private final SimWorld world;
-  private final Draw draw;
-  private final List<SimMember> members = new ArrayList<>();
+  private final SeededRandom random;
+  private final List<RaftMember> members = new ArrayList<>();
   private final RaftLog log;
-  private final RaftNews news;
-  private final LogRefusals refusals;
-  private ArrayDeque<Pending> pending = new ArrayDeque<>();
-  private @Nullable SimMember leader;
+  private final RaftNotifier notifier;
+  private final LogBackpressure backpressure;
+  private ArrayDeque<PendingEntry> pending = new ArrayDeque<>();
+  private @Nullable RaftMember leader;
   private long term;
-  private boolean electionPlanned;
+  private boolean electionScheduled;
 
   RaftGroup(SimWorld world) {
     this.world = world;
-    draw = world.draw("raft");
+    random = world.random("raft");
     Duration maxTtl = Duration.ofMillis(world.scenario.shape().maxTtlMillis());
     log = new RaftLog(StateConfig.defaults().withMaxTtl(maxTtl));
     for (int i = 0; i < world.scenario.shape().nodes(); i++) {
-      members.add(new SimMember(new SimNode(world, this, world.machine(i, "n" + (i + 1)))));
+      members.add(new RaftMember(new SimNode(world, this, world.newMachine(i, "n" + (i + 1)))));
     }
-    news = new RaftNews(world, this, draw);
-    refusals = new LogRefusals(world);
+    notifier = new RaftNotifier(world, this, random);
+    backpressure = new LogBackpressure(world);
   }
 
-  List<SimMember> members() {
+  List<RaftMember> members() {
     return members;
   }
 
@@ -80,214 +79,230 @@ final class RaftGroup {
     return term;
   }
 
-  @Nullable SimMember leader() {
+  @Nullable RaftMember leader() {
     return leader;
   }
 
   Optional<SimNode> find(String address) {
     return members.stream()
-        .map(SimMember::node)
+        .map(RaftMember::node)
         .filter(it -> it.address().equals(address))
         .findAny();
   }
 
-  void begin() {
+  void startAll() {
     members.forEach(this::start);
-    reconsider();
+    connectivityChanged();
   }
 
-  /** A node starts: what it has applied begins at the last snapshot on its disk. */
-  void start(SimMember member) {
-    member.crashed();
+  /**
+   * Starts a node. Its applied state starts from the last snapshot on its disk.
+   */
+  void start(RaftMember member) {
+    member.clearVolatileState();
     member.node().start(log.initial());
-    long snapshot = draw.chance(50) ? draw.between(0, member.match) : 0;
+    long snapshot = random.chance(50) ? random.between(0, member.syncedLength) : 0;
     if (snapshot > 0) {
-      news.install(member, snapshot);
+      notifier.installSnapshot(member, snapshot);
     }
-    reconsider();
+    connectivityChanged();
   }
 
-  void crash(SimMember member, boolean seen) {
-    member.node().crash(seen);
-    member.crashed();
-    reconsider();
+  void crash(RaftMember member, boolean peersNotice) {
+    member.node().crash(peersNotice);
+    member.clearVolatileState();
+    connectivityChanged();
   }
 
-  /** What a stalled log was given enters it later, in whatever term the node leads by then. */
+  /**
+   * Submits an entry. A stalled log appends it later, in whichever term the node leads by then.
+   */
   void submit(SimNode node, LogEntry entry) {
-    SimMember member = member(node);
-    long wait = member.stalledUntilNanos - world.agenda.now();
-    if (wait > 0) {
-      member.machine().after(wait, () -> enter(member, entry));
+    RaftMember member = member(node);
+    long stallNanos = member.stalledUntilNanos - world.scheduler.now();
+    if (stallNanos > 0) {
+      member.machine().after(stallNanos, () -> append(member, entry));
     } else {
-      enter(member, entry);
+      append(member, entry);
     }
   }
 
-  private void enter(SimMember member, LogEntry entry) {
-    if (member.leadsTerm == 0 || refusals.refuses(member, entry)) {
+  private void append(RaftMember member, LogEntry entry) {
+    if (member.leaderTerm == 0 || backpressure.rejects(member, entry)) {
       fail(member, entry, true);
-    } else if (member == leader && member.leadsTerm == term) {
+    } else if (member == leader && member.leaderTerm == term) {
       member.unanswered.add(entry);
-      add(new Pending(term, Optional.of(entry)));
+      replicate(new PendingEntry(term, Optional.of(entry)));
     } else {
       member.unanswered.add(entry);
       world.tally.count(Exercised.LOST_ENTRY);
     }
   }
 
-  private void add(Pending added) {
+  private void replicate(PendingEntry added) {
     pending.add(added);
-    world.agenda.after(
-        draw.between(Agenda.MILLI, 6 * Agenda.MILLI),
+    world.scheduler.after(
+        random.between(Scheduler.MILLI, 6 * Scheduler.MILLI),
         () -> {
           added.replicated = true;
-          pump();
+          commitReplicated();
         });
   }
 
-  private void fail(SimMember member, LogEntry entry, boolean surelyNot) {
-    HostEvent failed = new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), surelyNot);
-    member.machine().after(0, () -> member.node().tell(failed));
+  private void fail(RaftMember member, LogEntry entry, boolean definitelyNotCommitted) {
+    HostEvent failed = new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), definitelyNotCommitted);
+    member.machine().after(0, () -> member.node().deliver(failed));
   }
 
-  private SimMember member(SimNode node) {
+  private RaftMember member(SimNode node) {
     return members.stream().filter(it -> it.node() == node).findAny().orElseThrow();
   }
 
-  /** Commits what can be. */
-  private void pump() {
-    SimMember leads = leader;
-    while (leads != null && isEffective(leads) && !pending.isEmpty()) {
-      if (!pending.element().replicated || !ownIsReplicated(leads)) {
+  /**
+   * Commits the pending entries that are replicated, in order, while the leader has a quorum.
+   */
+  private void commitReplicated() {
+    RaftMember current = leader;
+    while (current != null && hasQuorum(current) && !pending.isEmpty()) {
+      if (!pending.element().replicated || !canCommitInTerm(current)) {
         return;
       }
-      commit(leads, pending.remove());
+      commit(current, pending.remove());
     }
   }
 
-  /** What an older leader has left is committed with the new one's first entry, not before. */
-  private boolean ownIsReplicated(SimMember leads) {
-    return pending.element().term == leads.leadsTerm
+  /**
+   * An entry from an earlier term is committed only with the new leader's first entry.
+   */
+  private boolean canCommitInTerm(RaftMember current) {
+    return pending.element().term == current.leaderTerm
         || pending.stream().anyMatch(it -> it.replicated && it.term == term);
   }
 
-  private void commit(SimMember leads, Pending committed) {
+  private void commit(RaftMember current, PendingEntry committed) {
     if (committed.entry.isPresent()) {
-      LogEntry entry = world.tampering.entering(committed.term, committed.entry.get(), log.state());
+      LogEntry entry = world.mutation.logEntry(committed.term, committed.entry.get(), log.state());
       ApplyResult applied = log.append(committed.term, entry);
-      leads.unanswered.remove(entry);
-      world.judge.applied(world, applied, log.state());
-      world.director.committed(applied);
+      current.unanswered.remove(entry);
+      world.invariants.onCommit(world, applied, log.state());
+      world.listener.onCommit(applied);
     } else {
-      log.appendOwn();
+      log.appendNoOp();
     }
-    for (SimMember member : members) {
-      if (member == leads || (member.machine().runs() && reach(member, leads))) {
-        member.match = log.length();
-        news.catchUp(member, member == leads);
+    for (RaftMember member : members) {
+      if (member == current || (member.machine().isRunning() && areConnected(member, current))) {
+        member.syncedLength = log.length();
+        notifier.catchUp(member, member == current);
       }
     }
     if (committed.entry.isEmpty() && committed.term == term) {
-      news.ready(leads, term);
+      notifier.onNoOpCommitted(current, term);
     }
   }
 
-  boolean isEffective(SimMember member) {
-    return member.machine().runs()
-        && members.stream().filter(it -> reaches(it, member)).count() * 2 > members.size();
+  boolean hasQuorum(RaftMember member) {
+    return member.machine().isRunning()
+        && members.stream().filter(it -> isAvailableTo(it, member)).count() * 2 > members.size();
   }
 
-  private boolean reaches(SimMember other, SimMember member) {
-    return other == member || (other.machine().runs() && reach(other, member));
+  private boolean isAvailableTo(RaftMember other, RaftMember member) {
+    return other == member || (other.machine().isRunning() && areConnected(other, member));
   }
 
-  boolean reach(SimMember a, SimMember b) {
-    return world.network.connects(a.machine(), b.machine());
+  boolean areConnected(RaftMember a, RaftMember b) {
+    return world.network.areConnected(a.machine(), b.machine());
   }
 
-  /** Something about machines or the network has changed. */
-  void reconsider() {
-    SimMember leads = leader;
-    if (leads != null && leads.leadsTerm == term && isEffective(leads)) {
-      for (SimMember member : members) {
-        if (member != leads && member.machine().runs() && reach(member, leads)) {
-          member.match = log.length();
-          news.catchUp(member, false);
+  /**
+   * Lets reachable followers catch up, or schedules an election if no leader has a quorum.
+   */
+  void connectivityChanged() {
+    RaftMember current = leader;
+    if (current != null && current.leaderTerm == term && hasQuorum(current)) {
+      for (RaftMember member : members) {
+        if (member != current && member.machine().isRunning() && areConnected(member, current)) {
+          member.syncedLength = log.length();
+          notifier.catchUp(member, false);
         }
       }
-      pump();
-    } else if (!electionPlanned) {
-      electionPlanned = true;
-      world.agenda.after(draw.between(MIN_TIMEOUT_NANOS, MAX_TIMEOUT_NANOS), this::timedOut);
+      commitReplicated();
+    } else if (!electionScheduled) {
+      electionScheduled = true;
+      world.scheduler.after(random.between(MIN_TIMEOUT_NANOS, MAX_TIMEOUT_NANOS), this::onElectionTimeout);
     }
-    news.spread();
+    notifier.notifyMembers();
   }
 
-  private void timedOut() {
-    electionPlanned = false;
-    SimMember leads = leader;
-    if (leads == null || leads.leadsTerm != term || !isEffective(leads)) {
+  private void onElectionTimeout() {
+    electionScheduled = false;
+    RaftMember current = leader;
+    if (current == null || current.leaderTerm != term || !hasQuorum(current)) {
       elect();
     }
-    reconsider();
+    connectivityChanged();
   }
 
-  /** Another one leads though nothing is wrong with the last: a hiccup. */
+  /**
+   * Forces an election although the leader is healthy, as a spurious timeout does.
+   */
   void failOver() {
     elect();
-    reconsider();
+    connectivityChanged();
   }
 
-  /** The one that leads is elected again, if it can be; its stall is over for what comes now. */
-  void electAnew(SimMember leads) {
-    if (isEffective(leads) && leads.match >= log.length()) {
-      leads.stalledUntilNanos = 0;
-      take(leads, leads);
-      reconsider();
+  /**
+   * Re-elects the leader in a new term if it is eligible. New entries no longer stall.
+   */
+  void reelect(RaftMember current) {
+    if (hasQuorum(current) && current.syncedLength >= log.length()) {
+      current.stalledUntilNanos = 0;
+      startTerm(current, current);
+      connectivityChanged();
     }
   }
 
   private void elect() {
-    List<SimMember> able = members.stream().filter(this::isElectable).toList();
-    SimMember old = leader;
-    if (able.isEmpty()) {
-      news.contactLost();
-      if (old != null && draw.chance(30)) {
-        news.depose(old, term);
+    List<RaftMember> electable = members.stream().filter(this::isElectable).toList();
+    RaftMember previous = leader;
+    if (electable.isEmpty()) {
+      notifier.onFailedElection();
+      if (previous != null && random.chance(30)) {
+        notifier.depose(previous, term);
       }
       return;
     }
-    SimMember elected = able.get(draw.index(able.size()));
-    if (elected.match < log.length()) {
-      log.forgetAfter(elected.match);
-      members.forEach(it -> it.match = Math.min(it.match, log.length()));
+    RaftMember elected = electable.get(random.index(electable.size()));
+    if (elected.syncedLength < log.length()) {
+      log.truncateAfter(elected.syncedLength);
+      members.forEach(it -> it.syncedLength = Math.min(it.syncedLength, log.length()));
     }
-    take(old, elected);
+    startTerm(previous, elected);
   }
 
-  /** Whether a majority votes for it: those whose disks have nothing that it lacks. */
-  private boolean isElectable(SimMember member) {
+  /**
+   * Whether a majority would vote for it. A node votes only for a log that is at least as long as its own.
+   */
+  private boolean isElectable(RaftMember member) {
     long votes =
-        members.stream().filter(it -> it.match <= member.match && reaches(it, member)).count();
-    return isEffective(member) && votes * 2 > members.size();
+        members.stream().filter(it -> it.syncedLength <= member.syncedLength && isAvailableTo(it, member)).count();
+    return hasQuorum(member) && votes * 2 > members.size();
   }
 
-  private void take(@Nullable SimMember old, SimMember elected) {
-    term += draw.between(1, 2);
-    if (old != null && old.leadsTerm > 0) {
+  private void startTerm(@Nullable RaftMember previous, RaftMember elected) {
+    term += random.between(1, 2);
+    if (previous != null && previous.leaderTerm > 0) {
       world.tally.count(Exercised.FAILOVER);
-      news.depose(old, old.leadsTerm);
+      notifier.depose(previous, previous.leaderTerm);
     }
-    keepPrefix(old == elected);
+    truncatePending(previous == elected);
     leader = elected;
-    news.elected(elected, term);
+    notifier.onElected(elected, term);
     pending.forEach(it -> it.replicated = true);
-    add(new Pending(term, Optional.empty()));
+    replicate(new PendingEntry(term, Optional.empty()));
   }
 
-  private void keepPrefix(boolean all) {
-    int kept = all ? pending.size() : (int) draw.between(0, pending.size());
+  private void truncatePending(boolean keepAll) {
+    int kept = keepAll ? pending.size() : (int) random.between(0, pending.size());
     while (pending.size() > kept) {
       if (pending.removeLast().entry.isPresent()) {
         world.tally.count(Exercised.LOST_ENTRY);
@@ -295,18 +310,20 @@ final class RaftGroup {
     }
   }
 
-  /** Every node is gone for good; new ones go on from a copy of an earlier state. */
-  void restore(CoordinatorState copy) {
+  /**
+   * Replaces all nodes, which are lost permanently, by new ones that start from a backup.
+   */
+  void restore(CoordinatorState backup) {
     pending = new ArrayDeque<>();
     leader = null;
     term = 0;
-    log.restore(copy, world.agenda.now() / Agenda.MILLI);
-    for (SimMember member : members) {
-      member.match = 0;
+    log.restore(backup, world.scheduler.now() / Scheduler.MILLI);
+    for (RaftMember member : members) {
+      member.syncedLength = 0;
     }
   }
 
-  void failUnanswered(SimMember member) {
+  void failUnanswered(RaftMember member) {
     List<LogEntry> failed = List.copyOf(member.unanswered);
     member.unanswered.clear();
     failed.forEach(entry -> fail(member, entry, false));

@@ -11,24 +11,27 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * What is committed, and what applying each entry did: computed once by the production state
- * machine, because it does the same on every node.
+ * The committed entries, with the result of applying each. The production state machine applies each entry once for all nodes, because it is deterministic.
  */
 final class RaftLog {
-  /** One committed entry; without {@code applied} it is the engine's own. */
+  /**
+   * One committed entry and the state after it. {@code applied} is empty for a leader's no-op.
+   */
   record Committed(List<ApplyResult> applied, CoordinatorState state) {}
 
   private final CoordinatorStateMachine machine;
   private final List<Committed> entries = new ArrayList<>();
   private CoordinatorState initial;
-  private long before;
+  private long baseIndex;
 
   RaftLog(StateConfig config) {
     machine = new CoordinatorStateMachine(config);
     initial = machine.state();
   }
 
-  /** How many entries are committed. */
+  /**
+   * The number of committed entries.
+   */
   long length() {
     return entries.size();
   }
@@ -51,29 +54,35 @@ final class RaftLog {
   }
 
   ApplyResult append(long term, LogEntry entry) {
-    ApplyResult applied = machine.apply(term, before + length() + 1, entry);
+    ApplyResult applied = machine.apply(term, baseIndex + length() + 1, entry);
     entries.add(new Committed(List.of(applied), machine.state()));
     return applied;
   }
 
-  /** The entry with which a new leader begins. */
-  void appendOwn() {
+  /**
+   * Appends the no-op with which a new leader starts its term.
+   */
+  void appendNoOp() {
     entries.add(new Committed(List.of(), machine.state()));
   }
 
-  /** What came after that position is gone, though it was committed. */
-  void forgetAfter(long position) {
+  /**
+   * Discards the entries after that position, although they were committed.
+   */
+  void truncateAfter(long position) {
     machine.restore(stateAt(position));
     entries.subList((int) position, entries.size()).clear();
   }
 
-  /** Everything is new nodes, and goes on from a copy of that state. */
-  void restore(CoordinatorState copy, long nowMillis) {
-    // Backups count as taken when the world began, at which its wall clock showed 0.
-    Backup backup = new Backup(new Backup.Origin(SimWorld.CLUSTER, 0), copy);
-    initial = backup.restored(Backup.offset(copy.lastToken(), 0, nowMillis));
+  /**
+   * Starts an empty log for a new cluster, from a backup of that state.
+   */
+  void restore(CoordinatorState snapshot, long nowMillis) {
+    // Every backup counts as taken at the start of the run, at wall-clock time 0.
+    Backup backup = new Backup(new Backup.Origin(SimWorld.CLUSTER_ID, 0), snapshot);
+    initial = backup.restored(Backup.offset(snapshot.lastToken(), 0, nowMillis));
     machine.restore(initial);
-    before = initial.index();
+    baseIndex = initial.index();
     entries.clear();
   }
 }

@@ -15,7 +15,9 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
-/** Backups as bytes, as a node makes them and an operator's tools read them. */
+/**
+ * Serializes backups as a node does, and reads them as an operator's tools do.
+ */
 public final class SimBackups {
   /** Small, so that a backup of a small world has several pieces. */
   private static final int PIECE_BYTES = 512;
@@ -25,15 +27,15 @@ public final class SimBackups {
   static Iterator<Bytes> pieces(StateView state) {
     ByteArrayOutputStream out = new ByteArrayOutputStream();
     try {
-      state.writeBackup(new Backup.Origin(SimWorld.CLUSTER, 1), out);
+      state.writeBackup(new Backup.Origin(SimWorld.CLUSTER_ID, 1), out);
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
-    byte[] whole = out.toByteArray();
+    byte[] bytes = out.toByteArray();
     List<Bytes> pieces = new ArrayList<>();
-    for (int from = 0; from < whole.length; from += PIECE_BYTES) {
-      int to = Math.min(whole.length, from + PIECE_BYTES);
-      pieces.add(Bytes.copyOf(Arrays.copyOfRange(whole, from, to)));
+    for (int from = 0; from < bytes.length; from += PIECE_BYTES) {
+      int to = Math.min(bytes.length, from + PIECE_BYTES);
+      pieces.add(Bytes.copyOf(Arrays.copyOfRange(bytes, from, to)));
     }
     return pieces.iterator();
   }

@@ -5,13 +5,15 @@ import dev.incumbent.election.ElectionView;
 import dev.incumbent.lab.simulation.SimCoordinator;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.client.SimWire;
-import dev.incumbent.lab.simulation.fault.Injector;
+import dev.incumbent.lab.simulation.client.SimTransport;
+import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
-/** A coordinator of nodes that replicate a log. */
+/**
+ * The built-in cluster as a coordinator: production nodes on a model of Raft.
+ */
 public final class SimCluster implements SimCoordinator {
   private final SimWorld world;
   private final RaftGroup group;
@@ -27,7 +29,7 @@ public final class SimCluster implements SimCoordinator {
 
   @Override
   public List<SimMachine> machines() {
-    return group.members().stream().map(SimMember::machine).toList();
+    return group.members().stream().map(RaftMember::machine).toList();
   }
 
   @Override
@@ -36,24 +38,24 @@ public final class SimCluster implements SimCoordinator {
   }
 
   @Override
-  public SimWire wire(SimClient client, long number) {
-    return new SimStreamWire(world, group, client, number);
+  public SimTransport newTransport(SimClient client, long clientId) {
+    return new ClusterTransport(world, group, client, clientId);
   }
 
   @Override
-  public Faults faults(Injector injector) {
+  public Faults faults(FaultInjector injector) {
     return new ClusterFaults(world, group, injector);
   }
 
   @Override
-  public void begin() {
-    group.begin();
-    new SimCredentials(world, group).begin();
+  public void start() {
+    group.startAll();
+    new SimCredentials(world, group).start();
   }
 
   @Override
-  public void reconsider() {
-    group.reconsider();
+  public void connectivityChanged() {
+    group.connectivityChanged();
   }
 
   @Override

@@ -14,18 +14,16 @@ import dev.incumbent.election.OperatorAct;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.check.ViolationException;
+import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.client.SimStanding;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.session.SessionId;
 import java.util.List;
 import java.util.Optional;
 
 /**
- * S-13: in every tenth cluster, each process has an administrator's credential with its own name.
- * Throughout the faults, a stranger asks the nodes for what its credential does not permit. A node
- * must deny that in the same turn, and the other invariants must hold as usual.
+ * Checks S-13. In every tenth cluster, each process has an administrator's credential in its own name. Throughout the faults, a stranger sends the nodes requests that its credential does not permit. A node must deny each in the same step, and the other invariants must hold as usual.
  */
 public final class SimCredentials {
   private static final Principal STRANGER =
@@ -33,19 +31,19 @@ public final class SimCredentials {
 
   private final SimWorld world;
   private final RaftGroup group;
-  private final Draw draw;
+  private final SeededRandom random;
 
   /** Negative, so that no client's stream has the same id. */
-  private long stream;
+  private long streamId;
 
   SimCredentials(SimWorld world, RaftGroup group) {
     this.world = world;
     this.group = group;
-    draw = world.draw("stranger");
+    random = world.random("stranger");
   }
 
   private static boolean areUsed(SimWorld world) {
-    return world.scenario.shape().records().isEmpty() && world.scenario.seed() % 10 == 9;
+    return world.scenario.shape().store().isEmpty() && world.scenario.seed() % 10 == 9;
   }
 
   /** The credential of the process on that machine. */
@@ -55,42 +53,42 @@ public final class SimCredentials {
         : Principal.UNAUTHENTICATED;
   }
 
-  void begin() {
+  void start() {
     if (areUsed(world)) {
-      askLater();
+      scheduleProbe();
     }
   }
 
-  private void askLater() {
-    world.agenda.after(
-        draw.between(10, 500) * Agenda.MILLI,
+  private void scheduleProbe() {
+    world.scheduler.after(
+        random.between(10, 500) * Scheduler.MILLI,
         () -> {
-          SimNode node = group.members().get(draw.index(group.members().size())).node();
-          if (node.machine().runs()) {
-            ask(node);
+          SimNode node = group.members().get(random.index(group.members().size())).node();
+          if (node.machine().isRunning()) {
+            probe(node);
           }
-          if (!world.calm) {
-            askLater();
+          if (!world.faultFree) {
+            scheduleProbe();
           }
         });
   }
 
-  private void ask(SimNode node) {
-    node.tell(new HostEvent.StreamOpened(--stream, STRANGER));
+  private void probe(SimNode node) {
+    node.deliver(new HostEvent.StreamOpened(--streamId, STRANGER));
     var unused = send(node, new ClientMessage.Hello(WireFormat.VERSION, Optional.empty()));
     requireDenied(node, new ClientMessage.Read(1, new Query.Backup(), true));
-    SessionId own = new SessionOwner(STRANGER.name()).newSession(draw);
-    Operation pause = new Operation.Operate(SimStanding.election(0), new OperatorAct.Pause());
-    requireDenied(node, new ClientMessage.Request(own, 1, 0, pause));
-    Optional.ofNullable(world.processes.get(draw.index(world.processes.size())).client())
+    SessionId ownSession = new SessionOwner(STRANGER.name()).newSession(random);
+    Operation pause = new Operation.Operate(SimApplication.electionName(0), new OperatorAct.Pause());
+    requireDenied(node, new ClientMessage.Request(ownSession, 1, 0, pause));
+    Optional.ofNullable(world.processes.get(random.index(world.processes.size())).client())
         .flatMap(SimClient::session)
         .ifPresent(it -> requireDenied(node, new ClientMessage.Attach(it, Long.MAX_VALUE, 0)));
-    node.tell(new HostEvent.StreamClosed(stream, true));
+    node.deliver(new HostEvent.StreamClosed(streamId, true));
     world.tally.count(Exercised.DENIAL);
   }
 
   private List<HostAction> send(SimNode node, ClientMessage message) {
-    return node.turn(new HostEvent.Received(stream, message));
+    return node.handle(new HostEvent.Received(streamId, message));
   }
 
   private void requireDenied(SimNode node, ClientMessage message) {
@@ -100,7 +98,7 @@ public final class SimCredentials {
   }
 
   private boolean isDenial(HostAction action) {
-    if (!(action instanceof HostAction.Send send) || send.stream() != stream) {
+    if (!(action instanceof HostAction.Send send) || send.stream() != streamId) {
       return false;
     }
     ServerMessage reply = send.message();

@@ -10,8 +10,8 @@ import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.node.SessionHost;
 import dev.incumbent.core.protocol.ServerMessage;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.check.SilenceCheck;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.check.SuspicionCheck;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.session.NodeView;
 import java.util.ArrayList;
@@ -21,25 +21,25 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node of the coordinator: the production session host, obeyed as the cluster's node obeys it.
+ * One cluster node. It hosts the production {@link SessionHost}, and performs its actions as a real node does.
  */
 public final class SimNode {
   private final SimWorld world;
   private final RaftGroup group;
   private final SimMachine machine;
-  private final Draw draw;
+  private final SeededRandom random;
   private final TreeMap<Long, SimStream> streams = new TreeMap<>();
   private final SimPeerLinks peers;
   private final Actions actions = new Actions();
-  private final SilenceCheck silences = new SilenceCheck();
+  private final SuspicionCheck suspicionCheck = new SuspicionCheck();
   private @Nullable SessionHost host;
-  private long wakes;
+  private long wakeUpCount;
 
   SimNode(SimWorld world, RaftGroup group, SimMachine machine) {
     this.world = world;
     this.group = group;
     this.machine = machine;
-    draw = world.draw("node " + machine);
+    random = world.random("node " + machine);
     peers = new SimPeerLinks(world, this);
   }
 
@@ -59,72 +59,80 @@ public final class SimNode {
     return machine + ":1";
   }
 
-  /** Begins a life, with nothing but what is durable. */
+  /**
+   * Starts the node with only its durable state.
+   */
   void start(StateView initial) {
     machine.start();
     HostPorts ports =
         new HostPorts(
-            draw, machine.clock()::wallMillis, NoCounters.INSTANCE, this::view, SimBackups::pieces);
+            random, machine.clock()::wallMillis, NoCounters.INSTANCE, this::view, SimBackups::pieces);
     HostConfig config =
-        new HostConfig(name(), SimWorld.CLUSTER, WireFormat.VERSION, HostLimits.defaults());
+        new HostConfig(name(), SimWorld.CLUSTER_ID, WireFormat.VERSION, HostLimits.defaults());
     host = new SessionHost(config, ports, initial);
     List<HostEvent.Member> members =
         group.members().stream()
             .map(it -> new HostEvent.Member(it.node().name(), it.node().address()))
             .toList();
-    tell(new HostEvent.Members(members));
+    deliver(new HostEvent.Members(members));
   }
 
   /**
-   * Dies.
+   * Crashes the node.
    *
-   * @param seen whether those at the other ends of its streams notice at once
+   * @param peersNotice whether the other ends of its streams notice immediately
    */
-  void crash(boolean seen) {
+  void crash(boolean peersNotice) {
     machine.crash();
     host = null;
-    new ArrayList<>(streams.values()).forEach(stream -> stream.nodeDied(seen));
+    new ArrayList<>(streams.values()).forEach(stream -> stream.onNodeCrash(peersNotice));
     streams.clear();
-    peers.died(seen);
+    peers.onCrash(peersNotice);
   }
 
-  /** The host is told, now. */
-  void tell(HostEvent told) {
-    var unused = turn(told);
+  /**
+   * Delivers an event to the host now.
+   */
+  void deliver(HostEvent original) {
+    var unused = handle(original);
   }
 
-  /** The same, and returns what the node did. */
-  List<HostAction> turn(HostEvent told) {
+  /**
+   * Delivers an event to the host now, and returns the actions that it performed.
+   */
+  List<HostAction> handle(HostEvent original) {
     SessionHost running = host;
     if (running == null) {
       return List.of();
     }
-    HostEvent event = world.tampering.nodeEvent(told);
-    world.trace.line(machine, event.getClass().getName().hashCode(), () -> text(event));
-    long now = world.tampering.nodeNanos(event, machine.clock().nanos());
-    silences.told(this, told, machine.clock().nanos());
-    List<HostAction> decided = world.tampering.nodeActions(event, running.on(event, now));
-    world.director.turned(this, event, decided);
-    decided.forEach(action -> action.match(actions));
-    return decided;
+    HostEvent event = world.mutation.nodeEvent(original);
+    world.trace.record(machine, event.getClass().getName().hashCode(), () -> describe(event));
+    long nowNanos = world.mutation.nodeNanos(event, machine.clock().nanos());
+    suspicionCheck.onEvent(this, original, machine.clock().nanos());
+    List<HostAction> performed = world.mutation.nodeActions(event, running.on(event, nowNanos));
+    world.listener.onEvent(this, event, performed);
+    performed.forEach(action -> action.match(actions));
+    return performed;
   }
 
-  /** Without the state, whose text is its place in memory. */
-  private static String text(HostEvent event) {
+  /**
+   * Omits the state, whose {@code toString} is an identity hash that would change the digest.
+   */
+  private static String describe(HostEvent event) {
     if (event instanceof HostEvent.EntryApplied applied) {
       return "EntryApplied[" + applied.applied() + "]";
     }
     return event instanceof HostEvent.StateInstalled ? "StateInstalled" : event.toString();
   }
 
-  void opened(SimStream stream) {
+  void onStreamOpened(SimStream stream) {
     streams.put(stream.id(), stream);
-    tell(new HostEvent.StreamOpened(stream.id(), SimCredentials.of(world, stream.process())));
+    deliver(new HostEvent.StreamOpened(stream.id(), SimCredentials.of(world, stream.processName())));
   }
 
-  void closed(SimStream stream, boolean byClient) {
+  void onStreamClosed(SimStream stream, boolean byClient) {
     if (streams.remove(stream.id()) != null) {
-      tell(new HostEvent.StreamClosed(stream.id(), byClient));
+      deliver(new HostEvent.StreamClosed(stream.id(), byClient));
     }
   }
 
@@ -138,7 +146,7 @@ public final class SimNode {
 
   private NodeView view() {
     return new NodeView(
-        SimWorld.CLUSTER,
+        SimWorld.CLUSTER_ID,
         name(),
         address(),
         NodeView.Role.FOLLOWER,
@@ -158,7 +166,7 @@ public final class SimNode {
   private final class Actions implements HostAction.Cases {
     @Override
     public void submit(HostAction.Submit action) {
-      silences.submitted(action.entry(), group.log().state());
+      suspicionCheck.onSubmit(action.entry(), group.log().state());
       group.submit(SimNode.this, action.entry());
     }
 
@@ -167,9 +175,9 @@ public final class SimNode {
       SimStream stream = streams.get(action.stream());
       if (stream != null) {
         if (action.message() instanceof ServerMessage.Leader leader && leader.ready()) {
-          world.judge.leaders().says(name(), leader.term());
+          world.invariants.raftTerms().onLeaderAnnounced(name(), leader.term());
         }
-        stream.toClient(action.message());
+        stream.sendToClient(action.message());
       }
     }
 
@@ -188,19 +196,19 @@ public final class SimNode {
 
     @Override
     public void wakeAt(HostAction.WakeAt action) {
-      long asked = ++wakes;
+      long wakeUp = ++wakeUpCount;
       machine.at(
-          machine.clock().realAt(action.nanos()),
+          machine.clock().realTimeAt(action.nanos()),
           () -> {
-            if (asked == wakes) {
-              tell(new HostEvent.Woken());
+            if (wakeUp == wakeUpCount) {
+              deliver(new HostEvent.Woken());
             }
           });
     }
 
     @Override
     public void log(HostAction.Log action) {
-      world.trace.line(machine, 1, action::message);
+      world.trace.record(machine, 1, action::message);
     }
   }
 }

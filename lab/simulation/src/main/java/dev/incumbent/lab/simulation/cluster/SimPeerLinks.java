@@ -3,18 +3,20 @@ package dev.incumbent.lab.simulation.cluster;
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.core.protocol.PeerMessage;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
 import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/** One node's streams with other nodes: its own to the leader, and those of others to it. */
+/**
+ * One node's streams to other nodes: its outgoing stream to the Raft leader, and the incoming streams of its followers.
+ */
 final class SimPeerLinks {
   private final SimWorld world;
   private final SimNode self;
   private final List<Link> incoming = new ArrayList<>();
-  private @Nullable Link own;
+  private @Nullable Link outgoing;
   private @Nullable SimNode leader;
 
   SimPeerLinks(SimWorld world, SimNode self) {
@@ -22,23 +24,25 @@ final class SimPeerLinks {
     this.self = self;
   }
 
-  /** A stream that its opener tells on and its acceptor answers on. */
+  /**
+   * A stream on which the connecting node sends, and the accepting node replies.
+   */
   private final class Link {
     private final SimNode to;
-    private final SimNetwork.Pipe out;
-    private final SimNetwork.Pipe back;
-    private boolean greeted;
+    private final SimNetwork.Pipe requests;
+    private final SimNetwork.Pipe replies;
+    private boolean established;
     private boolean accepted;
-    private boolean over;
+    private boolean closed;
 
     Link(SimNode to) {
       this.to = to;
-      out = world.network.pipe(self.machine(), to.machine());
-      back = world.network.pipe(to.machine(), self.machine());
+      requests = world.network.pipe(self.machine(), to.machine());
+      replies = world.network.pipe(to.machine(), self.machine());
       if (to.machine().isUp()) {
-        out.send(() -> to.peers().accept(this));
+        requests.send(() -> to.peers().accept(this));
       } else {
-        self.machine().after(world.network.delayNanos(), this::lost);
+        self.machine().after(world.network.delayNanos(), this::onLost);
       }
     }
 
@@ -46,52 +50,54 @@ final class SimPeerLinks {
       return self;
     }
 
-    private void greet() {
-      if (!over) {
-        greeted = true;
-        up(to.name(), incoming.stream().anyMatch(it -> it.from() == to));
+    private void onAccepted() {
+      if (!closed) {
+        established = true;
+        reportConnected(to.name(), incoming.stream().anyMatch(it -> it.from() == to));
       }
     }
 
-    private void end() {
-      over = true;
-      greeted = false;
-      back.breakOff();
-      out.send(() -> to.peers().ended(this));
+    private void close() {
+      closed = true;
+      established = false;
+      replies.close();
+      requests.send(() -> to.peers().onClosed(this));
     }
 
-    private void lost() {
-      if (!over) {
-        over = true;
-        greeted = false;
-        own = null;
-        out.breakOff();
-        back.breakOff();
-        gone(to);
-        self.machine().after(30 * Agenda.MILLI, SimPeerLinks.this::reopen);
+    private void onLost() {
+      if (!closed) {
+        closed = true;
+        established = false;
+        outgoing = null;
+        requests.close();
+        replies.close();
+        reportIfDisconnected(to);
+        self.machine().after(30 * Scheduler.MILLI, SimPeerLinks.this::reopen);
       }
     }
   }
 
-  /** That node leads, or none that is known, or this one. */
-  void leader(@Nullable SimNode known) {
+  /**
+   * Connects to the new Raft leader, unless it is unknown (null) or this node itself.
+   */
+  void setLeader(@Nullable SimNode known) {
     SimNode other = known == self ? null : known;
     if (other == leader) {
       return;
     }
     leader = other;
-    Link old = own;
-    own = null;
+    Link old = outgoing;
+    outgoing = null;
     if (old != null) {
-      old.end();
-      gone(old.to);
+      old.close();
+      reportIfDisconnected(old.to);
     }
     reopen();
   }
 
   private void reopen() {
-    if (leader != null && own == null) {
-      own = new Link(leader);
+    if (leader != null && outgoing == null) {
+      outgoing = new Link(leader);
     }
   }
 
@@ -99,64 +105,66 @@ final class SimPeerLinks {
     if (message instanceof PeerMessage.Confirmed) {
       for (Link link : incoming) {
         if (link.from().name().equals(node)) {
-          link.back.send(() -> link.from().tell(new HostEvent.PeerReceived(self.name(), message)));
+          link.replies.send(() -> link.from().deliver(new HostEvent.PeerReceived(self.name(), message)));
         }
       }
-    } else if (own != null && own.greeted && own.to.name().equals(node)) {
-      Link link = own;
-      link.out.send(() -> link.to.tell(new HostEvent.PeerReceived(self.name(), message)));
+    } else if (outgoing != null && outgoing.established && outgoing.to.name().equals(node)) {
+      Link link = outgoing;
+      link.requests.send(() -> link.to.deliver(new HostEvent.PeerReceived(self.name(), message)));
     }
   }
 
   private void accept(Link link) {
-    boolean another = isUp(link.from());
+    boolean replacesLink = isConnectedTo(link.from());
     link.accepted = true;
     incoming.add(link);
-    up(link.from().name(), another);
-    link.back.send(link::greet);
+    reportConnected(link.from().name(), replacesLink);
+    link.replies.send(link::onAccepted);
   }
 
-  private void ended(Link link) {
+  private void onClosed(Link link) {
     if (incoming.remove(link)) {
-      gone(link.from());
+      reportIfDisconnected(link.from());
     }
   }
 
-  private boolean isUp(SimNode node) {
+  private boolean isConnectedTo(SimNode node) {
     return incoming.stream().anyMatch(it -> it.from() == node)
-        || (own != null && own.greeted && own.to == node);
+        || (outgoing != null && outgoing.established && outgoing.to == node);
   }
 
-  private void up(String node, boolean another) {
-    if (another) {
-      self.tell(new HostEvent.PeerConnected(node, false));
+  private void reportConnected(String node, boolean replacesLink) {
+    if (replacesLink) {
+      self.deliver(new HostEvent.PeerConnected(node, false));
     }
-    self.tell(new HostEvent.PeerConnected(node, true));
+    self.deliver(new HostEvent.PeerConnected(node, true));
   }
 
-  private void gone(SimNode node) {
-    if (!isUp(node)) {
-      self.tell(new HostEvent.PeerConnected(node.name(), false));
+  private void reportIfDisconnected(SimNode node) {
+    if (!isConnectedTo(node)) {
+      self.deliver(new HostEvent.PeerConnected(node.name(), false));
     }
   }
 
-  /** The node dies: those at the other ends learn it now, or by their probes. */
-  void died(boolean seen) {
-    long wait = seen ? world.network.delayNanos() : 8_000 * Agenda.MILLI;
+  /**
+   * The node crashed. Its peers notice immediately, or later from their keepalive probes.
+   */
+  void onCrash(boolean peersNotice) {
+    long delayNanos = peersNotice ? world.network.delayNanos() : 8_000 * Scheduler.MILLI;
     for (Link link : incoming) {
-      link.out.breakOff();
-      link.from().machine().after(wait, link::lost);
+      link.requests.close();
+      link.from().machine().after(delayNanos, link::onLost);
     }
     incoming.clear();
-    Link old = own;
+    Link old = outgoing;
     if (old != null) {
-      old.over = true;
-      old.back.breakOff();
+      old.closed = true;
+      old.replies.close();
       if (old.accepted) {
-        old.to.machine().after(wait, () -> old.to.peers().ended(old));
+        old.to.machine().after(delayNanos, () -> old.to.peers().onClosed(old));
       }
     }
-    own = null;
+    outgoing = null;
     leader = null;
   }
 }

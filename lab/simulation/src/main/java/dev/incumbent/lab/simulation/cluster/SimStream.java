@@ -7,24 +7,23 @@ import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.lab.simulation.Exercised;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
 
 /**
- * A client's stream to a node: ordered both ways, until either side ends it or dies. The other side
- * learns it behind what was sent before, or, if nobody tells it, from its own probes much later.
+ * A client's stream to a node. It is ordered in both directions until either side closes it or crashes. The other side learns of the end after all earlier messages or, if nothing signals it, much later from its own keepalive probes.
  */
 public final class SimStream {
-  private static final long CLIENT_PROBE_NANOS = 8_000 * Agenda.MILLI;
-  private static final long NODE_PROBE_NANOS = 10_000 * Agenda.MILLI;
+  private static final long CLIENT_PROBE_NANOS = 8_000 * Scheduler.MILLI;
+  private static final long NODE_PROBE_NANOS = 10_000 * Scheduler.MILLI;
 
   private final SimWorld world;
   private final long id;
   private final SimClient client;
   private final long connection;
   private final SimNode node;
-  private final SimNetwork.Pipe up;
-  private final SimNetwork.Pipe down;
+  private final SimNetwork.Pipe upstream;
+  private final SimNetwork.Pipe downstream;
   private boolean clientOpen = true;
 
   SimStream(SimWorld world, long id, SimClient client, long connection, SimNode node) {
@@ -33,12 +32,12 @@ public final class SimStream {
     this.client = client;
     this.connection = connection;
     this.node = node;
-    up = world.network.pipe(client.machine(), node.machine());
-    down = world.network.pipe(node.machine(), client.machine());
+    upstream = world.network.pipe(client.machine(), node.machine());
+    downstream = world.network.pipe(node.machine(), client.machine());
     if (node.machine().isUp()) {
-      up.send(() -> node.opened(this));
-    } else if (world.network.connects(client.machine(), node.machine())) {
-      client.machine().after(world.network.delayNanos(), () -> clientSees("connection refused"));
+      upstream.send(() -> node.onStreamOpened(this));
+    } else if (world.network.areConnected(client.machine(), node.machine())) {
+      client.machine().after(world.network.delayNanos(), () -> disconnectClient("connection refused"));
     }
   }
 
@@ -51,7 +50,7 @@ public final class SimStream {
   }
 
   /** The name of the client's machine. */
-  String process() {
+  String processName() {
     return client.machine().toString();
   }
 
@@ -59,72 +58,82 @@ public final class SimStream {
     return node;
   }
 
-  void toNode(ClientMessage message) {
-    up.send(
+  void sendToNode(ClientMessage message) {
+    upstream.send(
         () -> {
           if (node.serves(this)) {
-            node.tell(new HostEvent.Received(id, message));
+            node.deliver(new HostEvent.Received(id, message));
           }
         });
   }
 
-  void toClient(ServerMessage message) {
-    down.send(() -> client.received(connection, message));
+  void sendToClient(ServerMessage message) {
+    downstream.send(() -> client.receive(connection, message));
   }
 
-  /** The client ends it; the node sees that. */
+  /**
+   * The client closes the stream, and the node is notified.
+   */
   void closeByClient() {
     if (clientOpen) {
       clientOpen = false;
-      down.breakOff();
-      up.send(() -> node.closed(this, true));
+      downstream.close();
+      upstream.send(() -> node.onStreamClosed(this, true));
     }
   }
 
-  /** The node ends it after what it has sent. */
+  /**
+   * The node closes the stream, after the messages that it has already sent.
+   */
   void closeByNode() {
-    down.send(() -> clientSees("the node ended the stream"));
-    node.machine().after(0, () -> node.closed(this, false));
+    downstream.send(() -> disconnectClient("the node ended the stream"));
+    node.machine().after(0, () -> node.onStreamClosed(this, false));
   }
 
-  /** The client's process dies. */
-  void clientDied(boolean seen) {
+  /**
+   * The client's process crashed.
+   */
+  void onClientCrash(boolean peerNotices) {
     clientOpen = false;
-    down.breakOff();
-    if (seen) {
-      up.send(() -> node.closed(this, true));
+    downstream.close();
+    if (peerNotices) {
+      upstream.send(() -> node.onStreamClosed(this, true));
     } else {
-      node.machine().after(NODE_PROBE_NANOS, () -> node.closed(this, false));
+      node.machine().after(NODE_PROBE_NANOS, () -> node.onStreamClosed(this, false));
     }
   }
 
-  /** The node's process dies. */
-  void nodeDied(boolean seen) {
-    up.breakOff();
-    if (seen) {
-      down.send(() -> clientSees("reset"));
+  /**
+   * The node's process crashed.
+   */
+  void onNodeCrash(boolean peerNotices) {
+    upstream.close();
+    if (peerNotices) {
+      downstream.send(() -> disconnectClient("reset"));
     } else {
-      client.machine().after(CLIENT_PROBE_NANOS, () -> clientSees("no answer to a probe"));
+      client.machine().after(CLIENT_PROBE_NANOS, () -> disconnectClient("no answer to a probe"));
     }
   }
 
-  /** Something between them resets it; each side sees it now, or when it probes. */
+  /**
+   * The network resets the stream. Each side notices immediately, or at its next probe.
+   */
   void reset(boolean seenByClient, boolean seenByNode) {
     world.tally.count(Exercised.RESET);
-    node.machine().after(seenByNode ? 0 : NODE_PROBE_NANOS, () -> node.closed(this, seenByNode));
+    node.machine().after(seenByNode ? 0 : NODE_PROBE_NANOS, () -> node.onStreamClosed(this, seenByNode));
     client
         .machine()
-        .after(seenByClient ? 0 : CLIENT_PROBE_NANOS, () -> clientSees("connection reset"));
-    up.breakOff();
-    down.breakOff();
+        .after(seenByClient ? 0 : CLIENT_PROBE_NANOS, () -> disconnectClient("connection reset"));
+    upstream.close();
+    downstream.close();
   }
 
-  private void clientSees(String why) {
+  private void disconnectClient(String reason) {
     if (clientOpen) {
       clientOpen = false;
-      up.breakOff();
-      down.breakOff();
-      client.tell(new ClientEvent.Disconnected(connection, why));
+      upstream.close();
+      downstream.close();
+      client.deliver(new ClientEvent.Disconnected(connection, reason));
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -75,15 +75,15 @@ public final class ElectionTrace {
     }
   }
 
-  private final Agenda agenda;
+  private final Scheduler scheduler;
   private final List<Event> events = new ArrayList<>();
 
-  public ElectionTrace(Agenda agenda) {
-    this.agenda = agenda;
+  public ElectionTrace(Scheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
-  public Agenda agenda() {
-    return agenda;
+  public Scheduler scheduler() {
+    return scheduler;
   }
 
   public void add(Kind kind, int node) {
@@ -95,7 +95,7 @@ public final class ElectionTrace {
   }
 
   public void add(Kind kind, int node, long token, int replica, long write) {
-    events.add(new Event(agenda.now() / Agenda.MILLI, kind, node, token, replica, write));
+    events.add(new Event(scheduler.now() / Scheduler.MILLI, kind, node, token, replica, write));
   }
 
   public void add(Kind kind, int node, long token, Reason reason) {
@@ -104,7 +104,7 @@ public final class ElectionTrace {
 
   /** Adds the answer of {@code peer} to a message of {@code node}. */
   public void addAnswer(Kind kind, int node, long token, int peer, Reason reason) {
-    events.add(new Event(agenda.now() / Agenda.MILLI, kind, node, token, 0, 0, peer, reason));
+    events.add(new Event(scheduler.now() / Scheduler.MILLI, kind, node, token, 0, 0, peer, reason));
   }
 
   public List<Event> events() {

@@ -1,7 +1,7 @@
 package dev.incumbent.lab.simulation.election;
 
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.List;
 
 /** A column of the lab: what happens to the leader. The same script runs against every row. */
@@ -122,6 +122,6 @@ public enum FailureMode {
   }
 
   private static void after(Testbed testbed, long millis, Runnable action) {
-    testbed.trace().agenda().after(millis * Agenda.MILLI, action);
+    testbed.trace().scheduler().after(millis * Scheduler.MILLI, action);
   }
 }

@@ -1,8 +1,8 @@
 package dev.incumbent.lab.simulation.election;
 
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.List;
 
 /**
@@ -29,8 +29,8 @@ public record LabRun(
     }
     Testbed testbed = algorithm.testbed(seed, fenced, failure);
     ElectionTrace trace = testbed.trace();
-    long atMillis = Draw.of(seed, "failure").between(10_000, 11_000);
-    trace.agenda().at(atMillis * Agenda.MILLI, () -> failure.inject(testbed, lastElected(trace)));
+    long atMillis = SeededRandom.of(seed, "failure").between(10_000, 11_000);
+    trace.scheduler().at(atMillis * Scheduler.MILLI, () -> failure.inject(testbed, lastElected(trace)));
     testbed.run();
     return checked(algorithm.termName(), Testbed.CANDIDATES, Quorums.SINGLE, trace);
   }

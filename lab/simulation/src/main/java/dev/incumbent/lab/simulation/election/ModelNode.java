@@ -2,7 +2,7 @@ package dev.incumbent.lab.simulation.election;
 
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lease.LeaseTimings;
 import java.time.Duration;
 
@@ -20,7 +20,7 @@ abstract class ModelNode {
   static final long HEARTBEAT_MILLIS = TIMINGS.renewal().toMillis();
 
   /** How long a holder trusts a lease: the same safety margin as Incumbent's. */
-  static final long VALID_MILLIS = TIMINGS.deadlineNanos(0) / Agenda.MILLI;
+  static final long VALID_MILLIS = TIMINGS.deadlineNanos(0) / Scheduler.MILLI;
 
   final int id;
   private final ModelTestbed testbed;
@@ -37,7 +37,7 @@ abstract class ModelNode {
   abstract void receive(int from, Object message);
 
   final long now() {
-    return testbed.machine(id).clock().nanos() / Agenda.MILLI;
+    return testbed.machine(id).clock().nanos() / Scheduler.MILLI;
   }
 
   /** The random part of a timeout, or 0 if the failure has turned randomization off. */

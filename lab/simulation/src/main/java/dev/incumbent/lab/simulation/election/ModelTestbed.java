@@ -2,8 +2,8 @@ package dev.incumbent.lab.simulation.election;
 
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimClock;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.ArrayList;
@@ -16,32 +16,32 @@ import java.util.function.IntConsumer;
  * on each candidate an application that writes to the store while its node leads.
  */
 final class ModelTestbed implements Testbed {
-  private static final long TICK_NANOS = 50 * Agenda.MILLI;
-  private static final long WRITE_NANOS = 500 * Agenda.MILLI;
+  private static final long TICK_NANOS = 50 * Scheduler.MILLI;
+  private static final long WRITE_NANOS = 500 * Scheduler.MILLI;
   private static final long HEAD_START_MILLIS = 500;
   private static final long MAX_JITTER_MILLIS = 1_500;
 
   private record Host(ModelNode node, int site, SimMachine machine, Work work) {}
 
-  private final Agenda agenda = new Agenda();
-  private final ElectionTrace trace = new ElectionTrace(agenda);
-  private final WriteHooks writes = new WriteHooks(agenda);
+  private final Scheduler scheduler = new Scheduler();
+  private final ElectionTrace trace = new ElectionTrace(scheduler);
+  private final WriteHooks writes = new WriteHooks(scheduler);
   private final List<Host> hosts = new ArrayList<>();
   private final boolean[][] cut = new boolean[SERVER_SITE + 1][SERVER_SITE + 1];
   private final long[][] arrivalNanos = new long[2 * CANDIDATES][2 * CANDIDATES];
-  private final Draw timeouts;
-  private final Draw network;
-  private final Draw storeNetwork;
+  private final SeededRandom timeouts;
+  private final SeededRandom network;
+  private final SeededRandom storeNetwork;
   private final boolean randomTimeouts;
   private final ModelStore store;
   private IntConsumer beforeClaim = node -> {};
   private long lastWrite;
 
   ModelTestbed(long seed, ModelStore.Check check, boolean randomTimeouts) {
-    timeouts = Draw.of(seed, "timeouts");
-    network = Draw.of(seed, "network");
+    timeouts = SeededRandom.of(seed, "timeouts");
+    network = SeededRandom.of(seed, "network");
     // A stream of its own, so that the election is the same with and without the fence.
-    storeNetwork = Draw.of(seed, "store");
+    storeNetwork = SeededRandom.of(seed, "store");
     this.randomTimeouts = randomTimeouts;
     store = new ModelStore(trace, check, 0);
   }
@@ -49,7 +49,7 @@ final class ModelTestbed implements Testbed {
   /** Adds a node at a site. Its id is the number of nodes before it. */
   ModelTestbed add(int site, BiFunction<ModelTestbed, Integer, ModelNode> factory) {
     int id = hosts.size();
-    SimMachine machine = new SimMachine(id, "n" + (id + 1), agenda, new SimClock(agenda, 0, 0, 0));
+    SimMachine machine = new SimMachine(id, "n" + (id + 1), scheduler, new SimClock(scheduler, 0, 0, 0));
     hosts.add(new Host(factory.apply(this, id), site, machine, new Work(id)));
     return this;
   }
@@ -74,9 +74,9 @@ final class ModelTestbed implements Testbed {
     for (Host host : hosts) {
       long delayMillis = host.node.id == first ? 0 : HEAD_START_MILLIS + jitterMillis();
       host.machine.start();
-      host.machine.after(delayMillis * Agenda.MILLI, () -> tick(host));
+      host.machine.after(delayMillis * Scheduler.MILLI, () -> tick(host));
     }
-    agenda.runUntil(ElectionTrace.END_MILLIS * Agenda.MILLI);
+    scheduler.runUntil(ElectionTrace.END_MILLIS * Scheduler.MILLI);
   }
 
   private void tick(Host host) {
@@ -119,13 +119,13 @@ final class ModelTestbed implements Testbed {
     }
     if (!cut[site][receiver.site]) {
       long nanos = site == receiver.site ? 0 : latencyNanos(network);
-      arrivalNanos[from][to] = Math.max(arrivalNanos[from][to], agenda.now() + nanos);
+      arrivalNanos[from][to] = Math.max(arrivalNanos[from][to], scheduler.now() + nanos);
       receiver.machine.at(arrivalNanos[from][to], () -> receiver.node.receive(from, message));
     }
   }
 
-  static long latencyNanos(Draw draw) {
-    return draw.between(Agenda.MILLI, 3 * Agenda.MILLI);
+  static long latencyNanos(SeededRandom random) {
+    return random.between(Scheduler.MILLI, 3 * Scheduler.MILLI);
   }
 
   long jitterMillis() {
@@ -171,7 +171,7 @@ final class ModelTestbed implements Testbed {
         beforeClaim.accept(node);
         beforeClaim = later -> {};
         machine(node)
-            .after(0, () -> agenda.after(latencyNanos(storeNetwork), () -> claim(newToken)));
+            .after(0, () -> scheduler.after(latencyNanos(storeNetwork), () -> claim(newToken)));
       }
     }
 
@@ -190,8 +190,8 @@ final class ModelTestbed implements Testbed {
 
     private void tick() {
       boolean ready = runs() && (!store.isFenced() || claimedToken == token);
-      if (ready && agenda.now() >= nextWriteNanos) {
-        nextWriteNanos = agenda.now() + WRITE_NANOS;
+      if (ready && scheduler.now() >= nextWriteNanos) {
+        nextWriteNanos = scheduler.now() + WRITE_NANOS;
         long checked = token;
         writes.checked(node);
         machine(node).after(0, () -> send(checked, ++lastWrite));
@@ -200,7 +200,7 @@ final class ModelTestbed implements Testbed {
 
     private void send(long checked, long write) {
       Runnable arrival = writes.sending(node, () -> store.write(node, checked, write));
-      agenda.after(latencyNanos(storeNetwork), arrival);
+      scheduler.after(latencyNanos(storeNetwork), arrival);
     }
   }
 }

@@ -10,19 +10,19 @@ import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.fencing.GrantId;
-import dev.incumbent.lab.simulation.Director;
+import dev.incumbent.lab.simulation.Mutation;
 import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.Tampering;
+import dev.incumbent.lab.simulation.WorldListener;
 import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimLeadership;
 import dev.incumbent.lab.simulation.cluster.SimNode;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.MidpointRandom;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
-import dev.incumbent.lab.simulation.runtime.SteadyDraw;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -52,7 +52,8 @@ final class ProductionTestbed implements Testbed {
    * @param withinRateBound false if the failure breaks the assumption about clock rates, which
    *     turns off the simulator's invariants that depend on it
    */
-  ProductionTestbed(long seed, Revocation revocation, boolean fenced, boolean withinRateBound) {
+  ProductionTestbed(
+      long seed, Revocation revocation, boolean fenced, boolean withinRateBound) {
     this.fenced = fenced;
     SimScenario.Shape shape =
         new SimScenario.Shape(
@@ -60,7 +61,7 @@ final class ProductionTestbed implements Testbed {
             CANDIDATES,
             /* elections= */ 1,
             SESSION_MILLIS,
-            /* suspected= */ revocation == Revocation.ON_SUSPICION ? -1 : 0,
+            /* onSuspicionMask= */ revocation == Revocation.ON_SUSPICION ? -1 : 0,
             withinRateBound,
             /* healthChecked= */ false,
             /* preferred= */ false,
@@ -68,15 +69,15 @@ final class ProductionTestbed implements Testbed {
             ElectionTrace.END_MILLIS,
             Optional.empty(),
             /* keys= */ false,
-            /* people= */ false,
-            /* refusals= */ false,
+            /* adminWorkload= */ false,
+            /* logBackpressure= */ false,
             /* fences= */ 1,
-            /* fencing= */ false);
+            /* fencingActions= */ false);
     SimScenario scenario = new SimScenario(seed, shape, List.of());
-    world = new SimWorld(scenario, Tampering.NONE, new Recorder(), false);
-    world.calm = true;
-    trace = new ElectionTrace(world.agenda);
-    writes = new WriteHooks(world.agenda);
+    world = new SimWorld(scenario, Mutation.NONE, new Recorder(), false);
+    world.faultFree = true;
+    trace = new ElectionTrace(world.scheduler);
+    writes = new WriteHooks(world.scheduler);
   }
 
   @Override
@@ -91,9 +92,9 @@ final class ProductionTestbed implements Testbed {
 
   @Override
   public void run() {
-    world.begin();
-    while (world.agenda.step(ElectionTrace.END_MILLIS * Agenda.MILLI)) {
-      world.judge.check(world);
+    world.start();
+    while (world.scheduler.step(ElectionTrace.END_MILLIS * Scheduler.MILLI)) {
+      world.invariants.check(world);
       for (int candidate = 0; candidate < CANDIDATES; candidate++) {
         recordLeadership(candidate);
       }
@@ -102,19 +103,19 @@ final class ProductionTestbed implements Testbed {
 
   private void recordLeadership(int candidate) {
     SimClient client = world.processes.get(candidate).client();
-    if (client == null || !client.machine().runs()) {
+    if (client == null || !client.machine().isRunning()) {
       return;
     }
     long nowNanos = client.machine().clock().nanos();
     SimLeadership previous = leading.get(candidate);
-    if (previous != null && !previous.leadsOn()) {
+    if (previous != null && !previous.isLeading()) {
       leading.remove(candidate);
       // An ended leadership has no time left, whatever ended it, so use the last deadline seen.
       Reason reason = nowNanos < deadlineNanos[candidate] ? Reason.REVOKED : Reason.LEASE_EXPIRED;
       trace.add(Kind.STEPPED_DOWN, candidate, previous.token().value(), reason);
     }
-    for (SimLeadership leadership : client.standing().leaderships()) {
-      if (leadership.leadsOn()) {
+    for (SimLeadership leadership : client.application().leaderships()) {
+      if (leadership.isLeading()) {
         deadlineNanos[candidate] = nowNanos + leadership.remainingNanos();
         if (leading.put(candidate, leadership) == null) {
           trace.add(Kind.ELECTED, candidate, leadership.token().value());
@@ -146,7 +147,7 @@ final class ProductionTestbed implements Testbed {
         }
       }
     }
-    world.coordinator.reconsider();
+    world.coordinator.connectivityChanged();
   }
 
   private List<SimMachine> machinesAt(int site) {
@@ -155,15 +156,15 @@ final class ProductionTestbed implements Testbed {
         : List.of(machine(site), world.coordinator.machines().get(site));
   }
 
-  private final class Recorder implements Director {
+  private final class Recorder implements WorldListener {
     /** Clocks are exact unless the failure changes them, as in the models. */
     @Override
-    public Draw draw(long seed, String label) {
-      return label.startsWith("clock ") ? new SteadyDraw(seed) : Draw.of(seed, label);
+    public SeededRandom random(long seed, String label) {
+      return label.startsWith("clock ") ? new MidpointRandom(seed) : SeededRandom.of(seed, label);
     }
 
     @Override
-    public void turned(SimClient client, ClientEvent event, List<ClientAction> actions) {
+    public void onEvent(SimClient client, ClientEvent event, List<ClientAction> actions) {
       for (ClientAction action : actions) {
         if (action instanceof ClientAction.Send) {
           trace.add(Kind.MESSAGE, candidate(client));
@@ -174,7 +175,7 @@ final class ProductionTestbed implements Testbed {
     }
 
     @Override
-    public void turned(SimNode node, HostEvent event, List<HostAction> actions) {
+    public void onEvent(SimNode node, HostEvent event, List<HostAction> actions) {
       for (HostAction action : actions) {
         if (action instanceof HostAction.Send || action instanceof HostAction.SendPeer) {
           trace.add(Kind.MESSAGE, node.machine().number());
@@ -183,7 +184,7 @@ final class ProductionTestbed implements Testbed {
     }
 
     @Override
-    public void committed(ApplyResult applied) {
+    public void onCommit(ApplyResult applied) {
       for (ElectionEvent event : applied.electionEvents()) {
         // The candidates are named c1 to c5.
         int candidate = Integer.parseInt(event.candidate().toString().substring(1)) - 1;
@@ -210,25 +211,25 @@ final class ProductionTestbed implements Testbed {
     }
 
     @Override
-    public void claimed(FencingToken token, boolean refused) {
+    public void onClaim(FencingToken token, boolean rejected) {
       if (fenced) {
-        answered(refused ? Kind.CLAIM_REJECTED : Kind.CLAIM_ACCEPTED, token, 0);
+        answered(rejected ? Kind.CLAIM_REJECTED : Kind.CLAIM_ACCEPTED, token, 0);
       }
     }
 
     @Override
-    public void wrote(FencingToken token, boolean refused) {
-      answered(refused ? Kind.WRITE_REJECTED : Kind.WRITE_ACCEPTED, token, ++lastWrite);
+    public void onWrite(FencingToken token, boolean rejected) {
+      answered(rejected ? Kind.WRITE_REJECTED : Kind.WRITE_ACCEPTED, token, ++lastWrite);
     }
 
     @Override
-    public void looked(SimClient client, SimLeadership leadership) {
+    public void onValidityCheck(SimClient client, SimLeadership leadership) {
       writers.put(candidate(client), leadership);
       writes.checked(candidate(client));
     }
 
     @Override
-    public Runnable sending(SimClient client, Runnable arrival) {
+    public Runnable interceptWrite(SimClient client, Runnable arrival) {
       SimLeadership writer = Objects.requireNonNull(writers.get(candidate(client)));
       return writes.sending(candidate(client), () -> writeWithoutReply(writer));
     }
@@ -236,10 +237,10 @@ final class ProductionTestbed implements Testbed {
     private void writeWithoutReply(SimLeadership writer) {
       if (fenced) {
         GrantId grant = writer.promote().grant().grant();
-        long value = world.judge.fences().next();
+        long value = world.invariants.fences().nextValue();
         world.storage.write(writer.fences().get(0), writer.token(), grant, value);
       } else {
-        wrote(writer.token(), /* refused= */ false);
+        onWrite(writer.token(), /* rejected= */ false);
       }
     }
 

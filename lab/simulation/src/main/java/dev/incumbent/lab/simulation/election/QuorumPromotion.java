@@ -1,8 +1,8 @@
 package dev.incumbent.lab.simulation.election;
 
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.ArrayList;
 import java.util.List;
 
@@ -16,18 +16,18 @@ import java.util.List;
 final class QuorumPromotion {
   static final int WRITERS = 2;
 
-  private static final long SECOND = 1_000 * Agenda.MILLI;
+  private static final long SECOND = 1_000 * Scheduler.MILLI;
 
-  private final Agenda agenda = new Agenda();
-  private final ElectionTrace trace = new ElectionTrace(agenda);
+  private final Scheduler scheduler = new Scheduler();
+  private final ElectionTrace trace = new ElectionTrace(scheduler);
   private final List<ModelStore> replicas = new ArrayList<>();
   private final Quorums quorums;
-  private final Draw draw;
+  private final SeededRandom random;
   private long lastWrite;
 
   QuorumPromotion(long seed, Quorums quorums) {
     this.quorums = quorums;
-    draw = Draw.of(seed, "quorum");
+    random = SeededRandom.of(seed, "quorum");
     for (int i = 0; i < quorums.replicas(); i++) {
       replicas.add(new ModelStore(trace, ModelStore.Check.ORDER, i));
     }
@@ -37,20 +37,20 @@ final class QuorumPromotion {
     new Writer(0, replicas).claim();
     List<ModelStore> reachable = new ArrayList<>(replicas);
     while (reachable.size() > quorums.claim()) {
-      reachable.remove(draw.index(reachable.size()));
+      reachable.remove(random.index(reachable.size()));
     }
     Writer successor = new Writer(1, reachable);
     // Between two writes of the first writer, so that the timeline shows both.
-    long promotion = draw.between(10_300, 10_700) * Agenda.MILLI;
-    agenda.at(promotion, successor::claim);
-    agenda.at(promotion + 10 * SECOND, () -> successor.reachable = replicas);
-    agenda.runUntil(ElectionTrace.END_MILLIS * Agenda.MILLI);
+    long promotion = random.between(10_300, 10_700) * Scheduler.MILLI;
+    scheduler.at(promotion, successor::claim);
+    scheduler.at(promotion + 10 * SECOND, () -> successor.reachable = replicas);
+    scheduler.runUntil(ElectionTrace.END_MILLIS * Scheduler.MILLI);
     return trace;
   }
 
   private void send(int writer, Runnable arrival) {
     trace.add(Kind.MESSAGE, writer);
-    agenda.after(ModelTestbed.latencyNanos(draw), arrival);
+    scheduler.after(ModelTestbed.latencyNanos(random), arrival);
   }
 
   private final class Writer {
@@ -87,7 +87,7 @@ final class QuorumPromotion {
     private void write() {
       long write = ++lastWrite;
       reachable.forEach(replica -> send(node, () -> replica.write(node, token, write)));
-      agenda.after(SECOND, this::write);
+      scheduler.after(SECOND, this::write);
     }
   }
 }

@@ -1,6 +1,6 @@
 package dev.incumbent.lab.simulation.election;
 
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.HashMap;
 import java.util.Map;
 
@@ -8,12 +8,12 @@ import java.util.Map;
 public final class WriteHooks {
   private record Delay(long millis, Runnable afterSending) {}
 
-  private final Agenda agenda;
+  private final Scheduler scheduler;
   private final Map<Integer, Runnable> actions = new HashMap<>();
   private final Map<Integer, Delay> delays = new HashMap<>();
 
-  WriteHooks(Agenda agenda) {
-    this.agenda = agenda;
+  WriteHooks(Scheduler scheduler) {
+    this.scheduler = scheduler;
   }
 
   /** Runs an action between the candidate's next leadership check and its write. */
@@ -40,7 +40,7 @@ public final class WriteHooks {
     if (delay == null) {
       return arrival;
     }
-    agenda.after(0, delay.afterSending);
-    return () -> agenda.after(delay.millis * Agenda.MILLI, arrival);
+    scheduler.after(0, delay.afterSending);
+    return () -> scheduler.after(delay.millis * Scheduler.MILLI, arrival);
   }
 }

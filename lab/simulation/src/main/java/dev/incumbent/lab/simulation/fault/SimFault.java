@@ -1,109 +1,162 @@
 package dev.incumbent.lab.simulation.fault;
 
 /**
- * One thing that goes wrong, or that somebody does, at its time: what a schedule is made of.
+ * One entry of a fault schedule: a fault, or an operator's action, at a given time.
  *
- * @param target whom it hits, of those that it can hit, modulo their number
- * @param detail which way
- * @param millis how long it lasts, where it lasts
+ * @param target selects the affected process or node, modulo their number
+ * @param detail selects the variant of the fault
+ * @param millis the duration, for faults that have one
  */
 public record SimFault(long atMillis, Kind kind, int target, int detail, long millis) {
-  /** Which coordinator can have a fault. */
-  public enum Of {
+  /**
+   * The kind of coordinator that a fault applies to.
+   */
+  public enum Scope {
     ANY,
     CLUSTER,
-    RECORDS
+    STORE
   }
 
-  /** What goes wrong. */
+  /**
+   * The kinds of fault. Their order determines each seed's schedule.
+   */
   public enum Kind {
-    /** A process dies, and is started again. */
-    PROCESS_CRASH(Of.ANY),
-    /** A process stands still. */
-    PROCESS_PAUSE(Of.ANY),
-    /** A node dies, and is started again with what was synced. */
-    NODE_CRASH(Of.CLUSTER),
-    /** A node stands still. */
-    NODE_PAUSE(Of.CLUSTER),
-    /** All nodes die at once. */
-    POWER_LOSS(Of.CLUSTER),
     /**
-     * A node's folder is put back from a copy made since its last start, while the nodes that went
-     * on with it are late.
+     * A process crashes, and is restarted.
      */
-    COPIED_FOLDER(Of.CLUSTER),
-    /** One direction between two machines is cut. */
-    CUT(Of.ANY),
-    /** A node is cut off from the other nodes, but not from processes. */
-    NODE_ISOLATED(Of.CLUSTER),
-    /** The Raft leader and a process are cut off from everybody else, together. */
-    LEADER_ISOLATED(Of.CLUSTER),
+    PROCESS_CRASH(Scope.ANY),
     /**
-     * A process is cut off until its session is due to expire; just then the Raft leader takes
-     * nothing into its log for a while, and is elected anew meanwhile.
+     * A process is paused.
      */
-    LOG_STALLED(Of.CLUSTER),
-    /** A process is cut off from all nodes. */
-    PROCESS_ISOLATED(Of.ANY),
-    /** A process is cut off from the storage. */
-    STORAGE_ISOLATED(Of.ANY),
-    /** A stream is reset. */
-    RESET(Of.CLUSTER),
-    /** Every message takes long. */
-    SLOW_NETWORK(Of.ANY),
-    /** Another node is elected. */
-    FAILOVER(Of.CLUSTER),
-    /** A node applies late. */
-    APPLY_LAG(Of.CLUSTER),
-    /** A wall clock is set. */
-    WALL_JUMP(Of.ANY),
+    PROCESS_PAUSE(Scope.ANY),
+    /**
+     * A node crashes, and restarts with what it had synced to disk.
+     */
+    NODE_CRASH(Scope.CLUSTER),
+    /**
+     * A node is paused.
+     */
+    NODE_PAUSE(Scope.CLUSTER),
+    /**
+     * All nodes crash at the same time.
+     */
+    POWER_LOSS(Scope.CLUSTER),
+    /**
+     * A node's data directory is rolled back to a copy taken since its last start, while the nodes that have its later entries are slow to restart.
+     */
+    COPIED_FOLDER(Scope.CLUSTER),
+    /**
+     * One direction of the link between two machines is cut.
+     */
+    CUT(Scope.ANY),
+    /**
+     * A node is partitioned from the other nodes, but not from the processes.
+     */
+    NODE_ISOLATED(Scope.CLUSTER),
+    /**
+     * The Raft leader and a process are partitioned off together.
+     */
+    LEADER_ISOLATED(Scope.CLUSTER),
+    /**
+     * A process is partitioned off until its session is due to expire. Just then the Raft leader's log stalls, and the node is re-elected during the stall.
+     */
+    LOG_STALLED(Scope.CLUSTER),
+    /**
+     * A process is partitioned from the coordinator.
+     */
+    PROCESS_ISOLATED(Scope.ANY),
+    /**
+     * A process is partitioned from the fenced storage.
+     */
+    STORAGE_ISOLATED(Scope.ANY),
+    /**
+     * A client's stream is reset.
+     */
+    RESET(Scope.CLUSTER),
+    /**
+     * Every message is slow.
+     */
+    SLOW_NETWORK(Scope.ANY),
+    /**
+     * A Raft election is forced, although the leader is healthy.
+     */
+    FAILOVER(Scope.CLUSTER),
+    /**
+     * A node applies entries late.
+     */
+    APPLY_LAG(Scope.CLUSTER),
+    /**
+     * A wall clock jumps.
+     */
+    WALL_JUMP(Scope.ANY),
     /** The cluster is restored from a backup of an earlier state. */
-    RESTORE(Of.CLUSTER),
-    /** Work does not return when told to. */
-    STUCK(Of.ANY),
-    /** A candidate's health check fails. */
-    SICK(Of.ANY),
-    /** An operator revokes the current leadership. */
-    REVOKE(Of.ANY),
-    /** An operator pauses an election, and resumes it. */
-    OPERATOR_PAUSE(Of.ANY),
-    /** An operator raises the floor. */
-    RAISE_FLOOR(Of.ANY),
-    /** A holder, or an operator, asks for a hand-over. */
-    HANDOVER(Of.ANY),
-    /** A candidate leaves, and comes back. */
-    LEAVE(Of.ANY),
-    /** For a while, writes of a process take effect and nobody hears of that. */
-    RECORD_REPLY_LOST(Of.RECORDS),
-    /** For a while, nobody hears of a process' writes, which take effect later or never. */
-    RECORD_WRITE_LATE(Of.RECORDS),
-    /** For a while, writes of a process are answered as if somebody else had been faster. */
-    RECORD_CONFLICT(Of.RECORDS),
-    /** For a while, a process reads what was there before the last write. */
-    RECORD_READ_STALE(Of.RECORDS),
-    /** The store of records takes long. */
-    RECORDS_SLOW(Of.RECORDS),
-    /** The store of records refuses everything, or says nothing. */
-    RECORDS_UNAVAILABLE(Of.RECORDS),
-    /** A record is deleted. */
-    RECORD_DELETED(Of.RECORDS),
-    /** All records are as they were before: the last writes are gone, or many are. */
-    RECORDS_RESTORED(Of.RECORDS),
+    RESTORE(Scope.CLUSTER),
     /**
-     * Some processes are cut off from the store with its replica; then its server ends, the replica
-     * takes over as it was at the cut, and the other processes do not reach that for a while.
+     * Work does not return in time after its stop signal.
      */
-    RECORDS_FAILOVER(Of.RECORDS);
+    STUCK(Scope.ANY),
+    /** A candidate's health check fails. */
+    SICK(Scope.ANY),
+    /** An operator revokes the current leadership. */
+    REVOKE(Scope.ANY),
+    /** An operator pauses an election, and resumes it. */
+    OPERATOR_PAUSE(Scope.ANY),
+    /** An operator raises the floor. */
+    RAISE_FLOOR(Scope.ANY),
+    /**
+     * A holder or an operator requests a handover.
+     */
+    HANDOVER(Scope.ANY),
+    /**
+     * A candidate leaves and rejoins the election.
+     */
+    LEAVE(Scope.ANY),
+    /**
+     * For a while, a process's writes take effect, but their replies are lost.
+     */
+    RECORD_REPLY_LOST(Scope.STORE),
+    /**
+     * For a while, a process's writes get no reply, and take effect later or never.
+     */
+    RECORD_WRITE_LATE(Scope.STORE),
+    /**
+     * For a while, a process's writes fail with spurious version conflicts.
+     */
+    RECORD_CONFLICT(Scope.STORE),
+    /**
+     * For a while, a process reads the version before the last write.
+     */
+    RECORD_READ_STALE(Scope.STORE),
+    /**
+     * The store is slow.
+     */
+    RECORDS_SLOW(Scope.STORE),
+    /**
+     * The store rejects every call, or does not answer.
+     */
+    RECORDS_UNAVAILABLE(Scope.STORE),
+    /** A record is deleted. */
+    RECORD_DELETED(Scope.STORE),
+    /**
+     * All records are rolled back, by the last few writes or by many.
+     */
+    RECORDS_RESTORED(Scope.STORE),
+    /**
+     * The store's replica and some processes are partitioned from the primary. Then the primary fails, the replica takes over with its state from the start of the partition, and the other processes cannot reach it for a while.
+     */
+    RECORDS_FAILOVER(Scope.STORE);
 
-    private final Of of;
+    private final Scope scope;
 
-    Kind(Of of) {
-      this.of = of;
+    Kind(Scope scope) {
+      this.scope = scope;
     }
 
-    /** Where it can happen. */
-    public Of of() {
-      return of;
+    /**
+     * The kind of coordinator that this fault applies to.
+     */
+    public Scope scope() {
+      return scope;
     }
   }
 

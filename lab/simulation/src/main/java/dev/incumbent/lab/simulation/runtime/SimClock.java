@@ -3,63 +3,64 @@ package dev.incumbent.lab.simulation.runtime;
 import dev.incumbent.core.session.ClockReading;
 
 /**
- * One machine's clocks: a monotonic one with an origin and a rate of its own, and a wall clock that
- * is set now and then.
+ * One machine's clocks: a monotonic clock with its own origin and rate, and a wall clock that can jump. "Real" time is the scheduler's.
  */
 public final class SimClock {
   private static final long MILLION = 1_000_000;
   private static final long EPOCH_MILLIS = 1_700_000_000_000L;
 
-  private final Agenda agenda;
+  private final Scheduler scheduler;
   private long origin;
   private long ppm;
   private long wallOffsetMillis;
 
   /**
-   * @param ppm by how many millionths it runs fast
+   * @param ppm the clock's drift in parts per million; positive if it runs fast
    */
-  public SimClock(Agenda agenda, long origin, long ppm, long wallOffsetMillis) {
-    this.agenda = agenda;
+  public SimClock(Scheduler scheduler, long origin, long ppm, long wallOffsetMillis) {
+    this.scheduler = scheduler;
     this.origin = origin;
     this.ppm = ppm;
     this.wallOffsetMillis = wallOffsetMillis;
   }
 
   public long nanos() {
-    return origin + local(agenda.now());
+    return origin + localElapsedNanos(scheduler.now());
   }
 
-  private long local(long real) {
-    return real + real / MILLION * ppm + real % MILLION * ppm / MILLION;
+  private long localElapsedNanos(long realNanos) {
+    return realNanos + realNanos / MILLION * ppm + realNanos % MILLION * ppm / MILLION;
   }
 
-  /** The first real time at which this clock shows at least that. */
-  public long realAt(long nanos) {
+  /**
+   * The earliest real time at which the monotonic clock reads at least {@code nanos}.
+   */
+  public long realTimeAt(long nanos) {
     long elapsed = nanos - origin;
-    long real = elapsed - (long) ((double) elapsed * ppm / (MILLION + ppm));
-    while (local(real) >= elapsed && real > 0) {
-      real--;
+    long realNanos = elapsed - (long) ((double) elapsed * ppm / (MILLION + ppm));
+    while (localElapsedNanos(realNanos) >= elapsed && realNanos > 0) {
+      realNanos--;
     }
-    while (local(real) < elapsed) {
-      real++;
+    while (localElapsedNanos(realNanos) < elapsed) {
+      realNanos++;
     }
-    return real;
+    return realNanos;
   }
 
   /** Changes the rate of both clocks from now on, without a jump. */
   public void setRate(long newPpm) {
-    long before = local(agenda.now());
+    long before = localElapsedNanos(scheduler.now());
     ppm = newPpm;
-    long after = local(agenda.now());
+    long after = localElapsedNanos(scheduler.now());
     origin += before - after;
     wallOffsetMillis += before / MILLION - after / MILLION;
   }
 
   public long wallMillis() {
-    return EPOCH_MILLIS + wallOffsetMillis + local(agenda.now()) / MILLION;
+    return EPOCH_MILLIS + wallOffsetMillis + localElapsedNanos(scheduler.now()) / MILLION;
   }
 
-  public void setWall(long byMillis) {
+  public void shiftWallClock(long byMillis) {
     wallOffsetMillis += byMillis;
   }
 

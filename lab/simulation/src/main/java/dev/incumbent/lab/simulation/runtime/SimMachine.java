@@ -3,24 +3,23 @@ package dev.incumbent.lab.simulation.runtime;
 import java.util.ArrayDeque;
 
 /**
- * Where a process or a node runs: it can be stopped (everything that arrives waits, in order) and
- * can crash (whatever was under way for it is gone).
+ * The machine of one process or node. While it is paused, its tasks queue up in order. When it crashes, its pending tasks are dropped.
  */
 public final class SimMachine {
   private final int number;
   private final String name;
-  private final Agenda agenda;
+  private final Scheduler scheduler;
   private final SimClock clock;
-  private final ArrayDeque<Runnable> waiting = new ArrayDeque<>();
+  private final ArrayDeque<Runnable> deferred = new ArrayDeque<>();
   private boolean up;
   private boolean paused;
-  private long life;
-  private long runsSince;
+  private long incarnation;
+  private long runningSinceNanos;
 
-  public SimMachine(int number, String name, Agenda agenda, SimClock clock) {
+  public SimMachine(int number, String name, Scheduler scheduler, SimClock clock) {
     this.number = number;
     this.name = name;
-    this.agenda = agenda;
+    this.scheduler = scheduler;
     this.clock = clock;
   }
 
@@ -36,66 +35,76 @@ public final class SimMachine {
     return up;
   }
 
-  /** Whether it runs now. */
-  public boolean runs() {
+  /**
+   * Whether it is up and not paused.
+   */
+  public boolean isRunning() {
     return up && !paused;
   }
 
-  /** Since when it has run without a break. */
-  public long runsSince() {
-    return runsSince;
+  /**
+   * When it last started or resumed.
+   */
+  public long runningSinceNanos() {
+    return runningSinceNanos;
   }
 
   public void start() {
     up = true;
-    runsSince = agenda.now();
+    runningSinceNanos = scheduler.now();
     paused = false;
-    life++;
+    incarnation++;
   }
 
   public void crash() {
     up = false;
     paused = false;
-    life++;
-    waiting.clear();
+    incarnation++;
+    deferred.clear();
   }
 
   public void pause() {
     paused = up;
   }
 
-  /** Goes on: first with what has arrived meanwhile. */
+  /**
+   * Ends a pause, starting with the tasks that arrived during it.
+   */
   public void resume() {
     if (!paused) {
       return;
     }
     paused = false;
-    runsSince = agenda.now();
-    while (!waiting.isEmpty()) {
-      after(0, waiting.remove());
+    runningSinceNanos = scheduler.now();
+    while (!deferred.isEmpty()) {
+      after(0, deferred.remove());
     }
   }
 
-  /** Hands over a task: it runs now, or when the machine goes on. */
+  /**
+   * Runs a task now, or when the machine resumes. Drops it if the machine is down.
+   */
   void run(Runnable task) {
     if (paused) {
-      waiting.add(task);
+      deferred.add(task);
     } else if (up) {
       task.run();
     }
   }
 
-  /** Runs a task of this life after that (real) time. */
+  /**
+   * Runs a task after that much real time, unless the machine crashes first.
+   */
   public void after(long nanos, Runnable task) {
-    at(agenda.now() + nanos, task);
+    at(scheduler.now() + nanos, task);
   }
 
   public void at(long realNanos, Runnable task) {
-    long planned = life;
-    agenda.at(
+    long scheduledIn = incarnation;
+    scheduler.at(
         realNanos,
         () -> {
-          if (life == planned) {
+          if (incarnation == scheduledIn) {
             run(task);
           }
         });

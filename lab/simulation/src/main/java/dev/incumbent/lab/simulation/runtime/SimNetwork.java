@@ -5,70 +5,73 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ordered one-way pipes between machines, and which directions are cut. What is sent into a cut
- * waits and arrives, in order, when the cut heals: that is what TCP does until somebody gives the
- * connection up.
+ * Ordered one-way pipes between machines, and the directions that are cut. A message sent across a cut is buffered, and arrives in order when the cut heals, as with TCP until one side closes the connection.
  */
 public final class SimNetwork {
-  private final Agenda agenda;
-  private final Draw draw;
+  private final Scheduler scheduler;
+  private final SeededRandom random;
   private final boolean[][] cut;
   private final List<Pipe> pipes = new ArrayList<>();
-  private long slowestNanos = 3 * Agenda.MILLI;
-  private int holes;
+  private long maxDelayNanos = 3 * Scheduler.MILLI;
 
-  public SimNetwork(Agenda agenda, Draw draw, int machines) {
-    this.agenda = agenda;
-    this.draw = draw;
+  public SimNetwork(Scheduler scheduler, SeededRandom random, int machines) {
+    this.scheduler = scheduler;
+    this.random = random;
     cut = new boolean[machines][machines];
   }
 
-  /** Everything between two machines, from one to the other. */
+  /**
+   * One direction of a connection between two machines.
+   */
   public final class Pipe {
     private final SimMachine from;
     private final SimMachine to;
-    private final ArrayDeque<Runnable> held = new ArrayDeque<>();
-    private long lastNanos;
-    private boolean broken;
+    private final ArrayDeque<Runnable> buffered = new ArrayDeque<>();
+    private long lastArrivalNanos;
+    private boolean closed;
 
     private Pipe(SimMachine from, SimMachine to) {
       this.from = from;
       this.to = to;
     }
 
-    /** Runs there what is sent, unless the pipe breaks before. */
+    /**
+     * Runs {@code onArrival} on the receiving machine, unless the pipe is closed first.
+     */
     public void send(Runnable onArrival) {
-      if (broken) {
+      if (closed) {
         return;
       }
-      if (cut[from.number()][to.number()] || !held.isEmpty()) {
-        held.add(onArrival);
+      if (cut[from.number()][to.number()] || !buffered.isEmpty()) {
+        buffered.add(onArrival);
         return;
       }
-      lastNanos = Math.max(lastNanos, agenda.now() + delayNanos());
-      to.at(lastNanos, () -> arrive(onArrival));
+      lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.now() + delayNanos());
+      to.at(lastArrivalNanos, () -> arrive(onArrival));
     }
 
     private void arrive(Runnable onArrival) {
-      if (!broken) {
+      if (!closed) {
         onArrival.run();
       }
     }
 
-    /** Nothing arrives through it any more. */
-    public void breakOff() {
-      if (!broken) {
-        broken = true;
-        held.clear();
+    /**
+     * Closes the pipe, and drops the messages in flight.
+     */
+    public void close() {
+      if (!closed) {
+        closed = true;
+        buffered.clear();
         pipes.remove(this);
       }
     }
 
     private void flush() {
-      while (!held.isEmpty() && !cut[from.number()][to.number()]) {
-        Runnable next = held.remove();
-        lastNanos = Math.max(lastNanos, agenda.now() + delayNanos());
-        to.at(lastNanos, () -> arrive(next));
+      while (!buffered.isEmpty() && !cut[from.number()][to.number()]) {
+        Runnable next = buffered.remove();
+        lastArrivalNanos = Math.max(lastArrivalNanos, scheduler.now() + delayNanos());
+        to.at(lastArrivalNanos, () -> arrive(next));
       }
     }
   }
@@ -79,41 +82,39 @@ public final class SimNetwork {
     return pipe;
   }
 
-  /** How long a message takes: mostly little, sometimes much. */
+  /**
+   * A random message latency. One message in 64 takes 20 times as long.
+   */
   public long delayNanos() {
-    long nanos = draw.between(Agenda.MILLI / 10, slowestNanos);
-    return draw.nextLong(64) == 0 ? nanos * 20 : nanos;
+    long nanos = random.between(Scheduler.MILLI / 10, maxDelayNanos);
+    return random.nextLong(64) == 0 ? nanos * 20 : nanos;
   }
 
-  public void slowest(long nanos) {
-    slowestNanos = nanos;
+  public void setMaxDelay(long nanos) {
+    maxDelayNanos = nanos;
   }
 
   boolean isCut(SimMachine from, SimMachine to) {
     return cut[from.number()][to.number()];
   }
 
-  /** Whether they reach each other. */
-  public boolean connects(SimMachine a, SimMachine b) {
+  /**
+   * Whether neither direction is cut.
+   */
+  public boolean areConnected(SimMachine a, SimMachine b) {
     return !isCut(a, b) && !isCut(b, a);
   }
 
   public void cut(SimMachine from, SimMachine to) {
     if (!isCut(from, to)) {
       cut[from.number()][to.number()] = true;
-      holes++;
     }
   }
 
   public void heal(SimMachine from, SimMachine to) {
     if (isCut(from, to)) {
       cut[from.number()][to.number()] = false;
-      holes--;
-      new ArrayList<>(pipes).stream().filter(pipe -> !pipe.held.isEmpty()).forEach(Pipe::flush);
+      new ArrayList<>(pipes).stream().filter(pipe -> !pipe.buffered.isEmpty()).forEach(Pipe::flush);
     }
-  }
-
-  boolean isWhole() {
-    return holes == 0;
   }
 }

@@ -7,57 +7,58 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * What happened, line by line: the last ones for people, all of them in a digest, by which two runs
- * are compared. The text of a line is made only for whom needs it: in a soak, nobody does.
+ * The event log of a run. It keeps the last lines for the report of a violation, and hashes all lines into a digest by which two runs are compared. A line's text is built lazily, because a clean soak never needs it.
  */
 public final class Trace {
-  private static final int KEPT = 60;
-  private static final long PRIME = 0x100000001b3L;
+  private static final int KEPT_LINES = 60;
+  private static final long FNV_PRIME = 0x100000001b3L;
 
-  private record Line(long atNanos, Object who, Supplier<String> text) {}
+  private record Line(long atNanos, Object source, Supplier<String> text) {}
 
-  private final Agenda agenda;
+  private final Scheduler scheduler;
   private final boolean full;
   private final ArrayDeque<Line> lines = new ArrayDeque<>();
   private long digest = 0xcbf29ce484222325L;
 
   /**
-   * @param full whether each line's whole text goes into the digest, and not its time and kind only
+   * @param full whether to keep every line and hash its text, rather than only its time and kind
    */
-  public Trace(Agenda agenda, boolean full) {
-    this.agenda = agenda;
+  public Trace(Scheduler scheduler, boolean full) {
+    this.scheduler = scheduler;
     this.full = full;
   }
 
-  /** One line; {@code text} must not depend on when it is made. */
-  public void line(Object who, int kind, Supplier<String> text) {
-    add(agenda.now());
-    add(kind);
+  /**
+   * Records one line. {@code text} must return the same whenever it is evaluated.
+   */
+  public void record(Object source, int kind, Supplier<String> text) {
+    hash(scheduler.now());
+    hash(kind);
     if (full) {
-      for (byte one : (who + " " + text.get()).getBytes(StandardCharsets.UTF_8)) {
-        add(one);
+      for (byte octet : (source + " " + text.get()).getBytes(StandardCharsets.UTF_8)) {
+        hash(octet);
       }
     }
-    lines.add(new Line(agenda.now(), who, text));
-    if (!full && lines.size() > KEPT) {
+    lines.add(new Line(scheduler.now(), source, text));
+    if (!full && lines.size() > KEPT_LINES) {
       lines.remove();
     }
   }
 
-  private void add(long bits) {
-    digest = (digest ^ bits) * PRIME;
+  private void hash(long bits) {
+    digest = (digest ^ bits) * FNV_PRIME;
   }
 
   public long digest() {
     return digest;
   }
 
-  public List<String> last() {
+  public List<String> lastLines() {
     return lines.stream()
         .map(
             line ->
                 String.format(
-                    Locale.ROOT, "%10.3f ms %s %s", line.atNanos / 1e6, line.who, line.text.get()))
+                    Locale.ROOT, "%10.3f ms %s %s", line.atNanos / 1e6, line.source, line.text.get()))
         .toList();
   }
 }

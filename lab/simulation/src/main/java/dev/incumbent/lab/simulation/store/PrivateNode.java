@@ -10,11 +10,11 @@ import dev.incumbent.core.session.ClockReading;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimWorld;
-import dev.incumbent.lab.simulation.check.AnswerCheck;
+import dev.incumbent.lab.simulation.check.ReplyCheck;
 import dev.incumbent.lab.simulation.check.ViolationException;
 import dev.incumbent.lab.simulation.client.SimClient;
-import dev.incumbent.lab.simulation.client.SimWire;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.client.SimTransport;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import dev.incumbent.store.StoreCapabilities;
 import dev.incumbent.store.StoredRecord;
@@ -28,84 +28,91 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A process' own node of a coordinator over records: the production host, obeyed as the real
- * client's thread obeys it. Nothing can cut the client from it; they live and die together.
+ * The private node of a process whose coordinator is a store. It hosts the production {@link RecordCoordinator}, and performs its actions as the real client's thread does. It runs in the client's process, so the two cannot be partitioned, and crash together.
  */
-public final class PrivateNode implements SimWire {
-  /** What the host was shown of a record. */
-  private record Shown(long version, long largestToken) {}
+public final class PrivateNode implements SimTransport {
+  /**
+   * The last version and the largest token that the host has seen of a record.
+   */
+  private record SeenRecord(long version, long largestToken) {}
 
-  /** What a call is about; with what it writes, if it does. */
-  private record About(ElectionName election, Optional<StoredRecord> written) {}
+  /**
+   * The election that a store call is for, and the record that it writes, if any.
+   */
+  private record CallTarget(ElectionName election, Optional<StoredRecord> written) {}
 
   private final SimWorld world;
-  private final SimRecords records;
+  private final SimStore store;
   private final SimClient client;
   private final SimMachine machine;
   private final RecordCoordinator host;
-  private final SimRecordCalls calls;
-  private final Hands hands = new Hands();
-  private final AnswerCheck answers;
+  private final SimStoreCalls calls;
+  private final Actions actions = new Actions();
+  private final ReplyCheck replies;
   private final TreeSet<Long> connections = new TreeSet<>();
-  private final TreeMap<ElectionName, Shown> shown = new TreeMap<>();
-  private final TreeMap<Long, About> about = new TreeMap<>();
-  private static final int MOST_TURNS_AT_ONCE = 1_000;
-  private long wakeAtReal = Long.MIN_VALUE;
-  private long turnsAt;
-  private int turnsAtOnce;
-  private long wakes;
+  private final TreeMap<ElectionName, SeenRecord> seen = new TreeMap<>();
+  private final TreeMap<Long, CallTarget> callTargets = new TreeMap<>();
+  private static final int MAX_EVENTS_PER_INSTANT = 1_000;
+  private long scheduledWakeUpNanos = Long.MIN_VALUE;
+  private long lastEventNanos;
+  private int eventsThisInstant;
+  private long wakeUpCount;
 
-  PrivateNode(SimWorld world, SimRecords records, SimClient client) {
+  PrivateNode(SimWorld world, SimStore store, SimClient client) {
     this.world = world;
-    this.records = records;
+    this.store = store;
     this.client = client;
     machine = client.machine();
-    answers = new AnswerCheck(world.tally);
-    calls = new SimRecordCalls(world, records, machine, this::tell);
-    SimScenario.RecordShape shape = world.scenario.shape().records().orElseThrow();
+    replies = new ReplyCheck(world.tally);
+    calls = new SimStoreCalls(world, store, machine, this::deliver);
+    SimScenario.StoreShape shape = world.scenario.shape().store().orElseThrow();
     StoreCapabilities capabilities =
         new StoreCapabilities(
-            shape.pushes(),
+            shape.pushesChanges(),
             Duration.ofMillis(shape.pollMillis()),
             Duration.ofMillis(500),
             StoreCapabilities.DEFAULT_BODY_BYTES,
             shape.staleReads());
-    Draw draw = world.draw("private node of " + client);
+    SeededRandom random = world.random("private node of " + client);
     Duration callTimeout = world.scenario.shape().timings().ttl().dividedBy(4);
     host =
-        new RecordCoordinator("records", capabilities, callTimeout, draw, machine.clock().read());
+        new RecordCoordinator("records", capabilities, callTimeout, random, machine.clock().read());
   }
 
   public SimClient client() {
     return client;
   }
 
-  public AnswerCheck answers() {
-    return answers;
+  public ReplyCheck replies() {
+    return replies;
   }
 
-  /** Whether the host was shown that version of a record last. */
-  public boolean wasShown(ElectionName name, long version) {
-    Shown last = shown.get(name);
+  /**
+   * Whether that is the version of the record that the host saw last.
+   */
+  public boolean lastSaw(ElectionName name, long version) {
+    SeenRecord last = seen.get(name);
     return last != null && last.version() == version;
   }
 
-  /** Whether the host was shown a record, or that there is none, at any time. */
-  public boolean wasShown(ElectionName name) {
-    return shown.containsKey(name);
+  /**
+   * Whether the host has ever seen the record, or seen that it does not exist.
+   */
+  public boolean hasSeen(ElectionName name) {
+    return seen.containsKey(name);
   }
 
-  private void show(@Nullable About call, Optional<StoredRecord> record) {
+  private void recordSeen(@Nullable CallTarget call, Optional<StoredRecord> record) {
     if (call != null) {
       ElectionName name = call.election();
       long version = record.map(StoredRecord::version).orElse(0L);
       long token = Math.max(record.map(StoredRecord::token).orElse(0L), seenToken(name));
-      shown.put(name, new Shown(version, token));
+      seen.put(name, new SeenRecord(version, token));
     }
   }
 
   private long seenToken(ElectionName name) {
-    Shown last = shown.get(name);
+    SeenRecord last = seen.get(name);
     return last == null ? 0 : last.largestToken();
   }
 
@@ -117,81 +124,85 @@ public final class PrivateNode implements SimWire {
   @Override
   public void disconnect(long connection) {
     if (connections.remove(connection)) {
-      tell(new StoreEvent.Disconnected(connection));
+      deliver(new StoreEvent.Disconnected(connection));
     }
   }
 
   @Override
   public void send(long connection, ClientMessage message) {
     if (message instanceof ClientMessage.Request request) {
-      answers.asks(request);
+      replies.onRequest(request);
     } else if (message instanceof ClientMessage.Read read) {
-      world.judge.views().asked(this, read);
+      world.invariants.recordReads().onRead(this, read);
     }
-    tell(new StoreEvent.Received(connection, message));
+    deliver(new StoreEvent.Received(connection, message));
   }
 
   @Override
-  public boolean serves(long connection) {
+  public boolean isOpen(long connection) {
     return connections.contains(connection);
   }
 
   @Override
-  public void died(boolean seen) {
-    calls.died();
+  public void onCrash(boolean peersNotice) {
+    calls.onCrash();
   }
 
-  /** One turn of the host, now or when the machine goes on. */
-  private void tell(StoreEvent event) {
-    machine.after(0, () -> turn(event));
+  /**
+   * Delivers an event to the host now, or when the machine resumes.
+   */
+  private void deliver(StoreEvent event) {
+    machine.after(0, () -> handle(event));
   }
 
-  private void turn(StoreEvent told) {
-    StoreEvent event = world.tampering.storeEvent(told);
-    world.trace.line(machine, event.getClass().getName().hashCode(), event::toString);
-    mustNotSpin();
-    noteWhatItShows(event);
-    ClockReading now = world.tampering.storeReading(event, machine.clock().read());
-    List<StoreAction> decided = world.tampering.storeActions(event, host.on(event, now));
-    decided.forEach(action -> action.match(hands));
-    planWake();
+  private void handle(StoreEvent original) {
+    StoreEvent event = world.mutation.privateNodeEvent(original);
+    world.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
+    checkNotSpinning();
+    trackSeenRecords(event);
+    ClockReading now = world.mutation.privateNodeClock(event, machine.clock().read());
+    List<StoreAction> decided = world.mutation.privateNodeActions(event, host.on(event, now));
+    decided.forEach(action -> action.match(actions));
+    scheduleWakeUp();
   }
 
-  /** I12: it never asks to be woken again and again while nothing happens. */
-  private void mustNotSpin() {
-    turnsAtOnce = turnsAt == world.agenda.now() ? turnsAtOnce + 1 : 0;
-    turnsAt = world.agenda.now();
-    if (turnsAtOnce > MOST_TURNS_AT_ONCE) {
+  /**
+   * I12: the host must not keep asking to be woken while no time passes.
+   */
+  private void checkNotSpinning() {
+    eventsThisInstant = lastEventNanos == world.scheduler.now() ? eventsThisInstant + 1 : 0;
+    lastEventNanos = world.scheduler.now();
+    if (eventsThisInstant > MAX_EVENTS_PER_INSTANT) {
       throw new ViolationException("I12", this + " spins");
     }
   }
 
-  private void noteWhatItShows(StoreEvent event) {
+  private void trackSeenRecords(StoreEvent event) {
     if (event instanceof StoreEvent.Read read) {
-      show(about.remove(read.call()), read.stored());
+      recordSeen(callTargets.remove(read.call()), read.stored());
     } else if (event instanceof StoreEvent.WasSet set) {
-      About write = about.remove(set.call());
+      CallTarget write = callTargets.remove(set.call());
       if (set.done()) {
-        show(write, write == null ? Optional.empty() : write.written());
+        recordSeen(write, write == null ? Optional.empty() : write.written());
       }
     }
   }
 
-  private void planWake() {
+  private void scheduleWakeUp() {
     OptionalLong wakeAt = host.wakeAtNanos();
     if (wakeAt.isEmpty()) {
       return;
     }
-    long real = Math.max(machine.clock().realAt(wakeAt.getAsLong()), world.agenda.now());
-    if (real != wakeAtReal) {
-      wakeAtReal = real;
-      long asked = ++wakes;
+    long realNanos = Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+    if (realNanos != scheduledWakeUpNanos) {
+      scheduledWakeUpNanos = realNanos;
+      long wakeUp = ++wakeUpCount;
       machine.at(
-          real,
+          realNanos,
           () -> {
-            if (asked == wakes) {
-              wakeAtReal = Long.MIN_VALUE;
-              turn(new StoreEvent.Woken());
+            if (wakeUp == wakeUpCount) {
+              scheduledWakeUpNanos = Long.MIN_VALUE;
+              handle(new StoreEvent.Woken());
             }
           });
     }
@@ -202,81 +213,81 @@ public final class PrivateNode implements SimWire {
     return "the node of " + client;
   }
 
-  private final class Hands implements StoreAction.Cases {
+  private final class Actions implements StoreAction.Cases {
     @Override
     public void send(StoreAction.Send action) {
       ServerMessage message = action.message();
       if (message instanceof ServerMessage.Response response) {
-        answers.answers(response);
+        replies.onResponse(response);
       } else if (message instanceof ServerMessage.RequestRefused refused) {
-        answers.refuses(refused);
+        replies.onRefusal(refused);
       } else if (message instanceof ServerMessage.ReadAnswer answer) {
-        world.judge.views().answered(PrivateNode.this, answer);
+        world.invariants.recordReads().onAnswer(PrivateNode.this, answer);
       }
-      machine.after(0, () -> client.received(action.connection(), message));
+      machine.after(0, () -> client.receive(action.connection(), message));
     }
 
     /** A real store may answer this from memory. */
     @Override
     public void identify(StoreAction.Identify action) {
-      tell(new StoreEvent.Identified(action.call(), SimWorld.CLUSTER));
+      deliver(new StoreEvent.Identified(action.call(), SimWorld.CLUSTER_ID));
     }
 
     @Override
     public void read(StoreAction.Read action) {
       long call = action.call();
       ElectionName name = action.election();
-      about.put(call, new About(name, Optional.empty()));
-      calls.begin(
-          new SimRecordCalls.Call(
+      callTargets.put(call, new CallTarget(name, Optional.empty()));
+      calls.send(
+          new SimStoreCalls.Call(
               call,
               false,
-              () -> new StoreEvent.Read(call, records.readAny(name), Optional.of(records.server())),
+              () -> new StoreEvent.Read(call, store.readPossiblyStale(name), Optional.of(store.server())),
               () ->
                   new StoreEvent.Read(
-                      call, records.readStale(name), Optional.of(records.server()))));
+                      call, store.readPrevious(name), Optional.of(store.server()))));
     }
 
     @Override
     public void compareAndSet(StoreAction.CompareAndSet action) {
       long call = action.call();
       ElectionName name = action.election();
-      about.put(call, new About(name, Optional.of(action.next())));
-      SimRecords.Write write =
-          new SimRecords.Write(
+      callTargets.put(call, new CallTarget(name, Optional.of(action.next())));
+      SimStore.Write write =
+          new SimStore.Write(
               name,
               action.ifVersion(),
               action.next(),
               action.server(),
               PrivateNode.this,
               seenToken(name));
-      Supplier<StoreEvent> done = () -> new StoreEvent.WasSet(call, records.set(write));
-      calls.begin(new SimRecordCalls.Call(call, true, done, done));
+      Supplier<StoreEvent> execute = () -> new StoreEvent.WasSet(call, store.compareAndSet(write));
+      calls.send(new SimStoreCalls.Call(call, true, execute, execute));
     }
 
     @Override
     public void list(StoreAction.ListNames action) {
-      Supplier<StoreEvent> done =
+      Supplier<StoreEvent> execute =
           () ->
               new StoreEvent.Listed(
-                  action.call(), records.list(action.prefix(), action.after(), action.limit()));
-      calls.begin(new SimRecordCalls.Call(action.call(), false, done, done));
+                  action.call(), store.list(action.prefix(), action.after(), action.limit()));
+      calls.send(new SimStoreCalls.Call(action.call(), false, execute, execute));
     }
 
     /** The simulated store has no liveness locks. */
     @Override
     public void probeLocks(StoreAction.ProbeLocks action) {
-      tell(new StoreEvent.LocksProbed(action.call(), Optional.empty()));
+      deliver(new StoreEvent.LocksProbed(action.call(), Optional.empty()));
     }
 
     @Override
     public void reportDenial(StoreAction.ReportDenial action) {
-      client.tell(new ClientEvent.Denied(action.cause()));
+      client.deliver(new ClientEvent.Denied(action.cause()));
     }
 
     @Override
     public void log(StoreAction.Log action) {
-      world.trace.line(machine, 5, action::message);
+      world.trace.record(machine, 5, action::message);
     }
   }
 }

@@ -1,11 +1,15 @@
 package dev.incumbent.lab.simulation.cluster;
 
-/** What a script waits for, where a time would not tell it exactly. */
+/**
+ * A point in the protocol that a script can wait for, where a fixed time would be imprecise.
+ */
 public enum Moment {
-  /** A process' work has found its leadership valid, and has not sent its write. */
-  LOOKED,
+  /**
+   * A process's work has found its leadership valid, but has not sent its write yet.
+   */
+  VALIDITY_CHECKED,
   /** A process has sent a renewal, which has not arrived. */
-  RENEWED,
+  RENEWAL_SENT,
   /** A node has sent a process the acknowledgement of a renewal, which has not arrived. */
-  ACKNOWLEDGED
+  RENEWAL_ACKNOWLEDGED
 }

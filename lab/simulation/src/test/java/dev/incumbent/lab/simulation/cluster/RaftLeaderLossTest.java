@@ -4,19 +4,19 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import dev.incumbent.core.node.HostEvent;
 import dev.incumbent.election.EndReason;
-import dev.incumbent.lab.simulation.Director;
+import dev.incumbent.lab.simulation.Mutation;
 import dev.incumbent.lab.simulation.SimRun;
 import dev.incumbent.lab.simulation.SimScenario;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.Simulation;
-import dev.incumbent.lab.simulation.Tampering;
-import dev.incumbent.lab.simulation.check.Progress;
-import dev.incumbent.lab.simulation.client.SimReplica;
-import dev.incumbent.lab.simulation.client.SimStanding;
-import dev.incumbent.lab.simulation.fault.Injector;
+import dev.incumbent.lab.simulation.WorldListener;
+import dev.incumbent.lab.simulation.check.LivenessCheck;
+import dev.incumbent.lab.simulation.client.SimApplication;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.fault.SimFault;
-import dev.incumbent.lab.simulation.runtime.Agenda;
-import dev.incumbent.lab.simulation.runtime.Draw;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.ArrayList;
 import java.util.List;
@@ -38,7 +38,7 @@ class RaftLeaderLossTest {
 
   private SimWorld world;
   private RaftGroup group;
-  private SimReplica holder;
+  private SimProcess holder;
 
   enum Loss {
     KILLED,
@@ -52,40 +52,40 @@ class RaftLeaderLossTest {
     return new SimScenario(
         seed,
         new SimScenario.Shape(
-            seed % 4 == 0 ? 5 : 3,
-            3,
-            1,
+            /* nodes= */ seed % 4 == 0 ? 5 : 3,
+            /* processes= */ 3,
+            /* elections= */ 1,
             TTL_MILLIS,
-            7,
-            true,
-            false,
-            false,
-            0,
-            20_000,
-            Optional.empty(),
-            false,
-            false,
-            false,
-            1,
-            false),
+            /* onSuspicionMask= */ 7,
+            /* withinRateBound= */ true,
+            /* healthChecked= */ false,
+            /* preferred= */ false,
+            /* lockDelayMillis= */ 0,
+            /* faultPhaseMillis= */ 20_000,
+            /* store= */ Optional.empty(),
+            /* keys= */ false,
+            /* adminWorkload= */ false,
+            /* logBackpressure= */ false,
+            /* fences= */ 1,
+            /* fencingActions= */ false),
         faults);
   }
 
-  private void start(long seed, Director director) {
-    world = new SimWorld(scenario(seed, List.of()), Tampering.NONE, director, false);
+  private void start(long seed, WorldListener listener) {
+    world = new SimWorld(scenario(seed, List.of()), Mutation.NONE, listener, false);
     group = ((SimCluster) world.coordinator).group();
-    world.calm = true;
-    world.begin();
-    millisUntil(() -> Progress.everyElectionIsLed(world));
+    world.faultFree = true;
+    world.start();
+    millisUntil(() -> LivenessCheck.everyElectionHasLeader(world));
     holder = world.processes.stream().filter(RaftLeaderLossTest::leads).findAny().orElseThrow();
   }
 
   @Test
   void l1_aLeaderThatIsLostWithTheRaftLeaderIsReplacedLongBeforeItsLease() {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      start(seed, Director.NONE);
-      pass(5_000);
-      SimMember lost = group.leader();
+      start(seed, WorldListener.NONE);
+      advance(5_000);
+      RaftMember lost = group.leader();
 
       isolate(lost.machine(), holder.machine());
 
@@ -93,10 +93,10 @@ class RaftLeaderLossTest {
       assertThat(millisUntil(() -> world.processes.stream().anyMatch(this::isSuccessor)))
           .as("seed " + seed)
           .isBetween(3_900L, 5_000L);
-      new Injector(world).heal();
-      pass(TTL_MILLIS);
+      new FaultInjector(world).healAll();
+      advance(TTL_MILLIS);
       assertThat(leads(holder)).isFalse();
-      assertThat(world.judge.grants().ends()).containsExactly(EndReason.SILENT);
+      assertThat(world.invariants.grants().endReasons()).containsExactly(EndReason.SILENT);
     }
   }
 
@@ -104,19 +104,19 @@ class RaftLeaderLossTest {
   @EnumSource
   void l3_aHealthyLeaderOutlastsTheRaftLeader(Loss loss) {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      start(seed, Director.NONE);
-      pass(5_000);
-      SimMember lost = group.leader();
+      start(seed, WorldListener.NONE);
+      advance(5_000);
+      RaftMember lost = group.leader();
 
       switch (loss) {
         case KILLED -> group.crash(lost, true);
         case VANISHED -> group.crash(lost, false);
         case PAUSED -> lost.machine().pause();
         case CUT_OFF -> isolate(lost.machine());
-        case MOVED -> move();
+        case MOVED -> moveRaftLeader();
       }
-      group.reconsider();
-      pass(TTL_MILLIS + 5_000);
+      group.connectivityChanged();
+      advance(TTL_MILLIS + 5_000);
 
       assertThat(group.leader()).isNotSameAs(lost);
       assertStillLeading();
@@ -124,38 +124,40 @@ class RaftLeaderLossTest {
   }
 
   @Test
-  void l3_aMoveOfTheRaftLeaderLeavesAnUnreachableLeaderToItsLease() {
+  void l3_anUnreachableLeaderKeepsItsLeaseWhenTheRaftLeaderMoves() {
     for (long seed = 1; seed <= SEEDS; seed++) {
-      start(seed, Director.NONE);
-      pass(5_000);
+      start(seed, WorldListener.NONE);
+      advance(5_000);
 
       isolate(holder.machine());
-      move();
-      pass(TTL_MILLIS / 2);
-      new Injector(world).heal();
-      pass(TTL_MILLIS);
+      moveRaftLeader();
+      advance(TTL_MILLIS / 2);
+      new FaultInjector(world).healAll();
+      advance(TTL_MILLIS);
 
       assertStillLeading();
     }
   }
 
-  /** TCP repeats a packet after the round trip and 200 ms. */
+  /**
+   * TCP retransmits a packet after one round trip plus 200 ms.
+   */
   @Test
   void aLostPacketAtARoundTripOf150MillisDeposesNoLeader() {
-    start(1, new Chronicler(new Transcript(() -> 0), (moment, whose) -> {}));
-    world.network.slowest(150 * Agenda.MILLI);
+    start(1, new TranscriptRecorder(new Transcript(() -> 0), (moment, process) -> {}));
+    world.network.setMaxDelay(150 * Scheduler.MILLI);
     SimNode node = group.leader().node();
-    node.streams().forEach(it -> node.tell(new HostEvent.RoundTrip(it.id(), 150 * Agenda.MILLI)));
-    pass(20_000);
+    node.streams().forEach(it -> node.deliver(new HostEvent.RoundTrip(it.id(), 150 * Scheduler.MILLI)));
+    advance(20_000);
 
     world.network.cut(holder.machine(), node.machine());
-    pass(350);
+    advance(350);
     world.network.heal(holder.machine(), node.machine());
-    pass(5_000);
+    advance(5_000);
     assertStillLeading();
 
     world.network.cut(holder.machine(), node.machine());
-    assertThat(millisUntil(() -> !world.judge.grants().ends().isEmpty())).isLessThan(1_500);
+    assertThat(millisUntil(() -> !world.invariants.grants().endReasons().isEmpty())).isLessThan(1_500);
   }
 
   @Test
@@ -170,8 +172,8 @@ class RaftLeaderLossTest {
   @Test
   @Tag("simulation")
   void detectsANewRaftLeaderThatIgnoresThePreviousOne() {
-    Tampering deaf =
-        new Tampering() {
+    Mutation ignoresPeers =
+        new Mutation() {
           @Override
           public HostEvent nodeEvent(HostEvent event) {
             return event instanceof HostEvent.PeerReceived ? new HostEvent.Woken() : event;
@@ -180,7 +182,7 @@ class RaftLeaderLossTest {
 
     assertThat(
             LongStream.rangeClosed(1, 100)
-                .mapToObj(seed -> Simulation.run(withFaults(seed), deaf, false))
+                .mapToObj(seed -> Simulation.run(withFaults(seed), ignoresPeers, false))
                 .flatMap(it -> it.violation().stream())
                 .findFirst())
         .hasValueSatisfying(it -> assertThat(it).hasMessageStartingWith("L-3:"));
@@ -188,7 +190,7 @@ class RaftLeaderLossTest {
 
   /** Changes of the Raft leader, each just after a fault of a process or of a node. */
   private static SimScenario withFaults(long seed) {
-    Draw draw = Draw.of(seed, "loss");
+    SeededRandom random = SeededRandom.of(seed, "loss");
     List<SimFault.Kind> kinds =
         List.of(
             SimFault.Kind.PROCESS_PAUSE,
@@ -198,18 +200,18 @@ class RaftLeaderLossTest {
             SimFault.Kind.NODE_PAUSE,
             SimFault.Kind.RESET);
     List<SimFault> faults = new ArrayList<>();
-    for (long at = 2_000; at < 15_000; at += draw.between(100, 7_000)) {
-      SimFault.Kind kind = kinds.get(draw.index(kinds.size()));
-      faults.add(new SimFault(at, kind, draw.index(64), draw.index(64), draw.between(20, 8_000)));
+    for (long atMillis = 2_000; atMillis < 15_000; atMillis += random.between(100, 7_000)) {
+      SimFault.Kind kind = kinds.get(random.index(kinds.size()));
+      faults.add(new SimFault(atMillis, kind, random.index(64), random.index(64), random.between(20, 8_000)));
       if (kind != SimFault.Kind.LEADER_ISOLATED) {
-        faults.add(new SimFault(at + draw.between(1, 100), SimFault.Kind.FAILOVER, 0, 0, 0));
+        faults.add(new SimFault(atMillis + random.between(1, 100), SimFault.Kind.FAILOVER, 0, 0, 0));
       }
     }
     return scenario(seed, faults);
   }
 
-  private void move() {
-    SimMember before = group.leader();
+  private void moveRaftLeader() {
+    RaftMember before = group.leader();
     while (group.leader() == before) {
       group.failOver();
     }
@@ -226,32 +228,32 @@ class RaftLeaderLossTest {
         world.network.cut(other, machine);
       }
     }
-    group.reconsider();
+    group.connectivityChanged();
   }
 
   private void assertStillLeading() {
-    assertThat(world.judge.grants().ends()).as("seed " + world.scenario.seed()).isEmpty();
+    assertThat(world.invariants.grants().endReasons()).as("seed " + world.scenario.seed()).isEmpty();
     assertThat(leads(holder)).as("seed " + world.scenario.seed()).isTrue();
   }
 
-  private boolean isSuccessor(SimReplica process) {
+  private boolean isSuccessor(SimProcess process) {
     return process != holder && leads(process);
   }
 
-  private static boolean leads(SimReplica process) {
-    return process.client().standing().leads(SimStanding.election(0).value());
+  private static boolean leads(SimProcess process) {
+    return process.client().application().leads(SimApplication.electionName(0).value());
   }
 
   private long millisUntil(BooleanSupplier condition) {
     long millis = 0;
     for (; !condition.getAsBoolean(); millis += 10) {
       assertThat(millis).isLessThan(3 * TTL_MILLIS);
-      pass(10);
+      advance(10);
     }
     return millis;
   }
 
-  private void pass(long millis) {
-    world.run(world.agenda.now() + millis * Agenda.MILLI);
+  private void advance(long millis) {
+    world.runUntil(world.scheduler.now() + millis * Scheduler.MILLI);
   }
 }

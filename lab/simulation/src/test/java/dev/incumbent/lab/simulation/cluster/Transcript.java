@@ -10,13 +10,14 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * One line an event: when (in milliseconds of virtual time), who, under which token, what.
+ * The transcript of a scripted run. Each event has one line, with its virtual time in milliseconds, its actor, its token and a description.
  *
- * <p>What goes on all the time is written out while there is little of it between two other events,
- * and counted otherwise.
+ * <p>Routine events are listed if only a few occur between two other events, and are counted otherwise.
  */
 final class Transcript {
-  /** What goes on all the time. */
+  /**
+   * The events that recur throughout a run.
+   */
   enum Routine {
     RENEWS("renews"),
     ACKNOWLEDGED("is acknowledged"),
@@ -30,13 +31,13 @@ final class Transcript {
     }
   }
 
-  private static final int WRITTEN_OUT = 4;
+  private static final int MAX_ROUTINE_LINES = 4;
 
-  private record Held(String actor, Routine routine, String line) {}
+  private record RoutineLine(String actor, Routine routine, String line) {}
 
   private final LongSupplier nowNanos;
   private final List<String> lines = new ArrayList<>();
-  private final List<Held> held = new ArrayList<>();
+  private final List<RoutineLine> buffered = new ArrayList<>();
 
   Transcript(LongSupplier nowNanos) {
     this.nowNanos = nowNanos;
@@ -44,45 +45,45 @@ final class Transcript {
 
   void line(Object actor, Object token, String text) {
     flush();
-    lines.add(text(actor, token, text));
+    lines.add(format(actor, token, text));
   }
 
-  void routine(Object actor, Object token, Routine routine, String more) {
-    held.add(new Held(actor.toString(), routine, text(actor, token, routine.text + more)));
+  void routine(Object actor, Object token, Routine routine, String suffix) {
+    buffered.add(new RoutineLine(actor.toString(), routine, format(actor, token, routine.text + suffix)));
   }
 
-  private String text(Object actor, Object token, String text) {
+  private String format(Object actor, Object token, String text) {
     double millis = nowNanos.getAsLong() / 1e6;
     return String.format(Locale.ROOT, "%10.1f  %-7s  %5s  %s", millis, actor, token, text);
   }
 
   private void flush() {
-    if (held.size() <= WRITTEN_OUT) {
-      held.forEach(one -> lines.add(one.line));
+    if (buffered.size() <= MAX_ROUTINE_LINES) {
+      buffered.forEach(entry -> lines.add(entry.line));
     } else {
-      lines.add("       ...  " + counted());
+      lines.add("       ...  " + summary());
     }
-    held.clear();
+    buffered.clear();
   }
 
-  private String counted() {
+  private String summary() {
     Map<String, EnumMap<Routine, Integer>> counts = new TreeMap<>();
-    for (Held one : held) {
+    for (RoutineLine entry : buffered) {
       counts
-          .computeIfAbsent(one.actor, actor -> new EnumMap<>(Routine.class))
-          .merge(one.routine, 1, Integer::sum);
+          .computeIfAbsent(entry.actor, actor -> new EnumMap<>(Routine.class))
+          .merge(entry.routine, 1, Integer::sum);
     }
     StringJoiner all = new StringJoiner("; ");
     counts.forEach(
-        (actor, of) -> {
+        (actor, byRoutine) -> {
           StringJoiner text = new StringJoiner(", ", actor + " ", "");
-          of.forEach((routine, number) -> text.add(routine.text + " (" + number + ")"));
+          byRoutine.forEach((routine, count) -> text.add(routine.text + " (" + count + ")"));
           all.add(text.toString());
         });
     return all.toString();
   }
 
-  List<String> end() {
+  List<String> finish() {
     flush();
     return List.copyOf(lines);
   }

@@ -14,12 +14,12 @@ import org.w3c.dom.Node;
 import org.xml.sax.InputSource;
 
 /**
- * Prints what JaCoCo's report in XML says: lines and branches of each package that was reached, and
- * the methods of the pure protocol code of which no line was. {@code coverage.sh} runs it as one
- * file.
+ * Summarizes JaCoCo's XML report: the line and branch coverage of each package that was reached, and the protocol methods that never ran. {@code coverage.sh} runs it as a single source file.
  */
 final class CoverageTable {
-  /** Where nothing is decided but protocol; below {@code dev/incumbent}. */
+  /**
+   * The packages that contain only protocol code, relative to {@code dev/incumbent}.
+   */
   private static final List<String> PROTOCOL =
       List.of(
           "core/machine",
@@ -29,7 +29,9 @@ final class CoverageTable {
           "core/session",
           "lease");
 
-  /** Counted with the lines of the method around it. */
+  /**
+   * Lambdas are not listed, since they count as lines of their enclosing method.
+   */
   private static final String LAMBDA = "lambda$";
 
   private static final String ROOT = "dev/incumbent/";
@@ -38,7 +40,7 @@ final class CoverageTable {
 
   public static void main(String[] args) throws Exception {
     DocumentBuilder builder = DocumentBuilderFactory.newInstance().newDocumentBuilder();
-    // Its document type is a file that is not there.
+    // The report refers to a DTD file that does not exist.
     builder.setEntityResolver((publicId, systemId) -> new InputSource(new StringReader("")));
     Document report = builder.parse(Path.of(args[0]).toFile());
     lines(report).forEach(System.out::println);
@@ -48,13 +50,13 @@ final class CoverageTable {
     List<String> lines =
         new ArrayList<>(List.of("| package | lines | branches |", "|---|---|---|"));
     List<String> unreached = new ArrayList<>();
-    for (Element one : children(report.getDocumentElement(), "package")) {
-      String name = name(one);
-      if (covered(one, "LINE") > 0) {
-        lines.add("| `%s` | %s | %s |".formatted(name, share(one, "LINE"), share(one, "BRANCH")));
+    for (Element pkg : children(report.getDocumentElement(), "package")) {
+      String name = name(pkg);
+      if (covered(pkg, "LINE") > 0) {
+        lines.add("| `%s` | %s | %s |".formatted(name, share(pkg, "LINE"), share(pkg, "BRANCH")));
       }
       if (PROTOCOL.contains(name)) {
-        children(one, "class").forEach(it -> unreached(it, unreached));
+        children(pkg, "class").forEach(it -> unreached(it, unreached));
       }
     }
     lines.add("");
@@ -81,29 +83,29 @@ final class CoverageTable {
     return name.startsWith(ROOT) ? name.substring(ROOT.length()) : name;
   }
 
-  private static String share(Element of, String type) {
-    long covered = covered(of, type);
-    long all = covered + count(of, type, "missed");
-    return all == 0
+  private static String share(Element parent, String type) {
+    long covered = covered(parent, type);
+    long total = covered + count(parent, type, "missed");
+    return total == 0
         ? "-"
-        : String.format(Locale.ROOT, "%,d of %,d (%d %%)", covered, all, 100 * covered / all);
+        : String.format(Locale.ROOT, "%,d of %,d (%d %%)", covered, total, 100 * covered / total);
   }
 
-  private static long covered(Element of, String type) {
-    return count(of, type, "covered");
+  private static long covered(Element parent, String type) {
+    return count(parent, type, "covered");
   }
 
-  private static long count(Element of, String type, String which) {
-    return children(of, "counter").stream()
+  private static long count(Element parent, String type, String attribute) {
+    return children(parent, "counter").stream()
         .filter(it -> it.getAttribute("type").equals(type))
-        .mapToLong(it -> Long.parseLong(it.getAttribute(which)))
+        .mapToLong(it -> Long.parseLong(it.getAttribute(attribute)))
         .sum();
   }
 
-  private static List<Element> children(Element of, String tag) {
+  private static List<Element> children(Element parent, String tag) {
     List<Element> children = new ArrayList<>();
-    for (Node one = of.getFirstChild(); one != null; one = one.getNextSibling()) {
-      if (one instanceof Element element && element.getTagName().equals(tag)) {
+    for (Node child = parent.getFirstChild(); child != null; child = child.getNextSibling()) {
+      if (child instanceof Element element && element.getTagName().equals(tag)) {
         children.add(element);
       }
     }

@@ -30,7 +30,7 @@ class CoverageTableTest {
       """;
 
   @Test
-  void showsEachReachedPackageAndTheProtocolMethodsThatNobodyReached() throws Exception {
+  void listsReachedPackagesAndUnreachedProtocolMethods() throws Exception {
     var report =
         DocumentBuilderFactory.newInstance()
             .newDocumentBuilder()

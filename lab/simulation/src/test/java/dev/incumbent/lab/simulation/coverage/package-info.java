@@ -1,4 +1,6 @@
-/** The table that shows how much of the protocol code the simulation runs. */
+/**
+ * The table that shows how much of the protocol code the simulation runs.
+ */
 @NullMarked
 package dev.incumbent.lab.simulation.coverage;
 

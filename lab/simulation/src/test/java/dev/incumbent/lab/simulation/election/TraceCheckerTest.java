@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.Findings.Period;
-import dev.incumbent.lab.simulation.runtime.Agenda;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
@@ -82,7 +82,7 @@ class TraceCheckerTest {
   }
 
   private static Findings afterALateClaim(ModelStore.Check check) {
-    ElectionTrace trace = new ElectionTrace(new Agenda());
+    ElectionTrace trace = new ElectionTrace(new Scheduler());
     ModelStore store = new ModelStore(trace, check, 0);
     trace.add(Kind.ELECTED, 0, 1);
     trace.add(Kind.ELECTED, 1, 2);

@@ -1,10 +1,12 @@
 package dev.incumbent.lab.simulation.scenario;
 
 import dev.incumbent.lab.simulation.cluster.Moment;
-import dev.incumbent.lab.simulation.cluster.Stage;
+import dev.incumbent.lab.simulation.cluster.ScriptedCluster;
 import java.util.List;
 
-/** Who does what when; the file of its transcript is named after it. */
+/**
+ * The scripted scenarios. Each has a transcript file named after it, which starts with its notes.
+ */
 enum Scene {
   NORMAL_LIFE(
       3,
@@ -15,10 +17,10 @@ enum Scene {
       sent (S-7: 4.45 s of 5 s); the release follows the return of the work, and the next grant waits for no timer
       (S-5, L-4); after a clean end nobody has a predecessor to fear.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(5_000, () -> stage.handOver("p2", "c2"));
-      stage.at(8_000, () -> stage.leave("p2"));
-      stage.at(10_000, () -> stage.leave("p1"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(5_000, () -> cluster.handOver("p2", "c2"));
+      cluster.at(8_000, () -> cluster.closeClient("p2"));
+      cluster.at(10_000, () -> cluster.closeClient("p1"));
     }
   },
 
@@ -31,9 +33,9 @@ enum Scene {
       comes when its session has been silent for its whole time to live at the coordinator (L-1). The end is not
       clean, so the new leader claims the fence of its predecessor too (S-4).""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(3_000, () -> stage.crash("p1"));
-      stage.at(11_000, () -> stage.restart("p1"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(3_000, () -> cluster.crash("p1"));
+      cluster.at(11_000, () -> cluster.restart("p1"));
     }
   },
 
@@ -46,12 +48,12 @@ enum Scene {
       before its lease; nobody says that the old one has stopped, so the claim before the work is what makes it safe
       (S-3, S-4).""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(3_000, () -> stage.crash("p1"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(3_000, () -> cluster.crash("p1"));
     }
 
     @Override
-    int suspected() {
+    int onSuspicionMask() {
       return 3;
     }
   },
@@ -64,9 +66,9 @@ enum Scene {
       To notice: when it goes on, its validity is computed from the clock and is over (S-7): it stops without having
       been told, and never calls that leadership held again (lease rule 4). Its candidate campaigns anew, and waits.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(3_000, () -> stage.pause("p1"));
-      stage.at(10_000, () -> stage.resume("p1"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(3_000, () -> cluster.pause("p1"));
+      cluster.at(10_000, () -> cluster.resume("p1"));
     }
   },
 
@@ -78,9 +80,9 @@ enum Scene {
       To notice: no check in the process can prevent that, however late it is made. The storage does: it was claimed
       with a larger token meanwhile, and refuses the write (S-3). Without a fence this write would have taken effect.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(Moment.LOOKED, "p1", 3_000, () -> stage.pause("p1"));
-      stage.at(10_000, () -> stage.resume("p1"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(Moment.VALIDITY_CHECKED, "p1", 3_000, () -> cluster.pause("p1"));
+      cluster.at(10_000, () -> cluster.resume("p1"));
     }
   },
 
@@ -93,9 +95,9 @@ enum Scene {
       any more (S-10, lease rule 1). So the process stops at its deadline. The other side grants nothing before the
       new Raft leader has given every session a full time to live, counted from when it was ready (lease rule 2).""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(3_000, () -> stage.cut(List.of("n2", "p1"), List.of("n1", "n3", "p2")));
-      stage.at(13_000, () -> stage.heal(List.of("n2", "p1"), List.of("n1", "n3", "p2")));
+    void script(ScriptedCluster cluster) {
+      cluster.at(3_000, () -> cluster.cut(List.of("n2", "p1"), List.of("n1", "n3", "p2")));
+      cluster.at(13_000, () -> cluster.heal(List.of("n2", "p1"), List.of("n1", "n3", "p2")));
     }
   },
 
@@ -108,9 +110,9 @@ enum Scene {
       still leads, and yet never acknowledges it, because no entry of its is applied any more (lease rule 1). The
       client has attached to the new one by then, whose acknowledgement moves the deadline: nobody's work stops (L-3).""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(Moment.RENEWED, "p1", 3_000, () -> stage.pause("n2"));
-      stage.at(4_013, () -> stage.resume("n2"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(Moment.RENEWAL_SENT, "p1", 3_000, () -> cluster.pause("n2"));
+      cluster.at(4_013, () -> cluster.resume("n2"));
     }
   },
 
@@ -122,8 +124,8 @@ enum Scene {
       To notice: the coordinator counts the session's time from that renewal and the client does not, so the client
       is the more careful of the two (S-2). It attaches again, renews, and goes on under the same token.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(Moment.ACKNOWLEDGED, "p1", 3_000, () -> stage.resetAtLeader("p1"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(Moment.RENEWAL_ACKNOWLEDGED, "p1", 3_000, () -> cluster.resetAtLeader("p1"));
     }
   },
 
@@ -136,9 +138,9 @@ enum Scene {
       froze its deadline; the session goes on renewing. The next grant comes a full time to live after the withdrawal
       (lease rule 5), and the candidate does not campaign before its work has returned.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(2_900, () -> stage.stick("p1"));
-      stage.at(3_000, () -> stage.revoke("p2"));
+    void script(ScriptedCluster cluster) {
+      cluster.at(2_900, () -> cluster.hangWork("p1"));
+      cluster.at(3_000, () -> cluster.revoke("p2"));
     }
   },
 
@@ -151,10 +153,10 @@ enum Scene {
       granted for the longest time to live (here 7.5 s), so that leases granted by the lost nodes run out; the next
       token is larger than any that they can have granted, by over 2^32 (S-1), so the fence takes the claim.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(2_000, stage::backUp);
-      stage.at(3_000, () -> stage.handOver("p2", "c2"));
-      stage.at(6_000, stage::restore);
+    void script(ScriptedCluster cluster) {
+      cluster.at(2_000, cluster::backUp);
+      cluster.at(3_000, () -> cluster.handOver("p2", "c2"));
+      cluster.at(6_000, cluster::restore);
     }
   },
 
@@ -166,10 +168,10 @@ enum Scene {
       To notice: the second restore knows nothing of the first, but its offset has grown with the wall clock (S-1).
       Its first token is above those of the first restore, and the fence takes the claim without a raise of the floor.""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(2_000, stage::backUp);
-      stage.at(3_000, stage::restore);
-      stage.at(14_000, stage::restore);
+    void script(ScriptedCluster cluster) {
+      cluster.at(2_000, cluster::backUp);
+      cluster.at(3_000, cluster::restore);
+      cluster.at(14_000, cluster::restore);
     }
   },
 
@@ -182,10 +184,10 @@ enum Scene {
       elect a leader, wait a full time to live, and grant (lease rule 2). When the split heals, nothing changes: the
       process that was cut off campaigns, and waits (L-2).""") {
     @Override
-    void direct(Stage stage) {
-      stage.at(3_000, () -> stage.cut(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
-      stage.at(
-          13_000, () -> stage.heal(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
+    void script(ScriptedCluster cluster) {
+      cluster.at(3_000, () -> cluster.cut(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
+      cluster.at(
+          13_000, () -> cluster.heal(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
     }
   };
 
@@ -199,10 +201,10 @@ enum Scene {
     this.notes = notes;
   }
 
-  abstract void direct(Stage stage);
+  abstract void script(ScriptedCluster cluster);
 
   /** A bit for each process whose candidate is {@code ON_SUSPICION}. */
-  int suspected() {
+  int onSuspicionMask() {
     return 0;
   }
 
@@ -211,8 +213,8 @@ enum Scene {
   }
 
   List<String> play() {
-    Stage stage = new Stage(nodes, 2, suspected());
-    direct(stage);
-    return stage.play(millis);
+    ScriptedCluster cluster = new ScriptedCluster(nodes, 2, onSuspicionMask());
+    script(cluster);
+    return cluster.play(millis);
   }
 }

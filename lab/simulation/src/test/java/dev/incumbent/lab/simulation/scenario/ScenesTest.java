@@ -14,10 +14,12 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
-/** {@code ./verify -pl lab/simulation -am -Dscenarios.write=true} writes the files anew. */
+/**
+ * Compares each scenario with its transcript. To regenerate the files, run {@code ./verify -pl lab/simulation -am -Dscenarios.write=true}.
+ */
 class ScenesTest {
   private static final Path FILES = Path.of("..", "..", "core", "src", "test", "resources");
-  private static final String HEAD = "#       ms  who      token  what";
+  private static final String HEADER = "#       ms  who      token  what";
 
   private static Path file(Scene scene) {
     String name = scene.name().toLowerCase(Locale.ROOT).replace('_', '-') + ".txt";
@@ -27,26 +29,28 @@ class ScenesTest {
   private static List<String> transcript(Scene scene) {
     List<String> lines = new ArrayList<>();
     scene.notes().lines().map(line -> "# " + line).forEach(lines::add);
-    lines.add(HEAD);
+    lines.add(HEADER);
     lines.addAll(scene.play());
     return lines;
   }
 
-  /** Fails at the first line that differs, with both. */
+  /**
+   * Fails at the first line that differs, and reports both versions.
+   */
   private static void compare(List<String> written, List<String> played) {
     for (int i = 0; i < Math.max(written.size(), played.size()); i++) {
-      String there = i < written.size() ? written.get(i) : "(the end)";
-      String here = i < played.size() ? played.get(i) : "(the end)";
-      if (!there.equals(here)) {
+      String expected = i < written.size() ? written.get(i) : "(the end)";
+      String actual = i < played.size() ? played.get(i) : "(the end)";
+      if (!expected.equals(actual)) {
         throw new AssertionError(
-            "line " + (i + 1) + " differs\n  written: " + there + "\n  played:  " + here);
+            "line " + (i + 1) + " differs\n  written: " + expected + "\n  played:  " + actual);
       }
     }
   }
 
   @ParameterizedTest
   @EnumSource
-  void playsAsItIsWritten(Scene scene) throws IOException {
+  void matchesItsTranscript(Scene scene) throws IOException {
     List<String> played = transcript(scene);
     if (Boolean.getBoolean("scenarios.write")) {
       Files.createDirectories(file(scene).getParent());
@@ -58,7 +62,7 @@ class ScenesTest {
   }
 
   @Test
-  void everyFileIsPlayed() throws IOException {
+  void everyTranscriptHasAScene() throws IOException {
     try (Stream<Path> files = Files.list(FILES.resolve("scenarios"))) {
       assertThat(files).containsExactlyInAnyOrderElementsOf(all());
     }
@@ -69,7 +73,7 @@ class ScenesTest {
   }
 
   @Test
-  void tellsBothLinesOfADifference() {
+  void reportsBothLinesOfADifference() {
     List<String> played = transcript(Scene.CRASH);
     List<String> changed = new ArrayList<>(played);
     changed.set(9, "another line");

@@ -1,0 +1,131 @@
+package dev.incumbent.lab.simulation.check;
+
+import dev.incumbent.core.machine.ApplyResult;
+import dev.incumbent.core.machine.CoordinatorState;
+import dev.incumbent.core.protocol.Command;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.SessionEvent;
+import dev.incumbent.lab.simulation.SimScenario;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+
+/**
+ * All invariant checks of one world. The simulated components report to them, and a check throws {@link ViolationException} at the first violation.
+ */
+public final class InvariantChecks {
+  private final Scheduler scheduler;
+  private final boolean checksLeases;
+  private final boolean checksKeys;
+  private final GrantCheck grants = new GrantCheck();
+  private final FenceCheck fences = new FenceCheck();
+  private final PromotionCheck promotions = new PromotionCheck();
+  private final CallbackCheck callbacks = new CallbackCheck();
+  private final RaftTermCheck raftTerms = new RaftTermCheck();
+  private final LogObserverCheck logObservers = new LogObserverCheck();
+  private final RecordCheck records;
+  private final RecordReadCheck recordReads;
+  private final ObserverCheck observers;
+  private final KeyValueCheck keyValues;
+  private final LeaseCheck leases = new LeaseCheck();
+
+  public InvariantChecks(Scheduler scheduler, SimScenario.Shape shape) {
+    this.scheduler = scheduler;
+    // If clock drift exceeds the bound, leases may overlap, and only the fence provides safety.
+    checksLeases = shape.withinRateBound();
+    records = new RecordCheck(grants, checksLeases);
+    recordReads = new RecordReadCheck(scheduler, checksLeases);
+    observers = shape.store().isPresent() ? records.observers() : logObservers;
+    keyValues = new KeyValueCheck(scheduler, checksLeases);
+    checksKeys = shape.keys();
+  }
+
+  public GrantCheck grants() {
+    return grants;
+  }
+
+  public FenceCheck fences() {
+    return fences;
+  }
+
+  public PromotionCheck promotions() {
+    return promotions;
+  }
+
+  public CallbackCheck callbacks() {
+    return callbacks;
+  }
+
+  public RaftTermCheck raftTerms() {
+    return raftTerms;
+  }
+
+  public ObserverCheck observers() {
+    return observers;
+  }
+
+  /**
+   * The check of writes to a compare-and-set store.
+   */
+  public RecordCheck records() {
+    return records;
+  }
+
+  /**
+   * The check of reads of elections on a compare-and-set store.
+   */
+  public RecordReadCheck recordReads() {
+    return recordReads;
+  }
+
+  public KeyValueCheck keyValues() {
+    return keyValues;
+  }
+
+  /**
+   * Checks a log entry that was committed and applied.
+   */
+  public void onCommit(SimWorld world, ApplyResult applied, CoordinatorState state) {
+    grants.onEvents(applied.electionEvents());
+    logObservers.onEvents(applied.electionEvents());
+    checkNoHandoverWhilePaused(applied, state);
+    if (checksKeys) {
+      keyValues.onCommit(applied, state);
+    }
+    if (checksLeases) {
+      LeaseCheck.checkExpiries(world, applied, state);
+    }
+  }
+
+  /**
+   * An entry with an operator's action is exempt: its handover may precede its pause.
+   */
+  private static void checkNoHandoverWhilePaused(ApplyResult applied, CoordinatorState state) {
+    for (ApplyResult.SessionChange change : applied.sessionEvents()) {
+      if (change.event() instanceof SessionEvent.HandoverRequested request
+          && state.election(request.election()).filter(it -> it.conditions().paused()).isPresent()
+          && applied.entry().commands().stream().noneMatch(InvariantChecks::isOperatorAction)) {
+        throw new ViolationException("pause", request + " in a paused election");
+      }
+    }
+  }
+
+  private static boolean isOperatorAction(Command command) {
+    return command instanceof Command.Sequenced it && it.operation() instanceof Operation.Operate;
+  }
+
+  /**
+   * The cluster was restored from a backup, and now has this state.
+   */
+  public void onRestore(CoordinatorState state) {
+    grants.onRestore();
+    raftTerms.onRestore();
+    keyValues.onRestore(state);
+  }
+
+  /**
+   * Checks the invariants that must hold after every event.
+   */
+  public void check(SimWorld world) {
+    leases.check(world, checksLeases, scheduler.now());
+  }
+}

@@ -1,0 +1,81 @@
+package dev.incumbent.lab.simulation.check;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.protocol.OperationResult;
+import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.lab.simulation.Exercised;
+import dev.incumbent.lab.simulation.Tally;
+import java.util.TreeMap;
+
+/**
+ * Checks I4 for one process on a store: a request that is acknowledged was written to the record, and one that is definitely rejected was not.
+ */
+public final class ReplyCheck {
+  private static final class TrackedRequest {
+    private final ClientMessage.Request request;
+    private boolean written;
+    private boolean rolledBack;
+
+    TrackedRequest(ClientMessage.Request request) {
+      this.request = request;
+    }
+  }
+
+  private final Tally tally;
+  private final TreeMap<Long, TrackedRequest> requests = new TreeMap<>();
+
+  public ReplyCheck(Tally tally) {
+    this.tally = tally;
+  }
+
+  public void onRequest(ClientMessage.Request request) {
+    TrackedRequest previous = requests.get(request.sequence());
+    if (previous == null || !previous.request.session().equals(request.session())) {
+      requests.put(request.sequence(), new TrackedRequest(request));
+    }
+  }
+
+  /**
+   * Records that a write of this process took effect.
+   */
+  void onWrite(RecordState after) {
+    for (TrackedRequest tracked : requests.values()) {
+      ClientMessage.Request request = tracked.request;
+      OperationResult storedReply = after.answerTo(request.session(), request.sequence());
+      tracked.written |= !isUnknown(storedReply);
+    }
+  }
+
+  private static boolean isUnknown(OperationResult result) {
+    return result instanceof OperationResult.Failed failed
+        && failed.failure().code() == FailureCode.OUTCOME_UNKNOWN;
+  }
+
+  public void onResponse(ServerMessage.Response response) {
+    TrackedRequest tracked = requests.get(response.sequence());
+    boolean succeeded = !(response.result() instanceof OperationResult.Failed);
+    if (tracked != null && succeeded && !tracked.written && !tracked.rolledBack) {
+      throw new ViolationException("I4", tracked.request + " is answered as done and was not written");
+    }
+    if (tracked != null && succeeded && tracked.request.operation() instanceof Operation.RaiseFloor) {
+      tally.count(Exercised.FLOOR_RAISED);
+    }
+  }
+
+  public void onRefusal(ServerMessage.RequestRefused refused) {
+    TrackedRequest tracked = requests.get(refused.sequence());
+    if (tracked != null && tracked.written && !tracked.rolledBack) {
+      throw new ViolationException("I4", tracked.request + " is refused and was written");
+    }
+  }
+
+  /**
+   * A record was rolled back, so earlier writes may be gone.
+   */
+  void onRollback() {
+    requests.values().forEach(tracked -> tracked.rolledBack = true);
+  }
+}

@@ -1,0 +1,305 @@
+package dev.incumbent.lab.simulation.client;
+
+import dev.incumbent.codec.Bytes;
+import dev.incumbent.core.protocol.Operation;
+import dev.incumbent.core.session.CandidacySettings;
+import dev.incumbent.core.session.CandidacySettings.HealthSettings;
+import dev.incumbent.core.session.CandidacySettings.PreferenceSettings;
+import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.fencing.FencingStep;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.lab.simulation.SimScenario;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.lab.simulation.runtime.SimNetwork;
+import dev.incumbent.lab.simulation.workload.AdminWorkload;
+import dev.incumbent.lab.simulation.workload.KeyClient;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.SortedMap;
+import java.util.TreeMap;
+import java.util.function.Consumer;
+
+/**
+ * The application in one process: its candidacies, one per election, their leaderships, and its connections to the fenced storage.
+ */
+public final class SimApplication {
+  /**
+   * How a process takes part in elections.
+   */
+  public enum Role {
+    /**
+     * Campaigns in every election, and rejoins it whenever a candidacy ends.
+     */
+    CANDIDATE,
+    /**
+     * Campaigns once in the first election, and only if that is vacant.
+     */
+    CALLER,
+    /**
+     * Does not campaign.
+     */
+    OPERATOR
+  }
+
+  private final SimWorld world;
+  private final SimClient client;
+  private final int number;
+  private final int incarnation;
+  private final SimLeases leases;
+  private final SimCalls calls;
+  private final SimObserver observer;
+  private final KeyClient keys;
+  private final List<SimLeadership> leaderships = new ArrayList<>();
+  private final TreeMap<Long, Integer> candidacies = new TreeMap<>();
+  private final List<SimNetwork.Pipe> requestPipes = new ArrayList<>();
+  private final List<SimNetwork.Pipe> replyPipes = new ArrayList<>();
+  private final List<FencingStep> fencingSteps;
+  private Role role = Role.CANDIDATE;
+  private long lastCandidacy;
+  private boolean closing;
+  private boolean unhealthy;
+  private boolean stuck;
+
+  SimApplication(SimWorld world, SimClient client, int number, int incarnation) {
+    this.world = world;
+    this.client = client;
+    this.number = number;
+    this.incarnation = incarnation;
+    leases = new SimLeases(client);
+    calls = new SimCalls(world);
+    observer = new SimObserver(world, client);
+    keys = new KeyClient(world, client);
+    fencingSteps = SimFencingAction.steps(world, client);
+  }
+
+  /**
+   * An election's name as it is stored. The second has an accent, and so two Unicode forms.
+   */
+  public static ElectionName electionName(int index) {
+    return new ElectionName((index == 1 ? "\u00e9" : "e") + (index + 1));
+  }
+
+  /**
+   * The name as this process spells it. Every second process uses the decomposed form.
+   */
+  private ElectionName electionAsSpelled(int index) {
+    List<ElectionName> forms = electionName(index).forms();
+    return forms.get(number % forms.size());
+  }
+
+  /** An election's first fence. */
+  public static String firstFence(String election) {
+    return "fence-" + election;
+  }
+
+  /** All fences of an election. */
+  List<String> fences(String election) {
+    List<String> fences = new ArrayList<>(List.of(firstFence(election)));
+    for (int i = 2; i <= world.scenario.shape().fences(); i++) {
+      fences.add(firstFence(election) + "-" + i);
+    }
+    return fences;
+  }
+
+  /**
+   * The fencing actions to run on each predecessor, in order.
+   */
+  List<FencingStep> fencingSteps() {
+    return fencingSteps;
+  }
+
+  public SimLeases leases() {
+    return leases;
+  }
+
+  public SimCalls calls() {
+    return calls;
+  }
+
+  public SimObserver observer() {
+    return observer;
+  }
+
+  /**
+   * Its client of the cluster's key-value store.
+   */
+  public KeyClient keys() {
+    return keys;
+  }
+
+  /**
+   * Stops its candidates from rejoining their elections.
+   */
+  void close() {
+    closing = true;
+  }
+
+  boolean isUnhealthy() {
+    return unhealthy;
+  }
+
+  public void setUnhealthy(boolean value) {
+    unhealthy = value;
+  }
+
+  public boolean isStuck() {
+    return stuck;
+  }
+
+  public void setStuck(boolean value) {
+    stuck = value;
+  }
+
+  void start(Role newRole) {
+    role = newRole;
+    SimMachine storage = world.storage.machine();
+    for (int i = 0; i < 2; i++) {
+      requestPipes.add(world.network.pipe(client.machine(), storage));
+      replyPipes.add(world.network.pipe(storage, client.machine()));
+    }
+    if (role == Role.CALLER) {
+      campaign(0);
+    }
+    if (role != Role.CANDIDATE) {
+      return;
+    }
+    for (int i = 0; i < world.scenario.shape().elections(); i++) {
+      campaign(i);
+    }
+    observer.start();
+    if (world.scenario.shape().keys()) {
+      keys.start();
+    }
+    if (world.scenario.shape().adminWorkload()) {
+      new AdminWorkload(world, client).start();
+    }
+  }
+
+  void campaign(int election) {
+    long candidacy = ++lastCandidacy;
+    candidacies.put(candidacy, election);
+    SimScenario.Shape shape = world.scenario.shape();
+    Operation.Campaign campaign =
+        new Operation.Campaign(
+            electionAsSpelled(election),
+            new CandidateName("c" + (number + 1)),
+            shape.preferred() && number == 0 ? 5 : 1,
+            revocation(candidacy),
+            fences(electionName(election).value()),
+            "host/" + number + "/" + incarnation + "/1",
+            Bytes.EMPTY,
+            role == Role.CALLER,
+            shape.lockDelayMillis());
+    client.deliver(new ClientEvent.Campaign(candidacy, campaign, settings(shape)));
+  }
+
+  private CandidacySettings settings(SimScenario.Shape shape) {
+    long ttlNanos = shape.timings().ttl().toNanos();
+    return new CandidacySettings(
+        OptionalLong.empty(),
+        true,
+        fencingSteps.stream().mapToLong(it -> it.timeout().toNanos()).sum(),
+        OptionalLong.empty(),
+        shape.healthChecked()
+            ? Optional.of(new HealthSettings(ttlNanos / 2, ttlNanos / 4, 2, 1, ttlNanos))
+            : Optional.empty(),
+        shape.preferred() && number == 0
+            ? Optional.of(new PreferenceSettings(ttlNanos, ttlNanos))
+            : Optional.empty());
+  }
+
+  Revocation revocation(long candidacy) {
+    boolean onSuspicion = (world.scenario.shape().onSuspicionMask() >> (number & 7) & 1) == 1;
+    return onSuspicion ? Revocation.ON_SUSPICION : Revocation.AFTER_LEASE;
+  }
+
+  /**
+   * The leaderships that have not ended.
+   */
+  public List<SimLeadership> leaderships() {
+    return leaderships;
+  }
+
+  /**
+   * Whether it leads that election, with work that is running and has had no stop signal.
+   */
+  public boolean leads(String election) {
+    return leaderships.stream().anyMatch(it -> it.isLeading() && it.election().equals(election));
+  }
+
+  /**
+   * Whether it has that leadership, and its lease is valid by the clock alone.
+   */
+  public boolean isValidByClock(ElectionName election, long token) {
+    return leaderships.stream()
+        .filter(it -> it.election().equals(election.value()) && it.token().value() == token)
+        .anyMatch(SimLeadership::isValidByClock);
+  }
+
+  boolean promote(ClientAction.Promote action) {
+    SimLeases.SimLease lease = leases.find(action.grant().generation());
+    if (lease == null) {
+      return false;
+    }
+    SimLeadership leadership = new SimLeadership(world, client, action, lease);
+    leaderships.add(leadership);
+    leadership.start();
+    return true;
+  }
+
+  boolean withLeadership(long candidacy, FencingToken token, Consumer<SimLeadership> action) {
+    for (SimLeadership leadership : List.copyOf(leaderships)) {
+      if (leadership.promote().candidacy() == candidacy && leadership.token().equals(token)) {
+        action.accept(leadership);
+        return true;
+      }
+    }
+    return false;
+  }
+
+  void remove(SimLeadership leadership) {
+    leaderships.remove(leadership);
+  }
+
+  /**
+   * A candidacy has ended. The candidate rejoins the election, immediately or after a backoff.
+   */
+  void onCandidacyFinished(long candidacy) {
+    Integer election = candidacies.remove(candidacy);
+    if (election != null && !closing && role == Role.CANDIDATE) {
+      long backoffMillis = client.random().chance(50) ? 0 : client.random().between(20, 400);
+      client.machine().after(backoffMillis * Scheduler.MILLI, () -> campaign(election));
+    }
+  }
+
+  /**
+   * The open candidacies by id, each with the index of its election.
+   */
+  public SortedMap<Long, Integer> candidacies() {
+    return candidacies;
+  }
+
+  public void sendToStorage(Runnable request) {
+    requestPipes.get(client.random().index(requestPipes.size())).send(request);
+  }
+
+  /**
+   * Sends a reply from the fenced storage back to this process.
+   */
+  public void replyFromStorage(Runnable answer) {
+    replyPipes.get(client.random().index(replyPipes.size())).send(answer);
+  }
+
+  void onCrash() {
+    replyPipes.forEach(SimNetwork.Pipe::close);
+    leaderships.clear();
+  }
+}

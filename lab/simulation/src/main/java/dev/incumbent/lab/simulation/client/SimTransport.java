@@ -1,0 +1,35 @@
+package dev.incumbent.lab.simulation.client;
+
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.lab.simulation.cluster.SimStream;
+import java.util.List;
+
+/**
+ * One client's connections to its coordinator. They end with the client's process.
+ */
+public interface SimTransport {
+  void connect(long connection, String address);
+
+  void disconnect(long connection);
+
+  void send(long connection, ClientMessage message);
+
+  /**
+   * Whether the client still receives messages on that connection.
+   */
+  boolean isOpen(long connection);
+
+  /**
+   * The client's process crashed.
+   *
+   * @param peersNotice whether the other ends notice immediately
+   */
+  void onCrash(boolean peersNotice);
+
+  /**
+   * Its network streams; empty for a private node, which needs none.
+   */
+  default List<SimStream> streams() {
+    return List.of();
+  }
+}

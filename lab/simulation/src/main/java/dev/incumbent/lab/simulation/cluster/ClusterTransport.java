@@ -1,0 +1,71 @@
+package dev.incumbent.lab.simulation.cluster;
+
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimTransport;
+import java.util.List;
+import java.util.TreeMap;
+
+/**
+ * A client's streams to the nodes of a cluster.
+ */
+final class ClusterTransport implements SimTransport {
+  private static final long STREAM_IDS_PER_CLIENT = 1_000_000;
+
+  private final SimWorld world;
+  private final RaftGroup group;
+  private final SimClient client;
+  private final long firstStreamId;
+  private final TreeMap<Long, SimStream> streams = new TreeMap<>();
+  private long streamsOpened;
+
+  ClusterTransport(SimWorld world, RaftGroup group, SimClient client, long clientId) {
+    this.world = world;
+    this.group = group;
+    this.client = client;
+    firstStreamId = clientId * STREAM_IDS_PER_CLIENT;
+  }
+
+  @Override
+  public void connect(long connection, String address) {
+    group
+        .find(address)
+        .ifPresent(
+            node -> {
+              long id = firstStreamId + ++streamsOpened;
+              streams.put(connection, new SimStream(world, id, client, connection, node));
+            });
+  }
+
+  @Override
+  public void disconnect(long connection) {
+    SimStream stream = streams.remove(connection);
+    if (stream != null) {
+      stream.closeByClient();
+    }
+  }
+
+  @Override
+  public void send(long connection, ClientMessage message) {
+    SimStream stream = streams.get(connection);
+    if (stream != null) {
+      stream.sendToNode(message);
+    }
+  }
+
+  @Override
+  public boolean isOpen(long connection) {
+    return streams.containsKey(connection);
+  }
+
+  @Override
+  public void onCrash(boolean peersNotice) {
+    streams.values().forEach(stream -> stream.onClientCrash(peersNotice));
+  }
+
+  @Override
+  public List<SimStream> streams() {
+    return List.copyOf(streams.values());
+  }
+}

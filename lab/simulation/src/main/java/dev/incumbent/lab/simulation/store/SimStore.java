@@ -1,0 +1,237 @@
+package dev.incumbent.lab.simulation.store;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.lab.simulation.Exercised;
+import dev.incumbent.lab.simulation.SimCoordinator;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimTransport;
+import dev.incumbent.lab.simulation.fault.FaultInjector;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.store.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+
+/**
+ * A compare-and-set store as the coordinator, with one versioned record per election. It keeps every acknowledged write until a fault deletes a record or rolls it back.
+ *
+ * <p>Each process has its own {@link PrivateNode}, and processes interact only through this store.
+ */
+public final class SimStore implements SimCoordinator {
+  private static final String LABEL = "records";
+
+  /**
+   * A conditional write from a process.
+   *
+   * @param seenToken the largest token that the process had seen when it sent the write
+   */
+  public record Write(
+      ElectionName election,
+      long ifVersion,
+      StoredRecord next,
+      Optional<String> server,
+      PrivateNode writer,
+      long seenToken) {}
+
+  private record Change(ElectionName election, Optional<StoredRecord> before) {}
+
+  private final SimWorld world;
+  private final SimMachine machine;
+  private final SeededRandom random;
+  private final TreeMap<ElectionName, StoredRecord> records = new TreeMap<>();
+  private final List<Change> changes = new ArrayList<>();
+  private final List<SimStoreCalls> watchers = new ArrayList<>();
+  private final CallFaults callFaults;
+  private final SeededRandom readRandom;
+  private int server = 1;
+
+  public SimStore(SimWorld world) {
+    this.world = world;
+    machine = world.newMachine(0, LABEL);
+    random = world.random(LABEL);
+    readRandom = world.random("reads of " + LABEL);
+    callFaults = new CallFaults(world);
+  }
+
+  SimMachine machine() {
+    return machine;
+  }
+
+  SeededRandom random() {
+    return random;
+  }
+
+  CallFaults callFaults() {
+    return callFaults;
+  }
+
+  @Override
+  public List<SimMachine> machines() {
+    return List.of(machine);
+  }
+
+  @Override
+  public List<String> addresses() {
+    return List.of(LABEL);
+  }
+
+  @Override
+  public SimTransport newTransport(SimClient client, long clientId) {
+    return new PrivateNode(world, this, client);
+  }
+
+  @Override
+  public Faults faults(FaultInjector injector) {
+    return new StoreFaults(world, this, injector);
+  }
+
+  @Override
+  public void start() {
+    machine.start();
+  }
+
+  @Override
+  public void connectivityChanged() {
+    // The network buffers messages across a cut, and the store has no state to update.
+  }
+
+  @Override
+  public Optional<ElectionView> election(ElectionName name) {
+    return read(name).flatMap(it -> decode(name, it).view());
+  }
+
+  @Override
+  public long lastToken(ElectionName name) {
+    return read(name).map(StoredRecord::token).orElse(0L);
+  }
+
+  public static RecordState decode(ElectionName name, StoredRecord stored) {
+    return RecordState.decode(name, stored.body());
+  }
+
+  /**
+   * The identity of the server that answers. It changes at a failover.
+   */
+  String server() {
+    return "server " + server;
+  }
+
+  Optional<StoredRecord> read(ElectionName name) {
+    return Optional.ofNullable(records.get(name));
+  }
+
+  /**
+   * Reads a record. If the store declares stale reads, half of them return an earlier version.
+   */
+  Optional<StoredRecord> readPossiblyStale(ElectionName name) {
+    boolean stale = world.scenario.shape().store().orElseThrow().staleReads();
+    if (!stale || readRandom.chance(50)) {
+      return read(name);
+    }
+    world.tally.count(Exercised.RECORDS_STALE);
+    List<Change> history = changes.stream().filter(it -> it.election().equals(name)).toList();
+    int versionsBack = (int) readRandom.between(1, readRandom.chance(80) ? 4 : 1 + history.size());
+    return history.size() < versionsBack ? read(name) : history.get(history.size() - versionsBack).before();
+  }
+
+  /**
+   * Returns the record as it was before its last change.
+   */
+  Optional<StoredRecord> readPrevious(ElectionName name) {
+    for (int i = changes.size() - 1; i >= 0; i--) {
+      if (changes.get(i).election().equals(name)) {
+        return changes.get(i).before();
+      }
+    }
+    return read(name);
+  }
+
+  List<ElectionName> list(String prefix, String after, int limit) {
+    return records.keySet().stream()
+        .filter(it -> it.value().startsWith(prefix) && it.value().compareTo(after) > 0)
+        .limit(limit)
+        .toList();
+  }
+
+  /**
+   * Compares and writes atomically. Returns whether the record was written.
+   */
+  boolean compareAndSet(Write write) {
+    ElectionName name = write.election();
+    Optional<StoredRecord> before = read(name);
+    long version = before.map(StoredRecord::version).orElse(0L);
+    boolean isSameServer = write.server().isEmpty() || write.server().equals(Optional.of(server()));
+    if (!world.mutation.compareAndSetSucceeds(isSameServer && version == write.ifVersion())) {
+      world.tally.count(Exercised.RECORD_CONFLICT);
+      return false;
+    }
+    put(name, Optional.of(write.next()));
+    world.invariants.records().onWrite(world, write, before);
+    if (!world.mutation.retainsRecord(write.next())) {
+      records.remove(name);
+    }
+    List.copyOf(watchers).forEach(it -> it.notifyOfChange(name));
+    return true;
+  }
+
+  private void put(ElectionName name, Optional<StoredRecord> next) {
+    changes.add(new Change(name, read(name)));
+    next.ifPresentOrElse(it -> records.put(name, it), () -> records.remove(name));
+  }
+
+  void watch(SimStoreCalls calls) {
+    watchers.add(calls);
+  }
+
+  void unwatch(SimStoreCalls calls) {
+    watchers.remove(calls);
+  }
+
+  /**
+   * Deletes a record from outside the protocol.
+   */
+  void delete(ElectionName name) {
+    if (read(name).isPresent()) {
+      world.invariants.records().onRollback(world, name, read(name), Optional.empty(), false);
+      world.invariants.recordReads().onRollback(name);
+      put(name, Optional.empty());
+    }
+  }
+
+  /**
+   * Fails over to a replica that has only the first {@code replicated} changes.
+   */
+  void failOver(int replicated) {
+    server++;
+    rollBack(changes.size() - replicated, true);
+  }
+
+  /**
+   * Rolls back the last {@code changeCount} changes, across all records.
+   */
+  void restore(int changeCount) {
+    rollBack(changeCount, false);
+  }
+
+  private void rollBack(int changeCount, boolean toAnotherServer) {
+    TreeMap<ElectionName, Optional<StoredRecord>> earlier = new TreeMap<>();
+    for (int i = changes.size() - 1; i >= Math.max(0, changes.size() - changeCount); i--) {
+      earlier.put(changes.get(i).election(), changes.get(i).before());
+    }
+    earlier.forEach(
+        (name, record) -> {
+          world.invariants.records().onRollback(world, name, read(name), record, toAnotherServer);
+          world.invariants.recordReads().onRollback(name);
+          put(name, record);
+        });
+  }
+
+  int changeCount() {
+    return changes.size();
+  }
+}

@@ -1,0 +1,133 @@
+package dev.incumbent.lab.simulation.workload;
+
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.fencing.GrantId;
+import dev.incumbent.lab.simulation.Exercised;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimLeadership;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import java.util.List;
+
+/**
+ * A leader's work: it repeatedly checks that its leadership is valid, and then writes to the fenced storage. Its process may be paused between the check and the write, and sometimes it does not stop in time.
+ */
+public final class LeaderWork {
+  private final SimWorld world;
+  private final SimClient client;
+  private final SimLeadership leadership;
+  private final SeededRandom random;
+  private boolean stopping;
+
+  public LeaderWork(SimWorld world, SimClient client, SimLeadership leadership) {
+    this.world = world;
+    this.client = client;
+    this.leadership = leadership;
+    random = client.random();
+  }
+
+  public void start() {
+    scheduleStep();
+  }
+
+  private void scheduleStep() {
+    client.machine().after(random.between(30, 250) * Scheduler.MILLI, this::step);
+  }
+
+  private void step() {
+    if (!leadership.isWorking() || stopping) {
+      return;
+    }
+    if (leadership.isStopped()) {
+      stop();
+    } else if (!world.faultFree && random.nextLong(400) == 0) {
+      leadership.onWorkReturned();
+    } else if (givesUp()) {
+      world.tally.count(Exercised.GIVE_UP);
+      leadership.giveUp();
+    } else {
+      world.listener.onValidityCheck(client, leadership);
+      client.machine().after(random.between(0, 10) * Scheduler.MILLI / 5, this::write);
+      scheduleStep();
+    }
+  }
+
+  /**
+   * In every tenth seed, work occasionally gives up a valid leadership.
+   */
+  private boolean givesUp() {
+    return !world.faultFree && world.scenario.seed() % 10 == 7 && random.nextLong(40) == 0;
+  }
+
+  /**
+   * Sends the write without checking again, whatever has happened since the check.
+   */
+  private void write() {
+    FencingToken token = leadership.token();
+    GrantId grant = leadership.promote().grant().grant();
+    List<String> fences = leadership.fences();
+    String fence = fences.size() == 1 ? fences.get(0) : fences.get(random.index(fences.size()));
+    long value = world.invariants.fences().nextValue();
+    Runnable arrival =
+        random.nextLong(8) == 0
+            ? () -> writeInTransaction(fence, token, grant, value)
+            : () -> writeAtomically(fence, token, grant, value);
+    client.application().sendToStorage(world.listener.interceptWrite(client, arrival));
+  }
+
+  private void writeAtomically(String fence, FencingToken token, GrantId grant, long value) {
+    boolean rejected = world.storage.write(fence, token, grant, value).isPresent();
+    client.application().replyFromStorage(() -> onReply(value, !rejected));
+  }
+
+  private void writeInTransaction(String fence, FencingToken token, GrantId grant, long value) {
+    FencedStorage.Transaction transaction = world.storage.beginTransaction(fence, token, grant, value);
+    if (transaction == null) {
+      client.application().replyFromStorage(() -> onReply(value, false));
+      return;
+    }
+    world.tally.count(Exercised.HALF_WRITE);
+    client
+        .application()
+        .replyFromStorage(
+            () ->
+                client
+                    .machine()
+                    .after(random.between(0, 30) * Scheduler.MILLI, () -> commit(transaction, value)));
+    // Like a database, the storage aborts the transaction of a client that has gone silent.
+    world.storage.machine().after(4_000 * Scheduler.MILLI, transaction::end);
+  }
+
+  private void commit(FencedStorage.Transaction transaction, long value) {
+    client
+        .application()
+        .sendToStorage(
+            () -> {
+              boolean committed = transaction.commit();
+              client.application().replyFromStorage(() -> onReply(value, committed));
+            });
+  }
+
+  private void onReply(long value, boolean committed) {
+    world.invariants.fences().onReply(value, committed);
+    if (!committed && leadership.isWorking()) {
+      stop();
+    }
+  }
+
+  /**
+   * Handles the stop signal. The work returns after a delay, which is long if it is stuck.
+   */
+  public void stop() {
+    if (!stopping) {
+      stopping = true;
+      long millis = random.between(1, 40);
+      if (client.application().isStuck()) {
+        millis += random.between(1, 4) * world.scenario.shape().ttlMillis() / 2;
+        world.tally.count(Exercised.DRAIN_OVERRUN);
+      }
+      client.machine().after(millis * Scheduler.MILLI, leadership::onWorkReturned);
+    }
+  }
+}

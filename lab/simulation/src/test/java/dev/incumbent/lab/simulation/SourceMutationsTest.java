@@ -1,0 +1,155 @@
+package dev.incumbent.lab.simulation;
+
+import java.nio.file.Path;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/**
+ * The simulation detects each of these source mutations within a stated number of seeds.
+ */
+@Tag("long")
+class SourceMutationsTest {
+  @TempDir private Path directory;
+
+  private void assertDetected(long knownSeed, long maxSeeds, String invariant, SourceMutation mutation)
+      throws Exception {
+    try (mutation) {
+      for (long seed : Seeds.from(knownSeed, maxSeeds)) {
+        if (mutation.violation(seed).filter(it -> it.startsWith(invariant + ":")).isPresent()) {
+          return;
+        }
+      }
+      throw new AssertionError("no " + invariant + " is violated in " + maxSeeds + " seeds");
+    }
+  }
+
+  @Test
+  void rule3_detectsARenewalAcknowledgedAfterAProposedExpiry() throws Exception {
+    assertDetected(
+        948,
+        2_000,
+        "I7",
+        new SourceMutation(
+            "dev/incumbent/core/node/SessionLeases",
+            directory,
+            "    if (lease.expiring) {",
+            "    if (lease.ttlMillis < 0) {",
+            "return lease != null && lease.expiring;",
+            "return false;"));
+  }
+
+  @Test
+  void store_detectsAStaleReadMistakenForARollback() throws Exception {
+    assertDetected(
+        200,
+        300,
+        "I12",
+        new SourceMutation(
+            "dev/incumbent/core/records/StaleReadGuard",
+            directory,
+            "return (refuted && !retryTimer.isWaiting()) || isPatienceOver();",
+            "return true;"));
+  }
+
+  @Test
+  void store_detectsAnAgeMeasuredFromAPossiblyStaleRead() throws Exception {
+    assertDetected(
+        174,
+        700,
+        "I6",
+        new SourceMutation(
+            "dev/incumbent/core/records/RecordSync",
+            directory,
+            "if (!step.capabilities().staleReads()) {",
+            "if (sentNanos != 0) {"));
+  }
+
+  @Test
+  void store_detectsARemovalThatResetsTheTokens() throws Exception {
+    assertDetected(
+        48,
+        100,
+        "I2",
+        new SourceMutation(
+            "dev/incumbent/core/machine/RecordMachine",
+            directory,
+            "state.index(), state.totals(), left)",
+            "state.index(), StateTables.Totals.ZERO, left)"));
+  }
+
+  @Test
+  void store_detectsAHeartbeatThatDoesNotRestartTheLease() throws Exception {
+    assertDetected(
+        1,
+        100,
+        "I12",
+        new SourceMutation(
+            "dev/incumbent/core/records/ObservedDeadlines",
+            directory,
+            "new Heartbeat(it.session(), it.heartbeat())",
+            "new Heartbeat(it.session(), 0)"));
+  }
+
+  @Test
+  void store_detectsADelayOfOneTurnPerDeadWaiter() throws Exception {
+    assertDetected(
+        1,
+        300,
+        "L-1",
+        new SourceMutation(
+            "dev/incumbent/core/records/TakeoverOrder", directory, " / others.size();", ";"));
+  }
+
+  @Test
+  void store_detectsACallerThatIgnoresAnOverdueHolder() throws Exception {
+    assertDetected(
+        1,
+        300,
+        "L-1",
+        new SourceMutation(
+            "dev/incumbent/core/records/DeadProcessWatch",
+            directory,
+            "stamp.isStalled();",
+            "false;"));
+  }
+
+  @Test
+  void store_detectsAnOperatorThatDoesNotWatchARevokedHolder() throws Exception {
+    assertDetected(
+        1,
+        300,
+        "L-1",
+        new SourceMutation(
+            "dev/incumbent/core/records/DeadProcessWatch",
+            directory,
+            "revoked.isPresent() && ",
+            "false && "));
+  }
+
+  @Test
+  void s4_detectsALeaderWithAnUnclaimedFence() throws Exception {
+    assertDetected(
+        1,
+        20,
+        "S-4",
+        new SourceMutation(
+            "dev/incumbent/core/session/PromotionProtocol",
+            directory,
+            "if (failure.isEmpty() && !claims.isEmpty()) {",
+            "if (failure.isEmpty() && claims.size() > 1) {"));
+  }
+
+  @Test
+  void s4_detectsALeaderWithAnUnfencedPredecessor() throws Exception {
+    assertDetected(
+        156,
+        500,
+        "S-4",
+        new SourceMutation(
+            "dev/incumbent/core/session/PromotionProtocol",
+            directory,
+            "if (step.action().must()) {",
+            "if (step.action().timeout().isNegative()) {"));
+  }
+}
