@@ -1,0 +1,121 @@
+package dev.incumbent.lab.simulation.check;
+
+import dev.incumbent.core.machine.ApplyResult;
+import dev.incumbent.core.machine.CoordinatorState;
+import dev.incumbent.core.protocol.Command;
+import dev.incumbent.core.session.RenewedLease;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimLeadership;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.runtime.Scheduler;
+import dev.incumbent.session.SessionId;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Checks I7 and I9.
+ *
+ * <p>I7: two leaderships of one election are never valid at the same time if the older one is {@code AFTER_LEASE}, and no session expires while its client's lease is valid.
+ *
+ * <p>I9: a leader gets its stop signal by its deadline, whatever the coordinator does.
+ */
+public final class LeaseCheck {
+  /**
+   * How late a running process may get the signal, since simultaneous events run in some order.
+   */
+  static final long SLACK_NANOS = 2 * Scheduler.MILLI;
+
+  /**
+   * A leadership as its own process sees it.
+   *
+   * @param leadsOn whether its work is running and has had no stop signal
+   */
+  public record Seen(String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
+
+  private final List<SimLeadership> valid = new ArrayList<>();
+
+  void check(SimWorld world, boolean checksLeases, long nowNanos) {
+    valid.clear();
+    for (SimProcess process : world.processes) {
+      SimClient client = process.client();
+      if (client != null) {
+        for (SimLeadership leadership : client.application().leaderships()) {
+          if (process.machine().isRunning()) {
+            checkDeadline(leadership, process, nowNanos);
+          }
+          if (checksLeases && leadership.isValidByClock()) {
+            checkDisjoint(world, leadership);
+            valid.add(leadership);
+          }
+        }
+      }
+    }
+  }
+
+  /**
+   * I7: no session that this entry expires may have a valid lease at its client.
+   */
+  static void checkExpiries(SimWorld world, ApplyResult applied, CoordinatorState state) {
+    for (Command command : applied.entry().commands()) {
+      if (command instanceof Command.ExpireSession expiry
+          && state.session(expiry.session()).isEmpty()) {
+        world.processes.forEach(process -> checkExpiry(process.client(), expiry.session()));
+      }
+    }
+  }
+
+  /**
+   * I7: if the expiring session is this client's, the client must have no valid lease.
+   */
+  static void checkExpiry(@Nullable SimClient client, SessionId session) {
+    if (client != null
+        && client.session().equals(Optional.of(session))
+        && client.application().leases().anyValid()) {
+      throw new ViolationException(
+          "I7", "session " + session + " expires while the lease of " + client + " is valid");
+    }
+  }
+
+  private void checkDisjoint(SimWorld world, SimLeadership leadership) {
+    for (SimLeadership other : valid) {
+      if (other.election().equals(leadership.election())
+          && !world.invariants.records().allowsOverlap(other, leadership)) {
+        checkOverlapAllowed(other.seen(), leadership.seen());
+      }
+    }
+  }
+
+  /**
+   * Both leaderships are valid now, which is legal only if the older is {@code ON_SUSPICION}.
+   */
+  static void checkOverlapAllowed(Seen one, Seen other) {
+    Seen older = one.token() < other.token() ? one : other;
+    if (one.token() != other.token() && older.revocation() == Revocation.AFTER_LEASE) {
+      throw new ViolationException("I7", one + " and " + other + " are valid at once");
+    }
+  }
+
+  private static void checkDeadline(
+      SimLeadership leadership, SimProcess process, long nowNanos) {
+    Optional<RenewedLease> lease = leadership.lease();
+    if (leadership.isLeading()
+        && lease.isPresent()
+        && nowNanos - process.machine().runningSinceNanos() > SLACK_NANOS) {
+      checkStopped(leadership.seen(), process.machine().clock().nanos() - lease.get().deadlineNanos());
+    }
+  }
+
+  /**
+   * @param lateNanos the time since the leadership's deadline
+   */
+  static void checkStopped(Seen leadership, long lateNanos) {
+    if (leadership.leadsOn() && lateNanos > SLACK_NANOS) {
+      throw new ViolationException(
+          "I9", leadership + " was not told to stop " + lateNanos + " ns after its deadline");
+    }
+  }
+}

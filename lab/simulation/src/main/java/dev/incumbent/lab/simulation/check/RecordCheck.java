@@ -1,0 +1,253 @@
+package dev.incumbent.lab.simulation.check;
+
+import dev.incumbent.core.machine.RecordState;
+import dev.incumbent.election.ElectionEvent;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.lab.simulation.Exercised;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimLeadership;
+import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.store.PrivateNode;
+import dev.incumbent.lab.simulation.store.SimStore;
+import dev.incumbent.session.SessionId;
+import dev.incumbent.store.StoredRecord;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * Checks the writes to a compare-and-set store, in the order in which they take effect: I2, I3 and C-1 (through {@link GrantCheck}); the stricter half of I7 (a holder does not expire while its client's lease is valid); and I4 (a write replaces only a state that its writer knew).
+ *
+ * <p>After a record is deleted or rolled back, S-1 and S-2 promise less, and this class requires exactly that: a process grants only tokens above the largest that it has seen, and grants nothing while a lease that it has seen may still be valid. After a failover to another server, S-2 holds for every process that had read the record before.
+ */
+public final class RecordCheck {
+  /**
+   * A lease that a rollback removed from a record, and the processes that had seen it there.
+   */
+  private record LostLease(
+      ElectionName election, Optional<RecordState.Lease> lease, List<SimClient> witnesses) {
+    long token() {
+      return lease.map(it -> it.token().value()).orElse(0L);
+    }
+
+    boolean isHeldAgainIn(RecordState state) {
+      return election.equals(state.name())
+          && lease.map(it -> isSame(it, state.lease())).orElse(false);
+    }
+
+    private static boolean isSame(RecordState.Lease one, Optional<RecordState.Lease> other) {
+      return other
+          .filter(it -> it.session().equals(one.session()) && it.token().equals(one.token()))
+          .isPresent();
+    }
+  }
+
+  /**
+   * Caches the last write, to avoid decoding it again.
+   */
+  private record Decoded(StoredRecord stored, RecordState state) {}
+
+  private final GrantCheck grants;
+  private final boolean checksLeases;
+  private final RecordObserverCheck observers = new RecordObserverCheck();
+  private final List<LostLease> lostLeases = new ArrayList<>();
+  private final TreeMap<ElectionName, Decoded> lastWritten = new TreeMap<>();
+  private final TreeSet<ElectionName> rolledBack = new TreeSet<>();
+
+  RecordCheck(GrantCheck grants, boolean checksLeases) {
+    this.grants = grants;
+    this.checksLeases = checksLeases;
+  }
+
+  ObserverCheck observers() {
+    return observers;
+  }
+
+  /**
+   * Checks a write that has taken effect.
+   */
+  public void onWrite(SimWorld world, SimStore.Write write, Optional<StoredRecord> replaced) {
+    RecordState before = state(write.election(), replaced);
+    RecordState after = SimStore.decode(write.election(), write.next());
+    lastWritten.put(write.election(), new Decoded(write.next(), after));
+    world.invariants.recordReads().onWrite(after);
+    List<ElectionEvent> events = after.eventsAfter(after.index() - 1).orElse(List.of());
+    if (checksLeases) {
+      checkExpiries(world, write, events);
+    }
+    if (!descendsFrom(before, after)) {
+      onRepair(world, replaced, after, events);
+    } else {
+      observers.onWrite(write.election(), events);
+    }
+    grants.onEvents(events);
+    if (after.view().isEmpty()) {
+      grants.onRemoval(after.name());
+    }
+    events.forEach(event -> checkAboveSeenToken(write, event));
+    write.writer().replies().onWrite(after);
+    forgetRewrittenLeases(write, after);
+  }
+
+  private RecordState state(ElectionName name, Optional<StoredRecord> stored) {
+    Decoded known = lastWritten.get(name);
+    if (known != null && stored.filter(known.stored()::equals).isPresent()) {
+      return known.state();
+    }
+    return stored.map(it -> SimStore.decode(name, it)).orElseGet(() -> RecordState.none(name));
+  }
+
+  /**
+   * Whether the writer knew the state that it replaced.
+   */
+  private static boolean descendsFrom(RecordState before, RecordState after) {
+    return before
+        .lastMark()
+        .map(mark -> after.has(mark).equals(Optional.of(true)))
+        .orElse(after.index() == 1);
+  }
+
+  /**
+   * A write replaced a state that its writer did not know, which is legal only after a rollback.
+   */
+  private void onRepair(
+      SimWorld world,
+      Optional<StoredRecord> replaced,
+      RecordState after,
+      List<ElectionEvent> events) {
+    if (!rolledBack.contains(after.name())) {
+      throw new ViolationException(
+          "I4", "a write of '" + after.name() + "' replaces one that its writer did not know");
+    }
+    world.tally.count(Exercised.RECORD_HEALED);
+    replaced.ifPresent(it -> recordLostLease(world, after.name(), it, false));
+    grants.resetTo(after.name(), 0, heldTokenBefore(after, events));
+    observers.startBranch(after);
+  }
+
+  /**
+   * The token that was held before these events; 0 if none was.
+   */
+  private static long heldTokenBefore(RecordState after, List<ElectionEvent> events) {
+    for (ElectionEvent event : events) {
+      if (event.kind() == ElectionEvent.Kind.ENDED) {
+        return event.token().orElseThrow().value();
+      } else if (event.kind() == ElectionEvent.Kind.GRANTED) {
+        return 0;
+      }
+    }
+    return heldToken(after);
+  }
+
+  private static long heldToken(RecordState state) {
+    return state.lease().map(it -> it.token().value()).orElse(0L);
+  }
+
+  private static void checkAboveSeenToken(SimStore.Write write, ElectionEvent event) {
+    if (event.kind() == ElectionEvent.Kind.GRANTED
+        && event.token().orElseThrow().value() <= write.seenToken()) {
+      throw new ViolationException(
+          "I3", write.writer() + " had been shown token " + write.seenToken() + ": " + event);
+    }
+  }
+
+  private void checkExpiries(SimWorld world, SimStore.Write write, List<ElectionEvent> events) {
+    for (ElectionEvent event : events) {
+      if (event.reason().equals(Optional.of(EndReason.EXPIRED))) {
+        for (SimProcess process : world.processes) {
+          SimClient client = process.client();
+          if (client != null && client != write.writer().client()) {
+            checkExpiry(event, client, write.writer().client());
+          }
+        }
+      }
+    }
+  }
+
+  private void checkExpiry(ElectionEvent event, SimClient holder, SimClient other) {
+    long token = event.token().orElseThrow().value();
+    boolean mayHaveEndedEarlier = rolledBack.contains(event.election());
+    if (wasLostUnseen(event.election(), token, other)
+        || (mayHaveEndedEarlier && !holder.application().isValidByClock(event.election(), token))) {
+      return;
+    }
+    LeaseCheck.checkExpiry(holder, event.session());
+  }
+
+  /**
+   * The record is about to be rolled back or deleted. No process is notified.
+   */
+  public void onRollback(
+      SimWorld world,
+      ElectionName name,
+      Optional<StoredRecord> from,
+      Optional<StoredRecord> to,
+      boolean toAnotherServer) {
+    rolledBack.add(name);
+    from.ifPresent(it -> recordLostLease(world, name, it, toAnotherServer));
+    RecordState state = state(name, to);
+    grants.resetTo(name, state.lastToken(), heldToken(state));
+    observers.startBranch(state);
+    for (SimProcess process : world.processes) {
+      SimClient client = process.client();
+      if (client != null && client.transport() instanceof PrivateNode node) {
+        node.replies().onRollback();
+      }
+    }
+  }
+
+  /**
+   * @param allReadersNotice whether every process that had read the record detects the rollback
+   */
+  private void recordLostLease(SimWorld world, ElectionName name, StoredRecord stored, boolean allReadersNotice) {
+    Optional<RecordState.Lease> lease = SimStore.decode(name, stored).lease();
+    List<SimClient> witnesses = new ArrayList<>();
+    for (SimProcess process : world.processes) {
+      SimClient client = process.client();
+      if (client != null
+          && client.transport() instanceof PrivateNode node
+          && (allReadersNotice ? node.hasSeen(name) : node.lastSaw(name, stored.version()))) {
+        witnesses.add(client);
+      }
+    }
+    lostLeases.add(new LostLease(name, lease, witnesses));
+  }
+
+  /**
+   * Once the holder has written its lease into the record again, every process can see it.
+   */
+  private void forgetRewrittenLeases(SimStore.Write write, RecordState after) {
+    Optional<SessionId> writer = write.writer().client().session();
+    if (after.lease().map(RecordState.Lease::session).equals(writer)) {
+      lostLeases.removeIf(it -> it.isHeldAgainIn(after));
+    }
+  }
+
+  /**
+   * Whether a rollback exempts these two leaderships from I7.
+   */
+  boolean allowsOverlap(SimLeadership one, SimLeadership other) {
+    return wasLostUnseen(one, other.client()) || wasLostUnseen(other, one.client());
+  }
+
+  private boolean wasLostUnseen(SimLeadership holder, SimClient other) {
+    return !lostLeases.isEmpty()
+        && wasLostUnseen(new ElectionName(holder.election()), holder.token().value(), other);
+  }
+
+  /**
+   * Whether a rollback removed that lease before the other process had seen it.
+   */
+  private boolean wasLostUnseen(ElectionName election, long token, SimClient other) {
+    return lostLeases.stream()
+        .anyMatch(
+            it ->
+                it.election().equals(election)
+                    && it.token() == token
+                    && !it.witnesses().contains(other));
+  }
+}

@@ -1,0 +1,164 @@
+package dev.incumbent.lab.simulation.client;
+
+import dev.incumbent.core.access.SessionOwner;
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.core.session.ClientProtocol;
+import dev.incumbent.core.session.ClientSettings;
+import dev.incumbent.core.session.ClockReading;
+import dev.incumbent.lab.simulation.SimScenario;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.cluster.SimCredentials;
+import dev.incumbent.lab.simulation.cluster.SimStream;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.session.SessionId;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+
+/**
+ * The client of one incarnation of a process. It hosts the production {@link ClientProtocol}.
+ */
+public final class SimClient {
+  private final SimWorld world;
+  private final SimMachine machine;
+  private final SeededRandom random;
+  private final ClientProtocol protocol;
+  private final SimClientActions actions;
+  private final SimApplication application;
+  private final String name;
+  private final SimTransport transport;
+  private long scheduledWakeUpNanos = Long.MIN_VALUE;
+  private long wakeUpCount;
+  private Optional<SessionId> session = Optional.empty();
+
+  SimClient(SimWorld world, SimMachine machine, int number, int incarnation) {
+    this.world = world;
+    this.machine = machine;
+    random = world.random("client " + machine + " " + incarnation);
+    name = machine + "#" + incarnation;
+    transport = world.coordinator.newTransport(this, number * 1_000L + incarnation);
+    application = new SimApplication(world, this, number, incarnation);
+    actions = new SimClientActions(world, this, application);
+    protocol = new ClientProtocol(settings(), random, machine.clock().read());
+  }
+
+  private ClientSettings settings() {
+    SimScenario.Shape shape = world.scenario.shape();
+    SessionOwner owner = new SessionOwner(SimCredentials.of(world, machine.toString()).name());
+    return new ClientSettings(
+            shape.timings(),
+            machine.toString(),
+            world.coordinator.addresses(),
+            OptionalLong.of(3 * shape.timings().ttl().toNanos()),
+            OptionalLong.of(ClientSettings.defaultMaxWallGainMillis(shape.timings())),
+            shape.store().isEmpty())
+        .withOwner(() -> owner);
+  }
+
+  public SimMachine machine() {
+    return machine;
+  }
+
+  public SeededRandom random() {
+    return random;
+  }
+
+  public SimApplication application() {
+    return application;
+  }
+
+  void start(SimApplication.Role role) {
+    deliver(new ClientEvent.Started());
+    application.start(role);
+  }
+
+  void onCrash(boolean peersNotice) {
+    transport.onCrash(peersNotice);
+    application.onCrash();
+    world.invariants.callbacks().onCrash(this);
+  }
+
+  public void close() {
+    application.close();
+    deliver(new ClientEvent.Close());
+  }
+
+  /**
+   * Delivers an event to the protocol now, or when the machine resumes.
+   */
+  public void deliver(ClientEvent event) {
+    machine.after(0, () -> handle(event));
+  }
+
+  private void handle(ClientEvent event) {
+    world.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
+    ClockReading now = machine.clock().read();
+    List<ClientAction> decided = world.mutation.clientActions(protocol.on(event, now));
+    world.listener.onEvent(this, event, decided);
+    decided.forEach(action -> action.match(actions));
+    scheduleWakeUp();
+  }
+
+  private void scheduleWakeUp() {
+    OptionalLong wakeAt = protocol.wakeAtNanos();
+    if (wakeAt.isEmpty()) {
+      return;
+    }
+    long realNanos = Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+    if (realNanos != scheduledWakeUpNanos) {
+      scheduledWakeUpNanos = realNanos;
+      long wakeUp = ++wakeUpCount;
+      machine.at(
+          realNanos,
+          () -> {
+            if (wakeUp == wakeUpCount) {
+              scheduledWakeUpNanos = Long.MIN_VALUE;
+              handle(new ClientEvent.Woken());
+            }
+          });
+    }
+  }
+
+  public void receive(long connection, ServerMessage message) {
+    for (ServerMessage delivered : world.mutation.clientMessages(message)) {
+      if (transport.isOpen(connection)) {
+        handle(new ClientEvent.Received(connection, delivered));
+      }
+    }
+  }
+
+  public SimTransport transport() {
+    return transport;
+  }
+
+  /**
+   * The session that it last opened or renewed.
+   */
+  public Optional<SessionId> session() {
+    return session;
+  }
+
+  void send(ClientAction.Send action) {
+    if (action.message() instanceof ClientMessage.Renew renew) {
+      session = Optional.of(renew.session());
+    } else if (action.message() instanceof ClientMessage.Open open) {
+      session = Optional.of(open.session());
+    } else if (action.message() instanceof ClientMessage.Request request) {
+      application.calls().onSent(request);
+    }
+    transport.send(action.connection(), action.message());
+  }
+
+  public List<SimStream> streams() {
+    return transport.streams();
+  }
+
+  @Override
+  public String toString() {
+    return name;
+  }
+}

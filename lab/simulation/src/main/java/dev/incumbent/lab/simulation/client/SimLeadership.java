@@ -1,0 +1,184 @@
+package dev.incumbent.lab.simulation.client;
+
+import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.core.session.RenewedLease;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.EndReason;
+import dev.incumbent.election.Revocation;
+import dev.incumbent.election.StopSignal.Cause;
+import dev.incumbent.error.Failure;
+import dev.incumbent.fencing.FencingToken;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.check.LeaseCheck;
+import dev.incumbent.lab.simulation.workload.KeyWriter;
+import dev.incumbent.lab.simulation.workload.LeaderWork;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One leadership in its process. It claims its fences, and then runs its work until it gets the stop signal or finds that its lease has expired.
+ */
+public final class SimLeadership {
+  private final SimWorld world;
+  private final SimClient client;
+  private final ClientAction.Promote promote;
+  private final Revocation revocation;
+  private final SimPromotion promotion;
+  private final LeaderWork work;
+  private SimLeases.SimLease lease;
+  private @Nullable Cause stopCause;
+  private boolean workStarted;
+  private boolean workReturned;
+
+  SimLeadership(
+      SimWorld world, SimClient client, ClientAction.Promote promote, SimLeases.SimLease lease) {
+    this.world = world;
+    this.client = client;
+    this.promote = promote;
+    this.lease = lease;
+    revocation = client.application().revocation(promote.candidacy());
+    promotion = new SimPromotion(world, client, this);
+    work = new LeaderWork(world, client, this);
+  }
+
+  public ClientAction.Promote promote() {
+    return promote;
+  }
+
+  public FencingToken token() {
+    return promote.grant().token();
+  }
+
+  CandidateName candidate() {
+    return promote.grant().candidate();
+  }
+
+  public SimClient client() {
+    return client;
+  }
+
+  public String election() {
+    return promote.grant().election().value();
+  }
+
+  void start() {
+    promotion.start();
+  }
+
+  /**
+   * Its lease; empty once that is lost.
+   */
+  public Optional<RenewedLease> lease() {
+    return lease.peek().renewed();
+  }
+
+  /** The fences that its candidate can claim. */
+  public List<String> fences() {
+    return client.application().fences(election());
+  }
+
+  public LeaseCheck.Seen seen() {
+    return new LeaseCheck.Seen(election(), token().value(), revocation, isValidByClock(), isLeading());
+  }
+
+  /**
+   * Whether its lease is valid by the clock alone. It has no side effect, so the checks use it.
+   */
+  public boolean isValidByClock() {
+    return lease.peek().remainingNanos(client.machine().clock().read()) > 0;
+  }
+
+  /**
+   * Whether its work is running and has had no stop signal.
+   */
+  public boolean isLeading() {
+    return workStarted && !workReturned && stopCause == null;
+  }
+
+  public boolean isWorking() {
+    return workStarted && !workReturned;
+  }
+
+  public boolean isStopped() {
+    return stopCause != null || remainingNanos() == 0;
+  }
+
+  public long remainingNanos() {
+    return lease.remainingNanos(client.machine().clock().read());
+  }
+
+  /**
+   * The time left to start new work: 0 after the stop signal.
+   */
+  long nanosUntilStop() {
+    return stopCause == null ? remainingNanos() : 0;
+  }
+
+  void onPromotionEnded(Optional<Failure> failure) {
+    client.deliver(
+        failure
+            .<ClientEvent>map(cause -> new ClientEvent.ClaimFailed(promote.candidacy(), token(), cause))
+            .orElseGet(() -> new ClientEvent.Claimed(promote.candidacy(), token())));
+  }
+
+  void startWork() {
+    if (remainingNanos() == 0) {
+      onWorkReturned();
+      return;
+    }
+    workStarted = true;
+    world.invariants.promotions().onWorkStarted(promote.grant(), fences(), client.application().fencingSteps());
+    world.invariants.callbacks().onElected(client, candidate() + "@" + election(), token().value());
+    work.start();
+    if (world.scenario.shape().keys()) {
+      new KeyWriter(world, client, this).start();
+    }
+    if (stopCause != null) {
+      work.stop();
+    }
+  }
+
+  public void onWorkReturned() {
+    if (!workReturned) {
+      workReturned = true;
+      client.deliver(new ClientEvent.WorkReturned(promote.candidacy(), token()));
+    }
+  }
+
+  /** As {@code Leadership.giveUp} does: reports first, and is invalid immediately. */
+  public void giveUp() {
+    client.deliver(new ClientEvent.GaveUp(promote.candidacy(), token(), "the store lost the claim"));
+    stop(Cause.LOST);
+  }
+
+  void freeze() {
+    lease = lease.frozen();
+  }
+
+  void stop(Cause cause) {
+    if (cause == Cause.LOST) {
+      lease = SimLeases.SimLease.lost();
+    }
+    if (stopCause == null) {
+      stopCause = cause;
+      if (isWorking()) {
+        work.stop();
+      }
+    }
+  }
+
+  void onEnded(EndReason reason) {
+    lease = SimLeases.SimLease.lost();
+    if (workStarted) {
+      world.invariants.callbacks().onEnded(client, candidate() + "@" + election(), token().value());
+    }
+    client.application().remove(this);
+  }
+
+  @Override
+  public String toString() {
+    return promote.grant().toString();
+  }
+}

@@ -1,0 +1,50 @@
+package dev.incumbent.lab.simulation.client;
+
+import dev.incumbent.core.session.ClientAction;
+import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.election.ElectionEvent;
+import dev.incumbent.lab.simulation.SimWorld;
+import java.util.List;
+
+/**
+ * One process's observer of all elections. It reports what it receives to the check of I13.
+ */
+public final class SimObserver {
+  private final SimWorld world;
+  private final SimClient client;
+  private long observerId;
+
+  SimObserver(SimWorld world, SimClient client) {
+    this.world = world;
+    this.client = client;
+  }
+
+  void start() {
+    client.deliver(new ClientEvent.Observe(++observerId, List.of()));
+  }
+
+  /**
+   * Closes the observer, and starts a new one.
+   */
+  public void restart() {
+    client.deliver(new ClientEvent.Unobserve(observerId));
+    start();
+  }
+
+  /**
+   * Simulates an observer that falls so far behind that its queue overflows.
+   */
+  public void overflow() {
+    client.deliver(new ClientEvent.ObserverOverflowed(observerId));
+  }
+
+  void onResync(ClientAction.Resync action) {
+    world.invariants.observers().onResync(client.toString(), action.at());
+  }
+
+  void onEvents(ClientAction.ObservedEvents action) {
+    for (ElectionEvent event : action.events()) {
+      world.invariants.observers().onEvent(client.toString(), event);
+    }
+  }
+}

@@ -1,0 +1,293 @@
+package dev.incumbent.lab.simulation.store;
+
+import dev.incumbent.core.protocol.ClientMessage;
+import dev.incumbent.core.protocol.ServerMessage;
+import dev.incumbent.core.records.RecordCoordinator;
+import dev.incumbent.core.records.StoreAction;
+import dev.incumbent.core.records.StoreEvent;
+import dev.incumbent.core.session.ClientEvent;
+import dev.incumbent.core.session.ClockReading;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.lab.simulation.SimScenario;
+import dev.incumbent.lab.simulation.SimWorld;
+import dev.incumbent.lab.simulation.check.ReplyCheck;
+import dev.incumbent.lab.simulation.check.ViolationException;
+import dev.incumbent.lab.simulation.client.SimClient;
+import dev.incumbent.lab.simulation.client.SimTransport;
+import dev.incumbent.lab.simulation.runtime.SeededRandom;
+import dev.incumbent.lab.simulation.runtime.SimMachine;
+import dev.incumbent.store.StoreCapabilities;
+import dev.incumbent.store.StoredRecord;
+import java.time.Duration;
+import java.util.List;
+import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.function.Supplier;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The private node of a process whose coordinator is a store. It hosts the production {@link RecordCoordinator}, and performs its actions as the real client's thread does. It runs in the client's process, so the two cannot be partitioned, and crash together.
+ */
+public final class PrivateNode implements SimTransport {
+  /**
+   * The last version and the largest token that the host has seen of a record.
+   */
+  private record SeenRecord(long version, long largestToken) {}
+
+  /**
+   * The election that a store call is for, and the record that it writes, if any.
+   */
+  private record CallTarget(ElectionName election, Optional<StoredRecord> written) {}
+
+  private final SimWorld world;
+  private final SimStore store;
+  private final SimClient client;
+  private final SimMachine machine;
+  private final RecordCoordinator host;
+  private final SimStoreCalls calls;
+  private final Actions actions = new Actions();
+  private final ReplyCheck replies;
+  private final TreeSet<Long> connections = new TreeSet<>();
+  private final TreeMap<ElectionName, SeenRecord> seen = new TreeMap<>();
+  private final TreeMap<Long, CallTarget> callTargets = new TreeMap<>();
+  private static final int MAX_EVENTS_PER_INSTANT = 1_000;
+  private long scheduledWakeUpNanos = Long.MIN_VALUE;
+  private long lastEventNanos;
+  private int eventsThisInstant;
+  private long wakeUpCount;
+
+  PrivateNode(SimWorld world, SimStore store, SimClient client) {
+    this.world = world;
+    this.store = store;
+    this.client = client;
+    machine = client.machine();
+    replies = new ReplyCheck(world.tally);
+    calls = new SimStoreCalls(world, store, machine, this::deliver);
+    SimScenario.StoreShape shape = world.scenario.shape().store().orElseThrow();
+    StoreCapabilities capabilities =
+        new StoreCapabilities(
+            shape.pushesChanges(),
+            Duration.ofMillis(shape.pollMillis()),
+            Duration.ofMillis(500),
+            StoreCapabilities.DEFAULT_BODY_BYTES,
+            shape.staleReads());
+    SeededRandom random = world.random("private node of " + client);
+    Duration callTimeout = world.scenario.shape().timings().ttl().dividedBy(4);
+    host =
+        new RecordCoordinator("records", capabilities, callTimeout, random, machine.clock().read());
+  }
+
+  public SimClient client() {
+    return client;
+  }
+
+  public ReplyCheck replies() {
+    return replies;
+  }
+
+  /**
+   * Whether that is the version of the record that the host saw last.
+   */
+  public boolean lastSaw(ElectionName name, long version) {
+    SeenRecord last = seen.get(name);
+    return last != null && last.version() == version;
+  }
+
+  /**
+   * Whether the host has ever seen the record, or seen that it does not exist.
+   */
+  public boolean hasSeen(ElectionName name) {
+    return seen.containsKey(name);
+  }
+
+  private void recordSeen(@Nullable CallTarget call, Optional<StoredRecord> record) {
+    if (call != null) {
+      ElectionName name = call.election();
+      long version = record.map(StoredRecord::version).orElse(0L);
+      long token = Math.max(record.map(StoredRecord::token).orElse(0L), seenToken(name));
+      seen.put(name, new SeenRecord(version, token));
+    }
+  }
+
+  private long seenToken(ElectionName name) {
+    SeenRecord last = seen.get(name);
+    return last == null ? 0 : last.largestToken();
+  }
+
+  @Override
+  public void connect(long connection, String address) {
+    connections.add(connection);
+  }
+
+  @Override
+  public void disconnect(long connection) {
+    if (connections.remove(connection)) {
+      deliver(new StoreEvent.Disconnected(connection));
+    }
+  }
+
+  @Override
+  public void send(long connection, ClientMessage message) {
+    if (message instanceof ClientMessage.Request request) {
+      replies.onRequest(request);
+    } else if (message instanceof ClientMessage.Read read) {
+      world.invariants.recordReads().onRead(this, read);
+    }
+    deliver(new StoreEvent.Received(connection, message));
+  }
+
+  @Override
+  public boolean isOpen(long connection) {
+    return connections.contains(connection);
+  }
+
+  @Override
+  public void onCrash(boolean peersNotice) {
+    calls.onCrash();
+  }
+
+  /**
+   * Delivers an event to the host now, or when the machine resumes.
+   */
+  private void deliver(StoreEvent event) {
+    machine.after(0, () -> handle(event));
+  }
+
+  private void handle(StoreEvent original) {
+    StoreEvent event = world.mutation.privateNodeEvent(original);
+    world.trace.record(machine, event.getClass().getName().hashCode(), event::toString);
+    checkNotSpinning();
+    trackSeenRecords(event);
+    ClockReading now = world.mutation.privateNodeClock(event, machine.clock().read());
+    List<StoreAction> decided = world.mutation.privateNodeActions(event, host.on(event, now));
+    decided.forEach(action -> action.match(actions));
+    scheduleWakeUp();
+  }
+
+  /**
+   * I12: the host must not keep asking to be woken while no time passes.
+   */
+  private void checkNotSpinning() {
+    eventsThisInstant = lastEventNanos == world.scheduler.now() ? eventsThisInstant + 1 : 0;
+    lastEventNanos = world.scheduler.now();
+    if (eventsThisInstant > MAX_EVENTS_PER_INSTANT) {
+      throw new ViolationException("I12", this + " spins");
+    }
+  }
+
+  private void trackSeenRecords(StoreEvent event) {
+    if (event instanceof StoreEvent.Read read) {
+      recordSeen(callTargets.remove(read.call()), read.stored());
+    } else if (event instanceof StoreEvent.WasSet set) {
+      CallTarget write = callTargets.remove(set.call());
+      if (set.done()) {
+        recordSeen(write, write == null ? Optional.empty() : write.written());
+      }
+    }
+  }
+
+  private void scheduleWakeUp() {
+    OptionalLong wakeAt = host.wakeAtNanos();
+    if (wakeAt.isEmpty()) {
+      return;
+    }
+    long realNanos = Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+    if (realNanos != scheduledWakeUpNanos) {
+      scheduledWakeUpNanos = realNanos;
+      long wakeUp = ++wakeUpCount;
+      machine.at(
+          realNanos,
+          () -> {
+            if (wakeUp == wakeUpCount) {
+              scheduledWakeUpNanos = Long.MIN_VALUE;
+              handle(new StoreEvent.Woken());
+            }
+          });
+    }
+  }
+
+  @Override
+  public String toString() {
+    return "the node of " + client;
+  }
+
+  private final class Actions implements StoreAction.Cases {
+    @Override
+    public void send(StoreAction.Send action) {
+      ServerMessage message = action.message();
+      if (message instanceof ServerMessage.Response response) {
+        replies.onResponse(response);
+      } else if (message instanceof ServerMessage.RequestRefused refused) {
+        replies.onRefusal(refused);
+      } else if (message instanceof ServerMessage.ReadAnswer answer) {
+        world.invariants.recordReads().onAnswer(PrivateNode.this, answer);
+      }
+      machine.after(0, () -> client.receive(action.connection(), message));
+    }
+
+    /** A real store may answer this from memory. */
+    @Override
+    public void identify(StoreAction.Identify action) {
+      deliver(new StoreEvent.Identified(action.call(), SimWorld.CLUSTER_ID));
+    }
+
+    @Override
+    public void read(StoreAction.Read action) {
+      long call = action.call();
+      ElectionName name = action.election();
+      callTargets.put(call, new CallTarget(name, Optional.empty()));
+      calls.send(
+          new SimStoreCalls.Call(
+              call,
+              false,
+              () -> new StoreEvent.Read(call, store.readPossiblyStale(name), Optional.of(store.server())),
+              () ->
+                  new StoreEvent.Read(
+                      call, store.readPrevious(name), Optional.of(store.server()))));
+    }
+
+    @Override
+    public void compareAndSet(StoreAction.CompareAndSet action) {
+      long call = action.call();
+      ElectionName name = action.election();
+      callTargets.put(call, new CallTarget(name, Optional.of(action.next())));
+      SimStore.Write write =
+          new SimStore.Write(
+              name,
+              action.ifVersion(),
+              action.next(),
+              action.server(),
+              PrivateNode.this,
+              seenToken(name));
+      Supplier<StoreEvent> execute = () -> new StoreEvent.WasSet(call, store.compareAndSet(write));
+      calls.send(new SimStoreCalls.Call(call, true, execute, execute));
+    }
+
+    @Override
+    public void list(StoreAction.ListNames action) {
+      Supplier<StoreEvent> execute =
+          () ->
+              new StoreEvent.Listed(
+                  action.call(), store.list(action.prefix(), action.after(), action.limit()));
+      calls.send(new SimStoreCalls.Call(action.call(), false, execute, execute));
+    }
+
+    /** The simulated store has no liveness locks. */
+    @Override
+    public void probeLocks(StoreAction.ProbeLocks action) {
+      deliver(new StoreEvent.LocksProbed(action.call(), Optional.empty()));
+    }
+
+    @Override
+    public void reportDenial(StoreAction.ReportDenial action) {
+      client.deliver(new ClientEvent.Denied(action.cause()));
+    }
+
+    @Override
+    public void log(StoreAction.Log action) {
+      world.trace.record(machine, 5, action::message);
+    }
+  }
+}
