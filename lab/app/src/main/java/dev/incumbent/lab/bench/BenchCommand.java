@@ -6,11 +6,23 @@ import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.output.Output;
+import dev.incumbent.lab.bench.database.DatabaseCrashBenchmark;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.TlsSystem;
+import dev.incumbent.lab.bench.driver.Benchmark;
+import dev.incumbent.lab.bench.driver.BenchmarkJson;
+import dev.incumbent.lab.bench.driver.BenchmarkResult;
+import dev.incumbent.lab.bench.driver.BenchmarkText;
+import dev.incumbent.lab.bench.driver.Comparison;
+import dev.incumbent.lab.bench.driver.MachineDescription;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsReport;
+import dev.incumbent.lab.bench.peers.PeerSystems;
+import dev.incumbent.lab.bench.regions.RegionsBenchmark;
+import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,7 +97,7 @@ public final class BenchCommand implements Callable<Integer> {
   static final class BenchmarkNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Benchmark.names().iterator();
+      return Benchmarks.names().iterator();
     }
   }
 
@@ -95,7 +107,7 @@ public final class BenchCommand implements Callable<Integer> {
 
   /** Only the option selects a database: the environment may name one that is in production. */
   private Benchmark benchmark() {
-    Benchmark named = Benchmark.of(name);
+    Benchmark named = Benchmarks.of(name);
     scale.requireFitting(false, named.workload() instanceof ShardsBenchmark);
     if (named.workload() instanceof ShardsBenchmark shards) {
       Optional<String> url =
@@ -104,8 +116,8 @@ public final class BenchCommand implements Callable<Integer> {
     }
     return options
         .givenCoordinatorUri()
-        .filter(uri -> named.equals(Benchmark.CRASH) && !uri.startsWith("incumbent:"))
-        .map(DatabaseCrashBenchmark::at)
+        .filter(uri -> named.equals(Benchmarks.CRASH) && !uri.startsWith("incumbent:"))
+        .map(url -> DatabaseCrashBenchmark.at(named, url))
         .orElse(named);
   }
 
@@ -128,7 +140,8 @@ public final class BenchCommand implements Callable<Integer> {
     int times = benchmark.requireRuns(runs == null ? benchmark.runs().usual() : runs);
     List<ComparedSystem> sides = new ArrayList<>(benchmark.workload().sides());
     if (tls) {
-      sides.add(TlsSystem.require(benchmark));
+      Benchmarks.requireTlsSupport(benchmark);
+      sides.add(new TlsSystem());
     }
     sides.addAll(
         PeerSystems.require(

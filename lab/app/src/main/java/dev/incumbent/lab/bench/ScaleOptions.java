@@ -2,7 +2,9 @@ package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
+import dev.incumbent.lab.bench.database.BenchSchema;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.shards.Shards;
 import java.time.Duration;

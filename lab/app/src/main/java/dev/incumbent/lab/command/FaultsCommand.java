@@ -7,7 +7,7 @@ import dev.incumbent.cli.dev.TemporaryDirectory;
 import dev.incumbent.hosts.Lab;
 import dev.incumbent.hosts.LabRegistry;
 import dev.incumbent.hosts.LabUnavailableException;
-import dev.incumbent.lab.bench.LabCredentials;
+import dev.incumbent.lab.bench.deployment.LabCredentials;
 import dev.incumbent.lab.faults.FaultsConfig;
 import dev.incumbent.lab.faults.FaultsReport;
 import dev.incumbent.lab.faults.FaultsRun;

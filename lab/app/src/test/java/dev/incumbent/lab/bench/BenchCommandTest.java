@@ -6,6 +6,10 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.driver.Comparison;
+import dev.incumbent.lab.bench.driver.NamedSide;
+import dev.incumbent.lab.bench.peers.PeerSystems;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -45,7 +49,7 @@ class BenchCommandTest {
   void saysWhichSideCouldNotBeMeasuredAndWhy() {
     List<ComparedSystem> sides = List.of(new NamedSide("etcd"));
     try (Comparison comparison = new Comparison(progress -> {})) {
-      assertThatThrownBy(() -> comparison.run(Benchmark.RESTART, sides, 1))
+      assertThatThrownBy(() -> comparison.run(Benchmarks.RESTART, sides, 1))
           .isInstanceOfSatisfying(
               CommandFailedException.class,
               failed -> {
@@ -111,7 +115,7 @@ class BenchCommandTest {
     CommandLineRun run = CommandLineRun.of("bench", "--help");
 
     assertThat(run.out().replaceAll("\\s+", " "))
-        .contains("The benchmark: " + Benchmark.words() + ".");
+        .contains("The benchmark: " + Benchmarks.words() + ".");
   }
 
   @Test
@@ -157,7 +161,10 @@ class BenchCommandTest {
     assertThatThrownBy(
             () ->
                 PeerSystems.require(
-                    Benchmark.HANDOVER, List.of("etcd"), Map.of("PATH", directory.toString()), jar))
+                    Benchmarks.HANDOVER,
+                    List.of("etcd"),
+                    Map.of("PATH", directory.toString()),
+                    jar))
         .isInstanceOf(CommandFailedException.class)
         .hasMessageContaining("apt-get install etcd-server");
   }
@@ -170,7 +177,7 @@ class BenchCommandTest {
 
     assertThat(
             PeerSystems.require(
-                Benchmark.HANDOVER,
+                Benchmarks.HANDOVER,
                 List.of("zookeeper", "etcd", "etcd"),
                 Map.of("PATH", "/none:" + directory),
                 jar))
@@ -182,7 +189,7 @@ class BenchCommandTest {
   void takesPeersAtTheirBestWhereThatMatters(@TempDir Path directory) throws IOException {
     Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
 
-    assertThat(PeerSystems.require(Benchmark.CRASH, List.of("zookeeper"), Map.of(), jar))
+    assertThat(PeerSystems.require(Benchmarks.CRASH, List.of("zookeeper"), Map.of(), jar))
         .extracting(system -> system.name() + ": " + system.settings().get("session"))
         .containsExactly("zookeeper: 60000 ms asked for", "zookeeper-best: 400 ms asked for");
   }

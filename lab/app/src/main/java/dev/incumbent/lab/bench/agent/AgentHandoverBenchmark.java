@@ -1,0 +1,171 @@
+package dev.incumbent.lab.bench.agent;
+
+import com.google.gson.JsonObject;
+import com.google.gson.JsonParser;
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.client.Daemon;
+import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.Coordinator;
+import dev.incumbent.election.ElectionName;
+import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.Freshness;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.SystemServers;
+import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
+import dev.incumbent.lab.bench.driver.BenchmarkRun;
+import dev.incumbent.spi.ClientConfig;
+import dev.incumbent.spi.Coordinators;
+import java.io.IOException;
+import java.io.InputStream;
+import java.net.Proxy;
+import java.net.URI;
+import java.net.URLConnection;
+import java.nio.charset.StandardCharsets;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.BlockingQueue;
+import java.util.concurrent.LinkedBlockingQueue;
+import java.util.concurrent.TimeUnit;
+
+/** Planned hand-overs between two candidates, with an agent each or with the Java client. */
+public final class AgentHandoverBenchmark implements BenchmarkProcedure {
+  private static final ElectionName ELECTION = new ElectionName("bench");
+  private static final long PAUSE_MILLIS = 20;
+
+  /** The start or the end of a candidate's work. */
+  private record Step(boolean isStart, long nanos) {}
+
+  @Override
+  public List<ComparedSystem> sides() {
+    return List.of(new AgentSystem(true), new AgentSystem(false));
+  }
+
+  @Override
+  public List<String> take(BenchmarkRun run) throws InterruptedException {
+    BlockingQueue<Step> steps = new LinkedBlockingQueue<>();
+    List<Coordinator> clients = new ArrayList<>();
+    try (ChildProcesses children = new ChildProcesses(run.folder())) {
+      run.opened().accept(children::close);
+      SystemServers servers = run.side().servers(children, run.folder());
+      servers.start();
+      try {
+        clients.add(connect(servers));
+        for (String name : List.of("first", "second")) {
+          if (run.side().equals(new AgentSystem(true))) {
+            String url = AgentSystem.startAgent(children, servers.endpoints()).url();
+            Daemon.thread("bench-" + name, () -> campaign(url, steps)).start();
+          } else {
+            clients.add(campaign(connect(servers), name, steps));
+          }
+        }
+        return measure(run, clients.get(0), steps);
+      } finally {
+        clients.forEach(Coordinator::close);
+      }
+    }
+  }
+
+  private static Coordinator connect(SystemServers servers) {
+    return Coordinators.connect(servers.endpoints(), ClientConfig.ofThisProcess());
+  }
+
+  private static List<String> measure(
+      BenchmarkRun run, Coordinator operator, BlockingQueue<Step> steps)
+      throws InterruptedException {
+    List<String> violations = new ArrayList<>();
+    next(steps);
+    for (int i = -run.uncounted(); i < run.runs(); i++) {
+      operator.elections().requestHandover(ELECTION, awaitStandby(operator)).join();
+      Step end = next(steps);
+      Step start = next(steps);
+      if (end.isStart() || !start.isStart()) {
+        violations.add("a successor started before its predecessor had stopped");
+      }
+      if (i >= 0) {
+        run.figure().addNanos(start.nanos() - end.nanos());
+      }
+    }
+    return violations;
+  }
+
+  private static CandidateName awaitStandby(Coordinator operator) throws InterruptedException {
+    for (int tries = 0; tries < 1_000; tries++) {
+      TimeUnit.MILLISECONDS.sleep(PAUSE_MILLIS);
+      List<ElectionView.Waiting> queue =
+          operator
+              .elections()
+              .find(ELECTION, Freshness.LINEARIZABLE)
+              .join()
+              .value()
+              .orElseThrow()
+              .view()
+              .queue();
+      if (!queue.isEmpty()) {
+        return queue.get(0).candidate();
+      }
+    }
+    throw new IllegalStateException("no candidate is waiting");
+  }
+
+  private static Step next(BlockingQueue<Step> steps) throws InterruptedException {
+    Step step = steps.poll(1, TimeUnit.MINUTES);
+    if (step == null) {
+      throw new IllegalStateException("no hand-over happened within a minute");
+    }
+    return step;
+  }
+
+  private static Coordinator campaign(Coordinator client, String name, BlockingQueue<Step> steps) {
+    client.campaign(
+        CampaignConfig.of(ELECTION, new CandidateName(name)).build(),
+        leadership -> {
+          steps.add(new Step(true, System.nanoTime()));
+          leadership.stopSignal().await();
+          steps.add(new Step(false, System.nanoTime()));
+        });
+    return client;
+  }
+
+  /** Follows the API until the agent ends. */
+  private static void campaign(String url, BlockingQueue<Step> steps) {
+    try {
+      JsonObject reply = call(url, "{\"election\":\"" + ELECTION + "\"}");
+      String candidacy = url + "/" + reply.get("id").getAsString();
+      while (true) {
+        reply = pollWhile("standby", candidacy, reply);
+        steps.add(new Step(true, System.nanoTime()));
+        reply = pollWhile("leading", candidacy, reply);
+        steps.add(new Step(false, System.nanoTime()));
+        reply = call(candidacy + "/stopped", "{\"token\":" + reply.get("token") + "}");
+      }
+    } catch (IOException e) {
+      // The run is over, or it fails because no further step arrives.
+    }
+  }
+
+  private static JsonObject pollWhile(String state, String candidacy, JsonObject last)
+      throws IOException {
+    JsonObject reply = last;
+    while (reply.get("state").getAsString().equals(state)) {
+      reply = call(candidacy + "?while=" + state, "");
+    }
+    if (reply.get("state").getAsString().equals("lost")) {
+      throw new IOException("the candidacy has ended");
+    }
+    return reply;
+  }
+
+  private static JsonObject call(String url, String body) throws IOException {
+    URLConnection connection = URI.create(url).toURL().openConnection(Proxy.NO_PROXY);
+    if (!body.isEmpty()) {
+      connection.setDoOutput(true);
+      connection.setRequestProperty("Content-Type", "application/json");
+      connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
+    }
+    try (InputStream reply = connection.getInputStream()) {
+      return JsonParser.parseString(new String(reply.readAllBytes(), StandardCharsets.UTF_8))
+          .getAsJsonObject();
+    }
+  }
+}

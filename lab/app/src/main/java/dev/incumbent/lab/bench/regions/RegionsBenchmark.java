@@ -1,0 +1,172 @@
+package dev.incumbent.lab.bench.regions;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.hosts.Host;
+import dev.incumbent.hosts.Lab;
+import dev.incumbent.hosts.LabUnavailableException;
+import dev.incumbent.lab.bench.driver.Benchmark;
+import dev.incumbent.lab.bench.driver.BenchmarkResult;
+import dev.incumbent.lab.bench.driver.Comparison;
+import dev.incumbent.lab.bench.driver.MachineDescription;
+import dev.incumbent.lab.bench.driver.MeasuredUnit;
+import dev.incumbent.lab.bench.peers.PeerSystems;
+import dev.incumbent.lab.faults.machine.HostTraffic;
+import dev.incumbent.lab.faults.machine.LabRequirement;
+import dev.incumbent.lab.faults.machine.PacketDelay;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.Callable;
+import java.util.concurrent.ExecutionException;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+
+/**
+ * {@code bench regions}: the built-in cluster and etcd on the same three hosts at the same time,
+ * over links that delay and lose packets. The first host is the primary region.
+ */
+public final class RegionsBenchmark {
+  public static final String NAME = "regions";
+
+  private static final Benchmark BENCHMARK =
+      new Benchmark(
+          NAME,
+          "a write in the primary region; round trips of 70, 110 and 150 ms, up to 10 ms of jitter,"
+              + " 1 % loss each way; our Raft election timeout is 500 ms to 1 s",
+          MeasuredUnit.MILLIS,
+          new Benchmark.Runs(3, 20, 0),
+          run -> List.of(),
+          Benchmark.PeerSettings.ETCD_ALONE);
+
+  private static final int[][] ROUND_TRIP_MILLIS = {{0, 70, 110}, {70, 0, 150}, {110, 150, 0}};
+  private static final Duration JITTER = Duration.ofMillis(5);
+  private static final double LOSS = 0.01;
+
+  private final Duration duration;
+  private final int runs;
+  private final Consumer<String> progress;
+  private final List<RegionalSystem> systems = new ArrayList<>();
+
+  private interface Step {
+    void take(RegionalSystem system) throws Exception;
+  }
+
+  public RegionsBenchmark(
+      Optional<Duration> duration, Optional<Integer> runs, Consumer<String> progress) {
+    this.duration = duration.orElse(Duration.ofMinutes(10));
+    this.runs = BENCHMARK.requireRuns(runs.orElse(BENCHMARK.runs().usual()));
+    this.progress = progress;
+    if (this.duration.toMinutes() < 1 || this.duration.toSeconds() > 3_600) {
+      throw CommandFailedException.badInput("--duration is out of range: expected 1m to 1h");
+    }
+  }
+
+  public BenchmarkResult run(Map<String, String> environment) throws InterruptedException {
+    var unused = PeerSystems.require(BENCHMARK, List.of("etcd"), environment, PeerSystems.jar());
+    Optional<String> missing = LabRequirement.PACKET_QUEUE.missing();
+    if (missing.isPresent()) {
+      throw CommandFailedException.badInput("NO LAB: " + missing.get());
+    }
+    try (Lab lab = Lab.openReachable();
+        ChildProcesses children = new ChildProcesses(lab.registry().folder())) {
+      Path directory = lab.registry().folder();
+      MachineDescription machine = MachineDescription.now(directory);
+      List<Host> hosts = Stream.of("primary", "secondary", "third").map(lab::host).toList();
+      connect(hosts);
+      try {
+        systems.add(new RegionalSystem.BuiltIn(children, hosts, directory));
+        systems.add(new RegionalSystem.Etcd(children, hosts, directory));
+        measure(hosts);
+      } finally {
+        // Without the lab, the hosts' addresses would follow the machine's default route.
+        systems.forEach(RegionalSystem::close);
+      }
+      return new BenchmarkResult(
+          BENCHMARK, machine, systems.stream().map(RegionalSystem::result).toList());
+    } catch (LabUnavailableException e) {
+      throw CommandFailedException.badInput("NO LAB: " + e.getMessage());
+    }
+  }
+
+  private static void connect(List<Host> hosts) {
+    for (int from = 0; from < hosts.size(); from++) {
+      for (int to = 0; to < hosts.size(); to++) {
+        if (from != to) {
+          Duration base = Duration.ofMillis(ROUND_TRIP_MILLIS[from][to]).minus(JITTER).dividedBy(2);
+          PacketDelay.from(hosts.get(from), hosts.get(to), base, JITTER, LOSS);
+        }
+      }
+    }
+  }
+
+  private void measure(List<Host> hosts) throws InterruptedException {
+    both("starting", RegionalSystem::start);
+    both("writing for " + duration.toSeconds() + " s", it -> it.observe(duration));
+    for (int run = 1; run <= runs; run++) {
+      boolean last = run == runs;
+      both("preparing loss " + run + " of " + runs, RegionalSystem::leadFromPrimary);
+      long cutNanos = System.nanoTime();
+      cutPrimary(hosts, true);
+      both("the primary region is cut off", it -> it.failOver(cutNanos));
+      cutPrimary(hosts, false);
+      both("the primary region returns", it -> it.awaitReturn(last));
+    }
+  }
+
+  private static void cutPrimary(List<Host> hosts, boolean cut) {
+    for (Host other : hosts.subList(1, hosts.size())) {
+      HostTraffic.cut(other, hosts.get(0), cut);
+      HostTraffic.cut(hosts.get(0), other, cut);
+    }
+  }
+
+  private void both(String what, Step step) throws InterruptedException {
+    progress.accept(what);
+    ExecutorService threads = Executors.newFixedThreadPool(systems.size());
+    List<Future<Boolean>> results = new ArrayList<>();
+    for (RegionalSystem system : systems) {
+      Callable<Boolean> task =
+          () -> {
+            step.take(system);
+            return true;
+          };
+      results.add(threads.submit(task));
+    }
+    try {
+      for (int i = 0; i < results.size(); i++) {
+        try {
+          var unused = results.get(i).get();
+        } catch (ExecutionException e) {
+          throw Comparison.unfinished(
+              systems.get(i).result().side(), new IllegalStateException(e.getMessage(), e));
+        }
+      }
+    } finally {
+      stop(threads);
+    }
+  }
+
+  /** Waits without a limit, also if interrupted, because no request may outlive the lab. */
+  private static void stop(ExecutorService threads) {
+    boolean interrupted = false;
+    while (!threads.isTerminated()) {
+      threads.shutdownNow();
+      try {
+        var unused = threads.awaitTermination(1, TimeUnit.SECONDS);
+      } catch (InterruptedException e) {
+        interrupted = true;
+      }
+    }
+    if (interrupted) {
+      Thread.currentThread().interrupt();
+    }
+  }
+}

@@ -1,0 +1,37 @@
+package dev.incumbent.lab.bench.scale;
+
+import dev.incumbent.lab.CandidateProcess;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.deployment.WorkerProgram;
+import dev.incumbent.lab.bench.driver.Workload;
+import java.util.Optional;
+
+/**
+ * One process acquires many elections: from its first campaign until it leads the last.
+ *
+ * @param elections that nobody else stands in
+ */
+public record MassAcquireBenchmark(int elections) implements Workload {
+  private static final String NAME = "crowd";
+
+  @Override
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    for (int i = 0; i < times; i++) {
+      CandidateProcess candidate = deployment.workers().get(WorkerProgram.MASS, NAME);
+      try (ManyElections manyElections = ManyElections.of(deployment, elections)) {
+        manyElections.campaign(candidate);
+        long begun = manyElections.require(candidate, "begun");
+        Optional<Long> all = manyElections.await(candidate, "all");
+        if (all.isPresent()) {
+          measured.addNanos(all.get() - begun);
+          manyElections.leave(candidate);
+        } else {
+          measured.addNever();
+          manyElections.killed(candidate, NAME, ManyElections.kill(candidate));
+        }
+        manyElections.judge();
+      }
+    }
+  }
+}

@@ -1,0 +1,84 @@
+package dev.incumbent.lab.bench.failover;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assumptions.assumeThat;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.Benchmarks;
+import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.peers.PeerSystems;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.api.parallel.Isolated;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/**
+ * The peers' real servers and clients through what fails, each once, at the settings at which they
+ * notice it soonest. Skipped where the launcher has not built their clients, or there is no etcd.
+ */
+@Tag("bench")
+@Isolated("beside another benchmark its leader starves, and is replaced")
+class PeersBenchTest {
+  @TempDir Path directory;
+
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd", "zookeeper"})
+  void measuresACrashOfTheCoordinatorsLeader(String peer) throws InterruptedException {
+    Figure figure = Figure.millis();
+
+    try (Deployment deployment = sideAtItsBest(peer).open(directory)) {
+      int led = deployment.awaitLeadingServer();
+      new CoordinatorCrashBenchmark().run(deployment, 1, figure);
+
+      assertThat(deployment.awaitLeadingServer()).as("the leading server").isNotEqualTo(led);
+    }
+
+    assertThat(figure.min()).isPositive();
+    assertThat(figure.beside("leaderships lost", "leaderships").count()).isEqualTo(1);
+  }
+
+  @ParameterizedTest
+  @ValueSource(strings = {"etcd", "zookeeper"})
+  void measuresAPauseAndLetsTheOldOneStandAgain(String peer) throws InterruptedException {
+    Figure figure = Figure.millis();
+
+    try (Deployment deployment = sideAtItsBest(peer).open(directory)) {
+      Candidates.Leader first = deployment.electorate().awaitLeader(0);
+      new PauseBenchmark().run(deployment, 1, figure);
+      Candidates.Leader second = deployment.electorate().awaitLeader(first.token());
+      deployment.handOver(second);
+      deployment.handOver(deployment.electorate().awaitLeader(second.token()));
+
+      assertThat(first.candidate().lines()).as("what the old leader says").isNotEmpty();
+    }
+
+    assertThat(figure.min()).isPositive();
+    assertThat(figure.beside("old one believes after SIGCONT", "ms").count()).isEqualTo(1);
+  }
+
+  private static ComparedSystem sideAtItsBest(String peer) {
+    Optional<Path> jar =
+        Stream.of("target/launcher", "lab/peers/target")
+            .map(built -> Path.of("../..", built, "incumbent-peers.jar").toAbsolutePath())
+            .filter(Files::isRegularFile)
+            .findFirst();
+    assumeThat(jar).as("the jar with the peers' clients").isPresent();
+    try {
+      return PeerSystems.require(
+              Benchmarks.PAUSE, List.of(peer), System.getenv(), jar.orElseThrow())
+          .get(1);
+    } catch (CommandFailedException e) {
+      assumeThat(e).as("whether %s is here", peer).isNull();
+      throw e;
+    }
+  }
+}
