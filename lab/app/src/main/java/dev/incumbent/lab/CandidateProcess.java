@@ -9,33 +9,33 @@ import java.util.function.Predicate;
 import java.util.stream.Collectors;
 
 /**
- * A candidate's process as whoever started it sees it: what it said on stdout, and its handle.
+ * The parent's view of a candidate process: its handle, and the lines that it has printed.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 public final class CandidateProcess {
   /**
-   * A line that it said: {@code elected TOKEN NANOS}, {@code stop TOKEN NANOS CAUSE}, {@code
-   * returned …}, {@code held TOKEN}, {@code late STORAGE WHAT}, {@code acknowledged NANOS}.
+   * A printed line, such as {@code elected TOKEN NANOS}, {@code stop TOKEN NANOS CAUSE}, {@code
+   * returned …}, {@code held TOKEN}, {@code late STORAGE WHAT} or {@code acknowledged NANOS}.
    */
-  public record Line(String word, List<String> rest) {
+  public record Line(String event, List<String> arguments) {
     public long token() {
-      return Long.parseLong(rest.get(0));
+      return Long.parseLong(arguments.get(0));
     }
 
     public long nanos() {
-      return Long.parseLong(rest.get(rest.size() > 1 ? 1 : 0));
+      return Long.parseLong(arguments.get(arguments.size() > 1 ? 1 : 0));
     }
 
     public String text() {
-      return rest.stream().skip(1).collect(Collectors.joining(" "));
+      return arguments.stream().skip(1).collect(Collectors.joining(" "));
     }
   }
 
   private final String process;
   private final List<Line> lines = new ArrayList<>();
   private Optional<ChildProcess> child = Optional.empty();
-  private boolean silent;
+  private boolean outputClosed;
 
   public CandidateProcess(String process) {
     this.process = process;
@@ -50,7 +50,7 @@ public final class CandidateProcess {
     synchronized (lines) {
       child = Optional.of(value);
     }
-    var unused = value.onSilence().thenRun(this::saysNoMore);
+    var unused = value.onSilence().thenRun(this::onOutputClosed);
   }
 
   public ChildProcess child() {
@@ -59,55 +59,59 @@ public final class CandidateProcess {
     }
   }
 
-  public void said(String line) {
-    List<String> words = List.of(line.split(" "));
+  public void addLine(String line) {
+    List<String> fields = List.of(line.split(" "));
     synchronized (lines) {
-      lines.add(new Line(words.get(0), words.subList(1, words.size())));
+      lines.add(new Line(fields.get(0), fields.subList(1, fields.size())));
       lines.notifyAll();
     }
   }
 
-  private void saysNoMore() {
+  private void onOutputClosed() {
     synchronized (lines) {
-      silent = true;
+      outputClosed = true;
       lines.notifyAll();
     }
   }
 
-  /** The first line that matches, waiting for it at most so long, and while the process lives. */
-  public Optional<Line> await(Predicate<Line> wanted, Duration atMost) throws InterruptedException {
-    long deadline = System.nanoTime() + atMost.toNanos();
+  /**
+   * Waits for the first matching line. Empty if the timeout passes or the process's output closes
+   * first.
+   */
+  public Optional<Line> await(Predicate<Line> filter, Duration timeout)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + timeout.toNanos();
     synchronized (lines) {
       while (true) {
-        Optional<Line> found = lines.stream().filter(wanted).findFirst();
-        long left = deadline - System.nanoTime();
-        if (found.isPresent() || left <= 0 || silent) {
+        Optional<Line> found = lines.stream().filter(filter).findFirst();
+        long remainingNanos = deadline - System.nanoTime();
+        if (found.isPresent() || remainingNanos <= 0 || outputClosed) {
           return found;
         }
-        lines.wait(left / 1_000_000 + 1);
+        lines.wait(remainingNanos / 1_000_000 + 1);
       }
     }
   }
 
-  /** Every line that it said so far, in order. */
+  /** Every line so far, in order. */
   public List<Line> lines() {
     synchronized (lines) {
       return List.copyOf(lines);
     }
   }
 
-  /** The line of the newest election that it told of, if any matches. */
-  public Optional<Line> find(Predicate<Line> wanted) {
+  /** The most recent matching line, if there is one. */
+  public Optional<Line> find(Predicate<Line> filter) {
     synchronized (lines) {
-      return lines.stream().filter(wanted).reduce((first, second) -> second);
+      return lines.stream().filter(filter).reduce((first, second) -> second);
     }
   }
 
-  public static Predicate<Line> word(String word) {
-    return line -> line.word().equals(word);
+  public static Predicate<Line> event(String event) {
+    return line -> line.event().equals(event);
   }
 
-  public static Predicate<Line> word(String word, long token) {
-    return line -> line.word().equals(word) && line.token() == token;
+  public static Predicate<Line> event(String event, long token) {
+    return line -> line.event().equals(event) && line.token() == token;
   }
 }

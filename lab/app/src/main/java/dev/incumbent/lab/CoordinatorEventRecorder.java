@@ -7,9 +7,9 @@ import dev.incumbent.history.HistoryFile;
 import dev.incumbent.lab.harness.GrantObserver;
 
 /**
- * Records what the coordinator tells its observers of grants and ends.
+ * Records the grants and ends that the coordinator sends to an observer.
  *
- * <p>Threads: called by one at a time.
+ * <p>Not thread-safe.
  */
 public final class CoordinatorEventRecorder implements GrantObserver.Listener {
   private final HistoryFile history;

@@ -6,7 +6,7 @@ import dev.incumbent.election.Coordinator;
 import dev.incumbent.spi.ClientConfig;
 import java.nio.file.Path;
 
-/** A node of a local cluster that this process carries. */
+/** A node of a local cluster that runs in this process. */
 public final class EmbeddedNode implements AutoCloseable {
   private final Node node;
 
@@ -15,10 +15,10 @@ public final class EmbeddedNode implements AutoCloseable {
   }
 
   /**
-   * Starts it, and takes part in forming the cluster if its folder is empty.
+   * Starts the node. If its data directory is empty, it takes part in bootstrapping the cluster.
    *
-   * @param address its own
-   * @param addresses those of all nodes, this one included, with commas between
+   * @param address this node's address
+   * @param addresses the comma-separated addresses of all nodes, including this one
    */
   public static EmbeddedNode start(String address, int raftPort, Path data, String addresses) {
     return new EmbeddedNode(

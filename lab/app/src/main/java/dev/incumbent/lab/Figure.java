@@ -10,8 +10,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * Measurements of one thing in one unit: what is shown is their median, least, greatest and number;
- * of a hundred or more also the 99th percentile.
+ * The measurements of one quantity in one unit. Reports show their median, minimum, maximum and
+ * count, and from 100 measurements also the 99th percentile.
  */
 public final class Figure {
   private static final int PERCENTILE_COUNT = 100;
@@ -24,24 +24,24 @@ public final class Figure {
     this.unit = unit;
   }
 
-  /** Measurements in that unit. */
+  /** An empty figure in that unit. */
   public static Figure in(String unit) {
     return new Figure(unit);
   }
 
-  /** Times in milliseconds. */
+  /** An empty figure in milliseconds. */
   public static Figure millis() {
     return new Figure("ms");
   }
 
-  /** One time, in milliseconds. */
+  /** A figure in milliseconds with one measurement. */
   public static Figure millis(long nanos) {
     Figure figure = millis();
     figure.addNanos(nanos);
     return figure;
   }
 
-  /** A number of things. */
+  /** A figure with one count. */
   public static Figure count(String unit, double value) {
     Figure figure = new Figure(unit);
     figure.values.add(value);
@@ -59,14 +59,14 @@ public final class Figure {
   }
 
   /**
-   * Adds a time of something that was waited for and did not happen: longer than any other. The
-   * median is that, too, if it happened to half of them.
+   * Adds a timeout, which counts as longer than any other measurement. If half of the measurements
+   * are timeouts, so is the median.
    */
   public void addNever() {
     add(Double.POSITIVE_INFINITY);
   }
 
-  /** How many of the measurements are of what never happened. */
+  /** The number of timeouts. */
   public int never() {
     return (int) values.stream().filter(value -> value.isInfinite()).count();
   }
@@ -76,12 +76,15 @@ public final class Figure {
     values.addAll(other.values);
   }
 
-  /** What else the same runs show, by a name of its own; none of it is counted in this figure. */
+  /**
+   * Returns a named secondary figure of the same runs, and creates it if necessary. Its
+   * measurements are not part of this figure.
+   */
   public Figure beside(String name, String besideUnit) {
     return beside.computeIfAbsent(name, n -> new Figure(besideUnit));
   }
 
-  /** All that stands beside it, by name. */
+  /** All secondary figures, by name. */
   public SortedMap<String, Figure> beside() {
     return Collections.unmodifiableSortedMap(beside);
   }
@@ -90,7 +93,7 @@ public final class Figure {
     return unit;
   }
 
-  /** How many measurements there are; of none there is no median, least or greatest. */
+  /** The number of measurements. An empty figure has no median, minimum or maximum. */
   public int count() {
     return values.size();
   }
@@ -103,7 +106,7 @@ public final class Figure {
     return Collections.max(values);
   }
 
-  /** Every measurement, the least first. */
+  /** Every measurement, in ascending order. */
   public List<Double> sorted() {
     return values.stream().sorted().toList();
   }
@@ -116,10 +119,7 @@ public final class Figure {
         : (sorted.get(middle - 1) + sorted.get(middle)) / 2;
   }
 
-  /**
-   * The least measurement that 99 of a hundred do not exceed; empty if there are fewer than a
-   * hundred.
-   */
+  /** The 99th percentile by nearest rank. Empty with fewer than 100 measurements. */
   public OptionalDouble p99() {
     if (values.size() < PERCENTILE_COUNT) {
       return OptionalDouble.empty();
@@ -138,9 +138,9 @@ public final class Figure {
   }
 
   /**
-   * Adds {@code median}, {@code min}, {@code max}, {@code p99} if there are enough, and {@code n};
-   * of no measurements only n. What never happened is counted by {@code never}, and no number is
-   * given for it. What stands beside it is {@code beside}, by name.
+   * Adds {@code n} and, unless the figure is empty, {@code median}, {@code min}, {@code max} and
+   * any {@code p99}. A statistic that is a timeout is omitted, and {@code never} counts the
+   * timeouts. The secondary figures are under {@code beside}, by name.
    */
   public void addTo(JsonObject object) {
     if (!values.isEmpty()) {

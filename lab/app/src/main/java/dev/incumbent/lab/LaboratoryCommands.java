@@ -10,7 +10,7 @@ import dev.incumbent.lab.demo.DemoCommand;
 import dev.incumbent.lab.demo.RehearseCommand;
 import java.util.List;
 
-/** What the laboratory adds to the command line. */
+/** The commands that the laboratory adds to the command line. */
 public final class LaboratoryCommands implements CommandSource {
   @Override
   public List<Class<?>> commands() {

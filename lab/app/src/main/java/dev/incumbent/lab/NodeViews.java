@@ -8,21 +8,21 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * What the nodes of a local cluster say of themselves.
+ * Queries the status of the nodes of a local cluster.
  *
- * @param addresses of the nodes, in order
- * @param coordinator by which they are asked
+ * @param addresses the nodes' addresses, in order
+ * @param coordinator the client that queries them
  */
 public record NodeViews(List<String> addresses, Coordinator coordinator) {
-  private static final Duration PATIENCE = Duration.ofSeconds(25);
+  private static final Duration TIMEOUT = Duration.ofSeconds(25);
 
   public NodeViews {
     addresses = List.copyOf(addresses);
   }
 
-  /** The node that leads in Raft and serves. */
+  /** Waits for a ready Raft leader, and returns its index. */
   public int awaitReadyLeader() throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       Optional<Integer> leader = findReadyLeader();
       if (leader.isPresent()) {
@@ -33,28 +33,30 @@ public record NodeViews(List<String> addresses, Coordinator coordinator) {
     throw new IllegalStateException("no node became a ready leader");
   }
 
-  /** The node that leads in Raft and serves; empty if none says so now. */
+  /** The index of the ready Raft leader. Empty if no node reports that role now. */
   public Optional<Integer> findReadyLeader() {
-    return answered()
+    return views()
         .filter(view -> view.ready() && view.quorum())
         .map(view -> addresses.indexOf(view.address()))
         .findFirst();
   }
 
-  /** The cluster's id; empty if no node answers. */
+  /** The cluster's id. Empty if no node responds. */
   public Optional<String> findClusterId() {
-    return answered().map(NodeView::cluster).findFirst();
+    return views().map(NodeView::cluster).findFirst();
   }
 
-  /** The log index up to which the nodes have committed; 0 if none answers. */
+  /** The highest commit index of any node, or 0 if none responds. */
   public long lastCommitted() {
-    return answered().mapToLong(NodeView::lastCommitted).max().orElse(0);
+    return views().mapToLong(NodeView::lastCommitted).max().orElse(0);
   }
 
-  /** Waits until a node has applied what is committed now, at most so long; whether it has. */
-  public boolean awaitCaughtUp(int node, Duration atMost) throws InterruptedException {
+  /**
+   * Waits until a node has applied everything that is committed now. Returns false on a timeout.
+   */
+  public boolean awaitCaughtUp(int node, Duration timeout) throws InterruptedException {
     long committed = lastCommitted();
-    long deadline = System.nanoTime() + atMost.toNanos();
+    long deadline = System.nanoTime() + timeout.toNanos();
     while (System.nanoTime() < deadline) {
       if (lastApplied(node) >= committed) {
         return true;
@@ -64,16 +66,16 @@ public record NodeViews(List<String> addresses, Coordinator coordinator) {
     return false;
   }
 
-  /** The log index up to which a node has applied; −1 if it does not answer. */
+  /** A node's last applied log index, or −1 if it does not respond. */
   public long lastApplied(int node) {
-    return answered()
+    return views()
         .filter(v -> v.address().equals(addresses.get(node)))
         .mapToLong(NodeView::lastApplied)
         .findFirst()
         .orElse(-1);
   }
 
-  private Stream<NodeView> answered() {
+  private Stream<NodeView> views() {
     return coordinator.nodes().stream().flatMap(r -> r.view().stream());
   }
 }

@@ -1,4 +1,7 @@
-/** The laboratory: what its commands share, and how the command line finds them. */
+/**
+ * The laboratory: the classes that its commands share, and their registration with the command
+ * line.
+ */
 @NullMarked
 package dev.incumbent.lab;
 

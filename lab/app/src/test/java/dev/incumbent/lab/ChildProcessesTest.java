@@ -14,7 +14,7 @@ class ChildProcessesTest {
   @TempDir Path directory;
 
   @Test
-  void saysWhyAProcessCannotBeStarted() {
+  void reportsWhyAProcessCannotBeStarted() {
     Path gone = directory.resolve("gone");
     try (ChildProcesses children = new ChildProcesses(gone)) {
       assertThatThrownBy(() -> children.start(List.of("true"), "program", line -> {}))

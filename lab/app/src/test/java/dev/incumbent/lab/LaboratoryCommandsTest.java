@@ -11,7 +11,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 class LaboratoryCommandsTest {
   @ParameterizedTest
   @ValueSource(strings = {"demo", "simulate", "lab", "faults", "bench"})
-  void areCommandsLikeAllOthers(String command) {
+  void appearInTheHelpWithTheGlobalOptions(String command) {
     CommandLineRun help = CommandLineRun.of(command, "--help");
 
     assertThat(help.exitCode()).as(help.err()).isZero();
@@ -20,7 +20,7 @@ class LaboratoryCommandsTest {
   }
 
   @Test
-  void refuseABrokenClassThatIsNotThere() {
+  void rejectASeededBugWhoseClassIsMissing() {
     CommandLineRun run = CommandLineRun.of("demo", "--break", "fence");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);

@@ -105,11 +105,11 @@ public final class BenchCommand implements Callable<Integer> {
     this.options = options;
   }
 
-  /** Only the option selects a database: the environment may name one that is in production. */
+  /** Only the option selects a database, because the environment may name a production one. */
   private Benchmark benchmark() {
     Benchmark named = Benchmarks.of(name);
-    scale.requireFitting(false, named.workload() instanceof ShardsBenchmark);
-    if (named.workload() instanceof ShardsBenchmark shards) {
+    scale.rejectUnrelated(false, named.procedure() instanceof ShardsBenchmark);
+    if (named.procedure() instanceof ShardsBenchmark shards) {
       Optional<String> url =
           options.givenCoordinatorUri().filter(it -> !it.startsWith("incumbent:"));
       return scale.applyTo(shards, url).named(name);
@@ -137,28 +137,28 @@ public final class BenchCommand implements Callable<Integer> {
       return measureBursts();
     }
     Benchmark benchmark = benchmark();
-    int times = benchmark.requireRuns(runs == null ? benchmark.runs().usual() : runs);
-    List<ComparedSystem> sides = new ArrayList<>(benchmark.workload().sides());
+    int runCount = benchmark.requireRuns(runs == null ? benchmark.runs().byDefault() : runs);
+    List<ComparedSystem> systems = new ArrayList<>(benchmark.procedure().systems());
     if (tls) {
       Benchmarks.requireTlsSupport(benchmark);
-      sides.add(new TlsSystem());
+      systems.add(new TlsSystem());
     }
-    sides.addAll(
+    systems.addAll(
         PeerSystems.require(
             benchmark, against, options.surroundings().environment(), PeerSystems.jar()));
     Output output = options.output();
     try (Comparison comparison = new Comparison(output::note)) {
-      Thread closer = new Thread(comparison::close, "bench-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
-      BenchmarkResult result = comparison.run(benchmark, sides, times);
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Thread cleanup = new Thread(comparison::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
+      BenchmarkResult result = comparison.run(benchmark, systems, runCount);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       output.answer(() -> BenchmarkText.table(result), () -> BenchmarkJson.of(result));
       return result.clean() ? ExitCode.DONE : ExitCode.NO;
     }
   }
 
   private int measureRegions() throws InterruptedException {
-    scale.requireFitting(false, false);
+    scale.rejectUnrelated(false, false);
     if (tls || !against.stream().allMatch("etcd"::equals)) {
       throw CommandFailedException.badInput(
           "'bench regions' always runs beside etcd, without TLS. Omit --tls and --against");
@@ -172,27 +172,27 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private int measureBursts() throws InterruptedException {
-    scale.requireFitting(true, false);
+    scale.rejectUnrelated(true, false);
     if (tls) {
       throw CommandFailedException.badInput(
           "--tls is not for 'bench jobs-burst', which uses a database");
     }
-    int times = runs == null ? 1 : runs;
-    if (times < 1 || times > MAX_BURST_RUNS) {
+    int runCount = runs == null ? 1 : runs;
+    if (runCount < 1 || runCount > MAX_BURST_RUNS) {
       throw CommandFailedException.badInput(
-          "--runs '" + times + "' is refused: allowed 1 to " + MAX_BURST_RUNS);
+          "--runs '" + runCount + "' is refused: allowed 1 to " + MAX_BURST_RUNS);
     }
     List<Burst> bursts =
-        scale.bursts().stream().flatMap(it -> Collections.nCopies(times, it).stream()).toList();
+        scale.bursts().stream().flatMap(it -> Collections.nCopies(runCount, it).stream()).toList();
     Output output = options.output();
     try (BurstBenchmark benchmark =
         new BurstBenchmark(
             scale.limit(), scale.mariadb, against, PeerSystems.jar(), output::note)) {
-      Thread closer = new Thread(benchmark::close, "bench-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
+      Thread cleanup = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
       BurstReport report = benchmark.run(bursts);
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
       output.answer(() -> report.text(machine.toString()), () -> json);
@@ -201,7 +201,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private int measureJobs() throws InterruptedException {
-    scale.requireFitting(false, false);
+    scale.rejectUnrelated(false, false);
     if (tls) {
       throw CommandFailedException.badInput("--tls is not for 'bench jobs', which uses a database");
     }
@@ -212,11 +212,11 @@ public final class BenchCommand implements Callable<Integer> {
     Duration time = duration == null ? JobsBenchmark.DEFAULT_DURATION : duration;
     try (JobsBenchmark benchmark =
         new JobsBenchmark(time, against, PeerSystems.jar(), output::note)) {
-      Thread closer = new Thread(benchmark::close, "bench-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
+      Thread cleanup = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
       JobsReport report = benchmark.run();
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
       output.answer(() -> report.text(machine.toString()), () -> json);

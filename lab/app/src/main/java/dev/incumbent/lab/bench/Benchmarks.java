@@ -54,7 +54,7 @@ public final class Benchmarks {
       new Benchmark(
           "writes",
           "fenced replicated writes of 256 bytes a second, one client",
-          MeasuredUnit.A_SECOND,
+          MeasuredUnit.PER_SECOND,
           new Runs(15, 1_000, 0),
           new OperationRate("write", 1),
           PeerSettings.DEFAULT);
@@ -63,7 +63,7 @@ public final class Benchmarks {
       new Benchmark(
           "writes-64",
           "fenced replicated writes of 256 bytes a second, 64 clients",
-          MeasuredUnit.A_SECOND,
+          MeasuredUnit.PER_SECOND,
           new Runs(15, 1_000, 0),
           new OperationRate("write", 64),
           PeerSettings.DEFAULT);
@@ -72,7 +72,7 @@ public final class Benchmarks {
       new Benchmark(
           "cycles",
           "an election acquired and released, times a second, one election",
-          MeasuredUnit.A_SECOND,
+          MeasuredUnit.PER_SECOND,
           new Runs(15, 1_000, 0),
           new OperationRate("cycle", 1),
           PeerSettings.DEFAULT);
@@ -81,7 +81,7 @@ public final class Benchmarks {
       new Benchmark(
           "cycles-64",
           "an election acquired and released, times a second, 64 elections at once",
-          MeasuredUnit.A_SECOND,
+          MeasuredUnit.PER_SECOND,
           new Runs(15, 1_000, 0),
           new OperationRate("cycle", 64),
           PeerSettings.DEFAULT);
@@ -154,10 +154,10 @@ public final class Benchmarks {
       new Benchmark(
           "renewals",
           "acknowledged renewals of sessions a second, 10,000 sessions in four processes",
-          MeasuredUnit.A_SECOND,
+          MeasuredUnit.PER_SECOND,
           new Runs(15, 200, 0),
           new RenewalsBenchmark(4, 2_500, 5_000),
-          PeerSettings.ETCD_ALONE);
+          PeerSettings.ETCD_ONLY);
 
   public static final Benchmark MASS_ACQUIRE = massAcquire("mass-acquire", 1_000, 15);
   public static final Benchmark MASS_ACQUIRE_10000 = massAcquire("mass-acquire-10000", 10_000, 5);
@@ -230,9 +230,9 @@ public final class Benchmarks {
 
   private Benchmarks() {}
 
-  private static Benchmark massAcquire(String word, int elections, int runs) {
+  private static Benchmark massAcquire(String name, int elections, int runs) {
     return new Benchmark(
-        word,
+        name,
         "one process's first campaign, to it leads the last of %,d elections".formatted(elections),
         MeasuredUnit.MILLIS,
         new Runs(runs, 50, 2),
@@ -240,9 +240,9 @@ public final class Benchmarks {
         PeerSettings.DEFAULT);
   }
 
-  private static Benchmark massFailover(String word, int elections, int runs) {
+  private static Benchmark massFailover(String name, int elections, int runs) {
     return new Benchmark(
-        word,
+        name,
         "kill -9 of the process that leads %,d elections, to another leads the last of them"
             .formatted(elections),
         MeasuredUnit.MILLIS,
@@ -251,9 +251,9 @@ public final class Benchmarks {
         PeerSettings.DEFAULT_AND_BEST);
   }
 
-  private static Benchmark scale(String word, int elections, int runs) {
+  private static Benchmark scale(String name, int elections, int runs) {
     return new Benchmark(
-        word,
+        name,
         "resident memory of the server that needs most, while %,d elections are held"
             .formatted(elections),
         MeasuredUnit.MEBIBYTES,
@@ -262,31 +262,31 @@ public final class Benchmarks {
         PeerSettings.DEFAULT);
   }
 
-  /** Includes those that have a driver of their own. */
+  /** The names of all benchmarks, including those that have their own driver. */
   static List<String> names() {
     return Stream.concat(
-            ALL.stream().map(Benchmark::word),
+            ALL.stream().map(Benchmark::name),
             Stream.of(JobsBenchmark.NAME, BurstBenchmark.NAME, RegionsBenchmark.NAME))
         .toList();
   }
 
-  static String words() {
+  static String nameList() {
     return String.join(", ", names());
   }
 
   /**
-   * The benchmark of that name.
+   * Returns the benchmark with that name.
    *
-   * @throws CommandFailedException if there is none, as bad input
+   * @throws CommandFailedException as bad input, if there is none
    */
-  static Benchmark of(String word) {
+  static Benchmark of(String name) {
     return ALL.stream()
-        .filter(benchmark -> benchmark.word().equals(word))
+        .filter(benchmark -> benchmark.name().equals(name))
         .findFirst()
         .orElseThrow(
             () ->
                 CommandFailedException.badInput(
-                    "benchmark '" + word + "' is refused: allowed " + words()));
+                    "benchmark '" + name + "' is refused: allowed " + nameList()));
   }
 
   /** Rejects the command as bad input unless the benchmark can also be measured with TLS. */
@@ -294,7 +294,7 @@ public final class Benchmarks {
     if (!WITH_TLS.contains(benchmark)) {
       throw CommandFailedException.badInput(
           "--tls is not for this benchmark. Use it on the built-in cluster with "
-              + WITH_TLS.stream().map(Benchmark::word).collect(Collectors.joining(", ")));
+              + WITH_TLS.stream().map(Benchmark::name).collect(Collectors.joining(", ")));
     }
   }
 }

@@ -75,7 +75,7 @@ final class ScaleOptions {
   private boolean settleOnly;
 
   /** Rejects the options that the benchmark would ignore. */
-  void requireFitting(boolean isBurst, boolean isShards) {
+  void rejectUnrelated(boolean isBurst, boolean isShards) {
     reject(
         !isBurst && !isShards && (count != null || limit != null),
         "--count and --limit are only for 'bench jobs-burst' and 'bench shards'");
@@ -94,9 +94,9 @@ final class ScaleOptions {
 
   /** Each combination of a count and a latency. */
   List<Burst> bursts() {
-    List<Integer> usual = spread ? List.of(SPREAD_JOBS) : BURSTS;
+    List<Integer> defaultCounts = spread ? List.of(SPREAD_JOBS) : BURSTS;
     List<Burst> bursts = new ArrayList<>();
-    for (int jobs : count == null ? usual : List.of(requireCount(count, MAX_JOBS))) {
+    for (int jobs : count == null ? defaultCounts : List.of(requireCount(count, MAX_JOBS))) {
       for (Duration added : latency == null ? LATENCIES : List.of(latency)) {
         bursts.add(new Burst(jobs, require("--latency", added, Duration.ZERO, SECOND), spread));
       }
@@ -105,6 +105,8 @@ final class ScaleOptions {
   }
 
   /**
+   * Returns the benchmark with these options applied.
+   *
    * @param url the user's database, if there is one
    */
   ShardsBenchmark applyTo(ShardsBenchmark named, Optional<String> url) {

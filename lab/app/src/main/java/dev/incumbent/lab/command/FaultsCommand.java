@@ -133,7 +133,7 @@ public final class FaultsCommand implements Callable<Integer> {
   private int check(FaultsConfig config) throws LabUnavailableException {
     Lab.requirePossible();
     Map<String, String> missing = new TreeMap<>(FaultKinds.missing(config.kinds()));
-    Postgres.missing().ifPresent(why -> missing.put("the work on PostgreSQL", why));
+    Postgres.missing().ifPresent(reason -> missing.put("the work on PostgreSQL", reason));
     if (!missing.isEmpty()) {
       options.output().answer(() -> FaultsText.skipped(missing), () -> FaultsJson.skipped(missing));
     }
@@ -154,11 +154,11 @@ public final class FaultsCommand implements Callable<Integer> {
                 + String.join(", ", FaultKinds.names()));
       }
     }
-    List<String> unasked = seededBug.map(SeededBugOption::kinds).orElseGet(FaultKinds::names);
+    List<String> defaultKinds = seededBug.map(SeededBugOption::kinds).orElseGet(FaultKinds::names);
     return new FaultsConfig(
         seed,
         minutes,
-        kinds.isEmpty() ? unasked : kinds,
+        kinds.isEmpty() ? defaultKinds : kinds,
         nodes,
         TTL,
         Optional.empty(),
@@ -167,18 +167,18 @@ public final class FaultsCommand implements Callable<Integer> {
 
   private int run(FaultsConfig config, Optional<SeededBugOption> seededBug)
       throws LabUnavailableException, InterruptedException {
-    try (TemporaryDirectory folder = new TemporaryDirectory("incumbent-faults-files-")) {
-      Thread closer = new Thread(folder::close, "faults-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
+    try (TemporaryDirectory directory = new TemporaryDirectory("incumbent-faults-files-")) {
+      Thread cleanup = new Thread(directory::close, "faults-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
       FaultsConfig prepared =
-          seededBug.map(it -> config.breaking(it.extractTo(folder.path()))).orElse(config);
+          seededBug.map(it -> config.breaking(it.extractTo(directory.path()))).orElse(config);
       if (tls) {
-        LabCredentials credentials = LabCredentials.create(folder.path());
+        LabCredentials credentials = LabCredentials.create(directory.path());
         prepared =
             prepared.withTls(new FaultsConfig.Credentials(credentials.node(), credentials.query()));
       }
       int code = run(prepared);
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       return code;
     }
   }
@@ -187,7 +187,7 @@ public final class FaultsCommand implements Callable<Integer> {
     boolean json = options.output().isJson();
     PrintStream live = json ? options.surroundings().err() : options.surroundings().out();
     Path file = history == null ? temporaryFile() : writable(history);
-    FaultsReport report = judged(new FaultsRun(config, new ReportLine(live)), file);
+    FaultsReport report = runAndCheck(new FaultsRun(config, new ProgressPrinter(live)), file);
     if (report.clean() && history == null) {
       delete(file);
     }
@@ -197,8 +197,8 @@ public final class FaultsCommand implements Callable<Integer> {
     return report.clean() ? ExitCode.DONE : ExitCode.NO;
   }
 
-  /** A run that fails has a history all the same. */
-  private FaultsReport judged(FaultsRun run, Path file)
+  /** Reports where the history is if the run itself fails. */
+  private FaultsReport runAndCheck(FaultsRun run, Path file)
       throws LabUnavailableException, InterruptedException {
     try {
       return run.run(file);
@@ -208,7 +208,7 @@ public final class FaultsCommand implements Callable<Integer> {
     }
   }
 
-  /** Found out before anything is started; what the file holds already stays. */
+  /** Checks the file before any process starts, without changing its contents. */
   private static Path writable(Path file) {
     try {
       Files.newOutputStream(file, StandardOpenOption.CREATE, StandardOpenOption.APPEND).close();
@@ -235,10 +235,10 @@ public final class FaultsCommand implements Callable<Integer> {
     }
   }
 
-  private static void require(String option, long value, long least, long most) {
-    if (value < least || value > most) {
+  private static void require(String option, long value, long min, long max) {
+    if (value < min || value > max) {
       throw CommandFailedException.badInput(
-          option + " '" + value + "' is out of range: allowed " + least + " to " + most);
+          option + " '" + value + "' is out of range: allowed " + min + " to " + max);
     }
   }
 }

@@ -9,7 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
 
-/** How a run is shown to programs. */
+/** Formats the results of {@code faults} as JSON. */
 final class FaultsJson {
   private FaultsJson() {}
 

@@ -12,7 +12,7 @@ import java.util.Map;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 
-/** How a run is shown to people. */
+/** Formats the results of {@code faults} as text. */
 final class FaultsText {
   private static final int VIOLATIONS_SHOWN = 10;
 
@@ -32,14 +32,14 @@ final class FaultsText {
         .collect(Collectors.joining("\n"));
   }
 
-  private static String skipped(String kind, String why) {
-    return "SKIPPED " + kind + ": " + why;
+  private static String skipped(String kind, String reason) {
+    return "SKIPPED " + kind + ": " + reason;
   }
 
   static String summary(FaultsReport report, Path history) {
     StringBuilder text = new StringBuilder("\n");
     byKind(report).forEach((kind, all) -> appendKind(text, kind, all));
-    report.skipped().forEach((kind, why) -> text.append(skipped(kind, why)).append('\n'));
+    report.skipped().forEach((kind, reason) -> text.append(skipped(kind, reason)).append('\n'));
     Verdict verdict = report.verdict();
     appendCount(text, "seed", report.config().seed());
     appendCount(text, "seconds", report.lasted().toSeconds());
@@ -68,7 +68,7 @@ final class FaultsText {
     return byKind;
   }
 
-  /** The last of each kind with its evidence, and how often it happened. */
+  /** Prints how often a kind of fault was injected, and the evidence for the last one. */
   private static void appendKind(StringBuilder text, String kind, List<FaultsReport.Happened> all) {
     FaultsReport.Happened last = all.get(all.size() - 1);
     long slowest = all.stream().mapToLong(FaultsReport.Happened::backMillis).max().orElse(0);

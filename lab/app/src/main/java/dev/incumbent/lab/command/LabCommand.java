@@ -16,7 +16,7 @@ import java.util.concurrent.Callable;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** {@code lab}: plays the election lab, and writes its report. */
+/** {@code lab}: runs the election lab, and writes its report. */
 @Command(
     name = "lab",
     description = {

@@ -1,24 +1,24 @@
 package dev.incumbent.lab.command;
 
-import dev.incumbent.lab.BrokenTwin;
+import dev.incumbent.lab.FaultyClassFile;
 import dev.incumbent.lab.faults.SeededBug;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 
-/** What can be broken in the processes of a run, and the faults that bring it to light. */
+/** The bugs that {@code faults --break} can seed, and the faults that expose them. */
 enum SeededBugOption {
-  /** S-3: the storage skips the check. */
+  /** S-3: the store skips the fence check. */
   FENCE("dev/incumbent/fencing/FenceRule", false, "pause-leader"),
-  /** S-1: nodes that are started again count tokens anew. */
+  /** S-1: restarted nodes reset the token counter. */
   TOKEN("dev/incumbent/core/machine/GrantNumbers", true, "crash-all-nodes"),
   /** S-10: a stale read is presented as linearizable. */
   STALE_READ("dev/incumbent/election/Read", false, "partition-minority"),
   /** S-7: a lease that was valid once is not checked again. */
   RECHECK("dev/incumbent/core/session/RenewedLease", false, "pause-majority"),
-  /** S-4: the work begins though no fence is claimed. The first election shows it. */
+  /** S-4: the work starts before any fence is claimed. The first election exposes it. */
   ELECTED_EARLY("dev/incumbent/client/Promotion", false, ""),
-  /** S-10: a node confirms a read by itself, though the majority is dead. */
+  /** S-10: a node confirms a read alone, although the majority is down. */
   IDLE_MAJORITY("dev/incumbent/core/node/NodeReads", false, "pause-majority");
 
   private final String type;
@@ -31,27 +31,27 @@ enum SeededBugOption {
     this.kind = kind;
   }
 
-  private BrokenTwin twin() {
-    return new BrokenTwin(type + ".class");
+  private FaultyClassFile classFile() {
+    return new FaultyClassFile(type + ".class");
   }
 
   /**
-   * Returns if it can be broken here.
+   * Checks that the faulty class is available.
    *
-   * @throws dev.incumbent.cli.CommandFailedException if not, as bad input
+   * @throws dev.incumbent.cli.CommandFailedException as bad input, if it is not
    */
   void requirePresent() {
-    twin().requirePresent(toString());
+    classFile().requirePresent(toString());
   }
 
-  /** Writes the broken class below {@code directory}. */
+  /** Writes the faulty class below {@code directory}. */
   SeededBug extractTo(Path directory) {
-    return new SeededBug(twin().extractTo(directory), onlyAfterRestart);
+    return new SeededBug(classFile().extractTo(directory), onlyAfterRestart);
   }
 
   /**
-   * The faults that bring it to light; none if it takes none. A resumed leader may find that it
-   * must stop before a write of its own got through: so there is a second one.
+   * The faults that expose the bug, if it needs any. The fence's fault is injected twice, because a
+   * resumed leader may notice that it must stop before any of its writes gets through.
    */
   List<String> kinds() {
     if (kind.isEmpty()) {
@@ -60,7 +60,7 @@ enum SeededBugOption {
     return this == FENCE ? List.of(kind, kind) : List.of(kind);
   }
 
-  /** As it is written on the command line. */
+  /** The value on the command line. */
   @Override
   public String toString() {
     return name().toLowerCase(Locale.ROOT).replace('_', '-');

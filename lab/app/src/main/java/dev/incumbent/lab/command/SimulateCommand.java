@@ -53,25 +53,25 @@ public final class SimulateCommand implements Callable<Integer> {
     require("--from", from, 0, Long.MAX_VALUE - MAX_SEEDS);
     require("--minutes", minutes, 0, 100_000);
     SimSoak soak = new SimSoak(from, minutes > 0 && seeds == 1_000 ? MAX_SEEDS : seeds);
-    long begun = System.nanoTime();
-    long end = begun + TimeUnit.MINUTES.toNanos(minutes);
+    long startNanos = System.nanoTime();
+    long end = startNanos + TimeUnit.MINUTES.toNanos(minutes);
     boolean more = true;
     while (more && (minutes == 0 || System.nanoTime() - end < 0)) {
-      long pause = System.nanoTime() + PROGRESS_NANOS;
-      more = soak.run(() -> System.nanoTime() - pause < 0);
-      options.output().note(SoakText.progress(soak, System.nanoTime() - begun));
+      long nextProgressNanos = System.nanoTime() + PROGRESS_NANOS;
+      more = soak.run(() -> System.nanoTime() - nextProgressNanos < 0);
+      options.output().note(SoakText.progress(soak, System.nanoTime() - startNanos));
     }
-    long nanos = System.nanoTime() - begun;
+    long nanos = System.nanoTime() - startNanos;
     SoakResult result = SoakResult.of(soak, from, nanos);
     Output output = options.output();
     output.answer(() -> SoakText.summary(result), () -> SoakText.json(result));
     return result.clean() ? ExitCode.DONE : ExitCode.NO;
   }
 
-  private static void require(String option, long value, long least, long most) {
-    if (value < least || value > most) {
+  private static void require(String option, long value, long min, long max) {
+    if (value < min || value > max) {
       throw CommandFailedException.badInput(
-          option + " '" + value + "' is out of range: allowed " + least + " to " + most);
+          option + " '" + value + "' is out of range: allowed " + min + " to " + max);
     }
   }
 }

@@ -8,10 +8,10 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * What a soak came to.
+ * The result of a simulation soak.
  *
- * @param violated the run that violated an invariant, with as few faults as it takes
- * @param missing what a long soak should have exercised and did not
+ * @param violated the run that violated an invariant, shrunk to the faults that it needs
+ * @param missing what a long soak should have exercised but did not
  */
 record SoakResult(
     long from,

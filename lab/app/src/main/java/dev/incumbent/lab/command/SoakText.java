@@ -9,7 +9,7 @@ import dev.incumbent.lab.simulation.SimSoak;
 import java.util.Locale;
 import java.util.stream.Collectors;
 
-/** How a soak is shown. */
+/** Formats a simulation soak as text or JSON. */
 final class SoakText {
   private SoakText() {}
 
@@ -49,7 +49,7 @@ final class SoakText {
   private static void append(StringBuilder text, SimRun run) {
     run.lastLines().forEach(line -> text.append(line).append('\n'));
     text.append("\nseed ").append(run.scenario().seed()).append(" violates ");
-    text.append(why(run)).append("\nwith these faults:\n");
+    text.append(violationMessage(run)).append("\nwith these faults:\n");
     run.scenario().faults().forEach(fault -> text.append("  ").append(fault).append('\n'));
     text.append("again: ./incumbent simulate --seeds 1 --from ");
     text.append(run.scenario().seed()).append("\n\n");
@@ -80,14 +80,14 @@ final class SoakText {
   private static JsonObject violation(SimRun run) {
     JsonObject object = new JsonObject();
     object.addProperty("seed", run.scenario().seed());
-    object.addProperty("why", why(run));
+    object.addProperty("why", violationMessage(run));
     JsonArray faults = new JsonArray();
     run.scenario().faults().forEach(fault -> faults.add(fault.toString()));
     object.add("faults", faults);
     return object;
   }
 
-  private static String why(SimRun run) {
+  private static String violationMessage(SimRun run) {
     return run.violation().map(it -> String.valueOf(it.getMessage())).orElse("nothing");
   }
 

@@ -1,4 +1,4 @@
-/** The commands {@code faults} and {@code simulate}. */
+/** The commands {@code faults}, {@code lab} and {@code simulate}, and their output. */
 @NullMarked
 package dev.incumbent.lab.command;
 

@@ -9,15 +9,14 @@ import dev.incumbent.history.HistoryFile;
 import java.io.PrintStream;
 
 /**
- * What a contender says: to the history for the checker, and as a line on stdout for the demo that
- * drives it.
+ * Reports a candidate's events: to the history for the checker, and on stdout for the demo process.
  *
- * <p>Threads: safe.
+ * <p>Thread-safe.
  */
 final class CandidateReports {
   private final HistoryFile history;
   private final PrintStream out;
-  private final StringBuilder unsaid = new StringBuilder();
+  private final StringBuilder deferred = new StringBuilder();
 
   CandidateReports(HistoryFile history, PrintStream out) {
     this.history = history;
@@ -28,50 +27,50 @@ final class CandidateReports {
     history.add(event);
   }
 
-  void say(String line) {
-    synchronized (unsaid) {
-      out.println(unsaid.append(line));
+  void print(String line) {
+    synchronized (deferred) {
+      out.println(deferred.append(line));
       out.flush();
-      unsaid.setLength(0);
+      deferred.setLength(0);
     }
   }
 
   /**
-   * Says it together with the next line: a reader that wakes up now would take a core away from
-   * what is being timed.
+   * Defers a line until the next one, because waking the reader now would take a core from the
+   * operation that is being timed.
    */
-  private void sayWithNext(String line) {
-    synchronized (unsaid) {
-      unsaid.append(line).append(System.lineSeparator());
+  private void printWithNext(String line) {
+    synchronized (deferred) {
+      deferred.append(line).append(System.lineSeparator());
     }
   }
 
-  void claimed(String process, String storage, ElectionName election, long token) {
+  void claimed(String process, String store, ElectionName election, long token) {
     long now = System.nanoTime();
-    history.add(new HistoryEvent.Claimed(process, storage, election.value(), token, now));
-    sayWithNext("claimed " + token + " " + now + " " + storage);
+    history.add(new HistoryEvent.Claimed(process, store, election.value(), token, now));
+    printWithNext("claimed " + token + " " + now + " " + store);
   }
 
   void elected(String process, ElectionName election, long token) {
     long now = System.nanoTime();
     history.add(new HistoryEvent.Elected(process, election.value(), token, now));
-    say("elected " + token + " " + now);
+    print("elected " + token + " " + now);
   }
 
   void stopSeen(String process, ElectionName election, long token, StopSignal.Cause cause) {
     long now = System.nanoTime();
     history.add(new HistoryEvent.StopSeen(process, election.value(), token, now));
-    say("stop " + token + " " + now + " " + Output.word(cause));
+    print("stop " + token + " " + now + " " + Output.word(cause));
   }
 
   void workReturned(String process, ElectionName election, long token, long atNanos) {
     history.add(new HistoryEvent.WorkReturned(process, election.value(), token, atNanos));
-    say("returned " + token + " " + atNanos);
+    print("returned " + token + " " + atNanos);
   }
 
-  void endTold(String process, ElectionName election, long token, EndReason reason) {
+  void ended(String process, ElectionName election, long token, EndReason reason) {
     long now = System.nanoTime();
     history.add(new HistoryEvent.EndTold(process, election.value(), token, now));
-    say("ended " + token + " " + now + " " + Output.word(reason));
+    print("ended " + token + " " + now + " " + Output.word(reason));
   }
 }

@@ -5,7 +5,10 @@ import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code coordinator-crash}: the Raft leader is killed, several times; no leadership changes. */
+/**
+ * {@code coordinator-crash}: kills the Raft leader several times. The election's leader should not
+ * change.
+ */
 final class CoordinatorCrashPhase implements Phase {
   private static final int TIMES = 2;
 
@@ -20,7 +23,7 @@ final class CoordinatorCrashPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     Figure figure = Figure.millis();
     for (int i = 0; i < TIMES; i++) {
@@ -30,7 +33,7 @@ final class CoordinatorCrashPhase implements Phase {
       long acknowledged = cluster.awaitWrite("L-3").atNanos();
       figure.addNanos(acknowledged - killed);
       cluster.outages().add(killed, acknowledged);
-      narrator.say(
+      narrator.print(
           "killed node "
               + (node + 1)
               + ", the Raft leader: next write acknowledged after "

@@ -5,7 +5,7 @@ import dev.incumbent.lab.Figure;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code crash}: the leader is killed, several times; another leads. */
+/** {@code crash}: kills the leader several times, and waits for each successor. */
 final class CrashPhase implements Phase {
   private static final int TIMES = 3;
 
@@ -20,17 +20,17 @@ final class CrashPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     Figure figure = Figure.millis();
     for (int i = 0; i < TIMES; i++) {
       DemoCluster.Leader old = cluster.awaitWritingLeader("L-1");
-      long killed = cluster.killContender(old.contender());
+      long killed = cluster.killCandidate(old.number());
       DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-1");
       figure.addNanos(next.electedNanos() - killed);
-      narrator.say("killed " + old + ": " + next.electedAfter(killed));
-      CandidateProcess again = cluster.startContender(old.contender());
-      cluster.awaitStanding(again);
+      narrator.print("killed " + old + ": " + next.electedAfter(killed));
+      CandidateProcess replacement = cluster.startCandidate(old.number());
+      cluster.awaitCampaigning(replacement);
     }
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("crashToElected", figure);

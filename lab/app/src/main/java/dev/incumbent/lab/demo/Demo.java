@@ -20,39 +20,39 @@ import java.util.TreeMap;
 
 /** Runs the phases and checks the recorded history. */
 final class Demo {
-  /** How often a phase is played that somebody else disturbs. */
+  /** The maximum number of attempts at a phase that external kills interrupt. */
   private static final int ATTEMPTS = 4;
 
-  /** The end of a process can be felt before it is noticed. */
-  private static final Duration NOTICED = Duration.ofSeconds(1);
+  /** The effects of a process's exit can appear before the exit itself is detected. */
+  private static final Duration EXIT_DETECTION_DELAY = Duration.ofSeconds(1);
 
   private static final String END = "end";
 
   private final DemoCluster cluster;
   private final Narrator narrator;
-  private final List<Played> played = new ArrayList<>();
-  private final List<Violation> promisesBroken = new ArrayList<>();
+  private final List<PhaseResult> results = new ArrayList<>();
+  private final List<Violation> phaseViolations = new ArrayList<>();
 
-  /** A phase that was given up may have left processes stopped, or ended. */
-  private boolean halfDone;
+  /** An aborted phase may have left processes paused or dead. */
+  private boolean phaseAborted;
 
-  /** What a phase has shown. */
+  /** The outcome of a phase. */
   enum Outcome {
     OK,
-    /** What it was to show did not come about; no rule was broken. */
-    NOTHING,
+    /** The situation that the phase tests did not arise, and no rule was violated. */
+    INCONCLUSIVE,
     FAILED
   }
 
   /**
-   * A phase that was played.
+   * The result of one phase.
    *
-   * @param why it is not OK; else empty
+   * @param why the reason if the outcome is not OK, otherwise empty
    */
-  record Played(String name, Outcome outcome, String why, SortedMap<String, Figure> figures) {}
+  record PhaseResult(String name, Outcome outcome, String why, SortedMap<String, Figure> figures) {}
 
-  /** What the demo came to. */
-  record Result(List<Played> phases, Verdict verdict, long leadershipsLostToCoordinator) {
+  /** The result of the whole demo. */
+  record Result(List<PhaseResult> phases, Verdict verdict, long leadershipsLostToCoordinator) {
     boolean clean() {
       return verdict.clean();
     }
@@ -63,33 +63,34 @@ final class Demo {
     this.narrator = narrator;
   }
 
-  Result play(List<Phase> phases) throws InterruptedException, SQLException {
-    narrator.say("starting three coordinator nodes, three candidates and an H2 server");
+  Result run(List<Phase> phases) throws InterruptedException, SQLException {
+    narrator.print("starting three coordinator nodes, three candidates and an H2 server");
     open();
     for (Phase phase : phases) {
-      if (promisesBroken.isEmpty()) {
-        narrator.say("— " + phase.name() + ": " + phase.summary());
-        play(phase.name(), () -> phase.play(cluster, narrator));
+      if (phaseViolations.isEmpty()) {
+        narrator.print("— " + phase.name() + ": " + phase.summary());
+        run(phase.name(), () -> phase.run(cluster, narrator));
       } else {
-        played.add(new Played(phase.name(), Outcome.FAILED, "it was not run", new TreeMap<>()));
+        results.add(
+            new PhaseResult(phase.name(), Outcome.FAILED, "it was not run", new TreeMap<>()));
       }
     }
-    end();
-    narrator.awaits("the verdict");
+    finish();
+    narrator.waitingFor("the verdict");
     List<HistoryEvent> events = cluster.recorded();
-    narrator.say("checking " + events.size() + " recorded events");
-    Verdict verdict = withPromisesBroken(Checker.judge(new History(events)));
-    return new Result(played, verdict, cluster.outages().leadershipsLost(events));
+    narrator.print("checking " + events.size() + " recorded events");
+    Verdict verdict = withPhaseViolations(Checker.judge(new History(events)));
+    return new Result(results, verdict, cluster.outages().leadershipsLost(events));
   }
 
-  /** Before anything was played there is nothing to judge, and nothing to repair. */
+  /** A failure here aborts the demo, because there is nothing to check or repair yet. */
   private void open() throws InterruptedException, SQLException {
     try {
       cluster.open();
     } catch (SQLException | RuntimeException | PhaseFailedException e) {
       List<String> ended =
-          cluster.disturbances().any(NOTICED)
-              ? cluster.disturbances().take().stream().map(cluster::processOf).toList()
+          cluster.externalKills().awaitAny(EXIT_DETECTION_DELAY)
+              ? cluster.externalKills().drain().stream().map(cluster::processOf).toList()
               : List.of();
       String why =
           ended.isEmpty()
@@ -99,85 +100,84 @@ final class Demo {
     }
   }
 
-  private Verdict withPromisesBroken(Verdict judged) {
-    List<Violation> all = new ArrayList<>(judged.violations());
-    all.addAll(promisesBroken);
+  private Verdict withPhaseViolations(Verdict checked) {
+    List<Violation> all = new ArrayList<>(checked.violations());
+    all.addAll(phaseViolations);
     return new Verdict(
-        judged.tokens(),
-        judged.staleWritesAttempted(),
-        judged.staleWritesAccepted(),
-        judged.acknowledgedLost(),
-        judged.overlaps(),
+        checked.tokens(),
+        checked.staleWritesAttempted(),
+        checked.staleWritesAccepted(),
+        checked.acknowledgedLost(),
+        checked.overlaps(),
         all);
   }
 
-  /** What is played; returns its figures. */
-  private interface Act {
-    SortedMap<String, Figure> play()
-        throws PhaseFailedException, InterruptedException, SQLException;
+  /** The body of a phase, which returns its figures. */
+  private interface PhaseAction {
+    SortedMap<String, Figure> run() throws PhaseFailedException, InterruptedException, SQLException;
   }
 
-  private void play(String name, Act act) throws InterruptedException, SQLException {
+  private void run(String name, PhaseAction action) throws InterruptedException, SQLException {
     try {
-      played.add(new Played(name, Outcome.OK, "", playUndisturbed(name, act)));
+      results.add(new PhaseResult(name, Outcome.OK, "", runWithRetries(name, action)));
     } catch (PhaseFailedException e) {
-      halfDone = true;
-      Outcome outcome = e.rule().isPresent() ? Outcome.FAILED : Outcome.NOTHING;
+      phaseAborted = true;
+      Outcome outcome = e.rule().isPresent() ? Outcome.FAILED : Outcome.INCONCLUSIVE;
       String why = String.valueOf(e.getMessage());
-      narrator.say((e.rule().isPresent() ? "FAILED: " : "inconclusive: ") + why);
-      e.rule().ifPresent(rule -> promisesBroken.add(new Violation(rule, name + ": " + why)));
-      played.add(new Played(name, outcome, why, new TreeMap<>()));
+      narrator.print((e.rule().isPresent() ? "FAILED: " : "inconclusive: ") + why);
+      e.rule().ifPresent(rule -> phaseViolations.add(new Violation(rule, name + ": " + why)));
+      results.add(new PhaseResult(name, outcome, why, new TreeMap<>()));
     }
   }
 
-  /** What fails because somebody else has ended a process is played again. */
-  private SortedMap<String, Figure> playUndisturbed(String name, Act act)
+  /** Repeats a phase that fails because a process was killed from outside. */
+  private SortedMap<String, Figure> runWithRetries(String name, PhaseAction action)
       throws PhaseFailedException, InterruptedException, SQLException {
     for (int attempt = 1; ; attempt++) {
       try {
-        new ProcessRepair(cluster, narrator).afterDisturbance(halfDone);
-        halfDone = false;
-        return act.play();
+        new ProcessRepair(cluster, narrator).restoreProcesses(phaseAborted);
+        phaseAborted = false;
+        return action.run();
       } catch (PhaseFailedException | SQLException | RuntimeException e) {
-        cluster.requireFolder();
-        if (!cluster.disturbances().any(NOTICED)) {
+        cluster.requireDirectory();
+        if (!cluster.externalKills().awaitAny(EXIT_DETECTION_DELAY)) {
           throw e;
         }
         if (attempt == ATTEMPTS) {
-          throw PhaseFailedException.showsNothing(
+          throw PhaseFailedException.inconclusive(
               "it was interrupted " + ATTEMPTS + " times: " + e.getMessage());
         }
-        halfDone = true;
-        narrator.say(name + " was interrupted (" + e.getMessage() + "); running it again");
+        phaseAborted = true;
+        narrator.print(name + " was interrupted (" + e.getMessage() + "); running it again");
       }
     }
   }
 
   /**
-   * Ends the contenders and reads the storages, which all is judged by. It is told as a phase if
-   * something goes wrong.
+   * Stops the candidates, and reads the stores' contents, on which the verdict depends. It is
+   * reported as a phase only if it fails.
    */
-  private void end() throws InterruptedException, SQLException {
-    boolean[] read = new boolean[1];
-    play(
+  private void finish() throws InterruptedException, SQLException {
+    boolean[] storesRead = new boolean[1];
+    run(
         END,
         () -> {
-          Optional<PhaseFailedException> unended = cluster.endContenders();
-          cluster.readStorages();
-          read[0] = true;
-          if (unended.isPresent()) {
-            throw unended.get();
+          Optional<PhaseFailedException> stopFailure = cluster.stopCandidates();
+          cluster.readStores();
+          storesRead[0] = true;
+          if (stopFailure.isPresent()) {
+            throw stopFailure.get();
           }
           return new TreeMap<>();
         });
-    Played end = played.get(played.size() - 1);
-    if (!read[0]) {
+    PhaseResult last = results.get(results.size() - 1);
+    if (!storesRead[0]) {
       throw new CommandFailedException(
           ExitCode.FAILED,
-          Failure.of(FailureCode.UNAVAILABLE, "the stores cannot be read: " + end.why()));
+          Failure.of(FailureCode.UNAVAILABLE, "the stores cannot be read: " + last.why()));
     }
-    if (end.outcome() == Outcome.OK) {
-      played.remove(end);
+    if (last.outcome() == Outcome.OK) {
+      results.remove(last);
     }
   }
 }

@@ -32,29 +32,31 @@ import java.util.function.Supplier;
  * One candidate of the demo. While it leads, it increments both counters as fast as it can. It
  * never checks its lease before a write, so only the fences protect the data (S-3).
  *
- * <p>{@link #lead} runs on the candidacy's thread, and {@link #order} on any thread.
+ * <p>{@link #lead} runs on the candidacy's thread, and {@link #execute} on any thread.
  */
 final class DemoCandidate implements LeaderTask {
-  /** The key of the counter in the coordinator's own storage. */
+  /** The counter's key in the coordinator's key-value store. */
   static final String COUNTER_KEY = "demo/counter";
 
-  /** The key-value storage's name in the history. */
+  /** The key-value store's name in the history. */
   static final String KEY_VALUE = "key-value";
 
-  /** Between two rounds of writes: the demo shares its processors with all that it starts. */
+  /**
+   * The wait between rounds of writes, because all of the demo's processes share the processors.
+   */
   private static final long PAUSE_MILLIS = 2;
 
-  /** How long the work takes to end in good order. */
+  /** How long the work takes to stop gracefully. */
   private static final long WIND_DOWN_MILLIS = 100;
 
-  /** How often a write without a definite answer is tried again. */
+  /** The number of retries of a write whose outcome is unknown. */
   private static final int ATTEMPTS = 20;
 
-  private static final long END_TOLD_SECONDS = 60;
-  private static final Duration UNLOOKED_AT = Duration.ofSeconds(1);
+  private static final long END_CALLBACK_SECONDS = 60;
+  private static final Duration ASSUMED_LEASE_REMAINING = Duration.ofSeconds(1);
 
-  /** What a storage said, for the history and for people. */
-  private record WriteAnswer(Outcome outcome, String text) {}
+  /** A store's response: the outcome for the history, and a text for the narration. */
+  private record WriteResult(Outcome outcome, String text) {}
 
   private final String process;
   private final ElectionName election;
@@ -62,10 +64,10 @@ final class DemoCandidate implements LeaderTask {
   private final LedgerTable ledger;
   private final CandidateReports reports;
 
-  /** Has no permit from a leadership's begin until its end was told. */
-  private final Semaphore endTold = new Semaphore(1);
+  /** Held from the start of a leadership until its end has been reported. */
+  private final Semaphore endReported = new Semaphore(1);
 
-  private final BlockingQueue<String> going = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> resumeSignals = new LinkedBlockingQueue<>();
   private volatile boolean holdNext;
   private volatile long reportAfterNanos = Long.MAX_VALUE;
   private long count;
@@ -83,7 +85,7 @@ final class DemoCandidate implements LeaderTask {
     this.reports = reports;
   }
 
-  /** How it campaigns: both storages are fences, each claim recorded. */
+  /** The campaign's configuration: both stores are fences, and each claim is recorded. */
   CampaignConfig campaign(CandidateName candidate) {
     return CampaignConfig.of(election, candidate)
         .fencedBy(
@@ -92,25 +94,25 @@ final class DemoCandidate implements LeaderTask {
         .build();
   }
 
-  /** What the demo says on stdin. */
-  void order(String order) {
-    switch (order) {
+  /** Executes a command from the demo process. */
+  void execute(String command) {
+    switch (command) {
       case "hold" -> {
-        going.clear();
+        resumeSignals.clear();
         holdNext = true;
       }
       case "go" -> {
         holdNext = false;
-        going.add(order);
+        resumeSignals.add(command);
       }
       case "report" -> reportAfterNanos = System.nanoTime();
-      default -> throw StdinCommands.unknown(order);
+      default -> throw StdinCommands.unknown(command);
     }
   }
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    endTold.acquire();
+    endReported.acquire();
     long token = leadership.token().value();
     reports.elected(process, election, token);
     var unused =
@@ -124,13 +126,13 @@ final class DemoCandidate implements LeaderTask {
   }
 
   /**
-   * Works under the leadership, on a thread of its own: it is not released before this has returned
+   * Runs the work on its own thread. The leadership is not released until the work has returned
    * (S-5).
    */
   private void work(Leadership leadership) {
     long token = leadership.token().value();
     try {
-      // Another may lead as soon as the call has returned: its last act is to look at the clock.
+      // A successor may lead as soon as the call returns, so its last action is to read the clock.
       long returned =
           leadership.call(
               () -> {
@@ -143,7 +145,7 @@ final class DemoCandidate implements LeaderTask {
               });
       reports.workReturned(process, election, token, returned);
     } catch (LeadershipLostException e) {
-      reports.say("idle " + token);
+      reports.print("idle " + token);
     } catch (Exception e) {
       throw new IllegalStateException("the demo's work failed", e);
     }
@@ -151,47 +153,48 @@ final class DemoCandidate implements LeaderTask {
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    reports.endTold(process, election, leadership.token().value(), reason);
-    endTold.release();
+    reports.ended(process, election, leadership.token().value(), reason);
+    endReported.release();
   }
 
   private void writeBoth(Leadership leadership) throws InterruptedException {
     put(leadership);
     if (holdNext) {
       holdNext = false;
-      writeHalfWay(leadership);
+      pauseInTransaction(leadership);
     } else {
       insert(leadership, () -> {});
     }
   }
 
   /**
-   * Passes the check, stays there until told to go on, then commits, and tries both storages until
-   * they have said yes or no: the first attempt can still find the session or the connection that
-   * went away meanwhile.
+   * Passes the fence check, waits for {@code go}, and commits. Then writes to both stores until
+   * each accepts or rejects, because the first attempt may use a session or a connection that was
+   * lost during the pause.
    */
-  private void writeHalfWay(Leadership leadership) throws InterruptedException {
+  private void pauseInTransaction(Leadership leadership) throws InterruptedException {
     insert(
         leadership,
         () -> {
-          reports.say("held " + leadership.token());
+          reports.print("held " + leadership.token());
           try {
-            String unused = going.take();
+            String unused = resumeSignals.take();
           } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
           }
         });
     String late = "late " + leadership.token() + " ";
-    reports.say(late + KEY_VALUE + " " + insist(() -> put(leadership)));
-    reports.say(late + LedgerTable.STORAGE + " " + insist(() -> insert(leadership, () -> {})));
+    reports.print(late + KEY_VALUE + " " + retryUntilDefinite(() -> put(leadership)));
+    reports.print(
+        late + LedgerTable.STORAGE + " " + retryUntilDefinite(() -> insert(leadership, () -> {})));
   }
 
-  private static String insist(Supplier<WriteAnswer> attempt) {
-    WriteAnswer answer = attempt.get();
-    for (int more = 0; more < ATTEMPTS && answer.outcome() == Outcome.UNKNOWN; more++) {
-      answer = attempt.get();
+  private static String retryUntilDefinite(Supplier<WriteResult> attempt) {
+    WriteResult result = attempt.get();
+    for (int retries = 0; retries < ATTEMPTS && result.outcome() == Outcome.UNKNOWN; retries++) {
+      result = attempt.get();
     }
-    return answer.text();
+    return result.text();
   }
 
   private void windDown(Leadership leadership) throws InterruptedException {
@@ -201,9 +204,9 @@ final class DemoCandidate implements LeaderTask {
     }
   }
 
-  private WriteAnswer put(Leadership leadership) {
+  private WriteResult put(Leadership leadership) {
     String value = nextValue();
-    long call = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       long version =
           store
@@ -213,63 +216,71 @@ final class DemoCandidate implements LeaderTask {
                   Bytes.utf8(value),
                   OptionalLong.empty())
               .join();
-      long returned = write(KEY_VALUE, leadership, value, call, Outcome.OK, Optional.of(version));
-      if (call > reportAfterNanos) {
+      long returned =
+          recordWrite(KEY_VALUE, leadership, value, startNanos, Outcome.OK, Optional.of(version));
+      if (startNanos > reportAfterNanos) {
         reportAfterNanos = Long.MAX_VALUE;
-        reports.say("acknowledged " + returned);
+        reports.print("acknowledged " + returned);
       }
-      return new WriteAnswer(Outcome.OK, "accepted");
+      return new WriteResult(Outcome.OK, "accepted");
     } catch (CompletionException e) {
       Throwable cause = e.getCause();
-      return refused(KEY_VALUE, leadership, value, call, cause == null ? e : cause);
+      return recordFailure(KEY_VALUE, leadership, value, startNanos, cause == null ? e : cause);
     }
   }
 
-  private WriteAnswer insert(Leadership leadership, Runnable beforeCommit) {
+  private WriteResult insert(Leadership leadership, Runnable beforeCommit) {
     String value = nextValue();
-    long call = System.nanoTime();
+    long startNanos = System.nanoTime();
     FencedWriter writer =
         new FencedWriter(
-            leadership.space(), leadership.token(), leadership.grant(), () -> UNLOOKED_AT);
+            leadership.space(),
+            leadership.token(),
+            leadership.grant(),
+            () -> ASSUMED_LEASE_REMAINING);
     try (Connection connection = ledger.open()) {
       ledger.fence().check(connection, writer);
       LedgerTable.increment(connection, leadership.token().value(), value);
       beforeCommit.run();
       connection.commit();
       var unused =
-          write(LedgerTable.STORAGE, leadership, value, call, Outcome.OK, Optional.empty());
-      return new WriteAnswer(Outcome.OK, "accepted");
+          recordWrite(
+              LedgerTable.STORAGE, leadership, value, startNanos, Outcome.OK, Optional.empty());
+      return new WriteResult(Outcome.OK, "accepted");
     } catch (SQLException | IncumbentException e) {
-      return refused(LedgerTable.STORAGE, leadership, value, call, e);
+      return recordFailure(LedgerTable.STORAGE, leadership, value, startNanos, e);
     }
   }
 
-  private WriteAnswer refused(
-      String storage, Leadership leadership, String value, long call, Throwable why) {
-    boolean surely = why instanceof IncumbentException refusal && refusal.code().surelyNotApplied();
-    Outcome outcome = surely ? Outcome.REFUSED : Outcome.UNKNOWN;
-    var unused = write(storage, leadership, value, call, outcome, Optional.empty());
+  private WriteResult recordFailure(
+      String storeName, Leadership leadership, String value, long startNanos, Throwable failure) {
+    boolean notApplied =
+        failure instanceof IncumbentException error && error.code().surelyNotApplied();
+    Outcome outcome = notApplied ? Outcome.REFUSED : Outcome.UNKNOWN;
+    var unused = recordWrite(storeName, leadership, value, startNanos, outcome, Optional.empty());
     String text =
-        why instanceof IncumbentException refusal ? refusal.failure().message() : why.getMessage();
-    return new WriteAnswer(outcome, (surely ? "rejected: " : "no answer: ") + text);
+        failure instanceof IncumbentException error
+            ? error.failure().message()
+            : failure.getMessage();
+    return new WriteResult(outcome, (notApplied ? "rejected: " : "no answer: ") + text);
   }
 
-  private long write(
-      String storage,
+  private long recordWrite(
+      String storeName,
       Leadership leadership,
       String value,
-      long call,
+      long startNanos,
       Outcome outcome,
       Optional<Long> position) {
     long now = System.nanoTime();
     reports.record(
         new HistoryEvent.Write(
             process,
-            storage,
+            storeName,
             election.value(),
             leadership.token().value(),
             value,
-            call,
+            startNanos,
             now,
             outcome,
             position));
@@ -282,11 +293,11 @@ final class DemoCandidate implements LeaderTask {
   }
 
   /**
-   * Campaigns until the coordinator is closed. A candidacy is finished when its last work has
-   * returned: the end may be told after that.
+   * Campaigns until the coordinator is closed. A candidacy finishes when its last work has
+   * returned, which can be before {@link #ended} is called.
    */
   void run(Coordinator coordinator, CandidateName candidate) throws InterruptedException {
     coordinator.campaign(campaign(candidate), this).finished().toCompletableFuture().join();
-    var unused = endTold.tryAcquire(END_TOLD_SECONDS, TimeUnit.SECONDS);
+    var unused = endReported.tryAcquire(END_CALLBACK_SECONDS, TimeUnit.SECONDS);
   }
 }

@@ -13,7 +13,7 @@ import java.util.List;
 import picocli.CommandLine.Command;
 import picocli.CommandLine.Option;
 
-/** One candidate's process; the demo starts it. */
+/** The main command of a candidate process, which the demo starts. */
 @Command(name = "demo-contender", hidden = true, description = "One candidate of the demo.")
 public final class DemoCandidateCommand implements Runnable {
   @Option(names = "--as", required = true)
@@ -37,8 +37,8 @@ public final class DemoCandidateCommand implements Runnable {
     this.options = options;
   }
 
-  /** The call that starts one with these options. */
-  static List<String> call(
+  /** The main class and arguments that start a candidate. */
+  static List<String> mainAndArgs(
       String coordinator,
       String candidate,
       String process,
@@ -72,21 +72,21 @@ public final class DemoCandidateCommand implements Runnable {
     } catch (SQLException e) {
       throw new IllegalStateException("cannot reach the database", e);
     }
-    ElectionName contested = new ElectionName(election);
+    ElectionName electionName = new ElectionName(election);
     Coordinator coordinator = options.connect();
     DemoCandidate candidate =
         new DemoCandidate(
             process,
-            contested,
+            electionName,
             coordinator.store(),
             ledger,
             new CandidateReports(new HistoryFile(history), options.surroundings().out()));
     StdinCommands.readBeside(
         options.surroundings().in(),
-        order -> candidate.order(order[0]),
+        command -> candidate.execute(command[0]),
         () -> {
-          // What is half-way through a write would never return.
-          candidate.order("go");
+          // A write that is held in its transaction would otherwise never return.
+          candidate.execute("go");
           coordinator.close();
         });
     try {

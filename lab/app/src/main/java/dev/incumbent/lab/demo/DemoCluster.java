@@ -17,7 +17,7 @@ import dev.incumbent.hosts.Ports;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.CoordinatorEventRecorder;
 import dev.incumbent.lab.NodeViews;
-import dev.incumbent.lab.RepeatedRequest;
+import dev.incumbent.lab.RetriedRequest;
 import dev.incumbent.lab.harness.LedgerTable;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
@@ -46,35 +46,35 @@ import java.util.stream.IntStream;
  */
 final class DemoCluster implements AutoCloseable {
   static final ElectionName ELECTION = new ElectionName("ledger");
-  static final int CONTENDERS = 3;
+  static final int CANDIDATES = 3;
 
-  /** What nothing in particular promises, and a busy machine takes its time for. */
-  private static final Duration STARTING = Duration.ofMinutes(3);
+  /** For waits that no rule bounds, and that can be long on a busy machine. */
+  private static final Duration PROCESS_TIMEOUT = Duration.ofMinutes(3);
 
-  private final Disturbances disturbances = new Disturbances();
-  private final PromiseWatch promises;
+  private final ExternalKills externalKills = new ExternalKills();
+  private final LivenessWatch liveness;
   private final ChildProcesses children;
   private final Path directory;
-  private final Optional<BrokenClass> broken;
+  private final Optional<DemoBugOption> seededBug;
   private final LocalCluster cluster;
   private final DemoDatabase database;
-  private final TreeMap<Integer, CandidateProcess> contestants = new TreeMap<>();
+  private final TreeMap<Integer, CandidateProcess> candidates = new TreeMap<>();
   private final List<Path> histories = new ArrayList<>();
   private final HistoryFile history;
   private final Coordinator coordinator;
   private final NodeViews views;
   private final Outages outages = new Outages();
 
-  /** Who leads, as it said itself. */
-  record Leader(int contender, CandidateProcess contestant, long token, long electedNanos) {
+  /** A leader, as reported by its own process. */
+  record Leader(int number, CandidateProcess candidate, long token, long electedNanos) {
     boolean isCurrent() {
-      return contestant.child().isAlive()
-          && contestant.find(CandidateProcess.word("stop", token)).isEmpty();
+      return candidate.child().isAlive()
+          && candidate.find(CandidateProcess.event("stop", token)).isEmpty();
     }
 
     String electedAfter(long fromNanos) {
       return "c"
-          + contender
+          + number
           + " leads with token "
           + token
           + " after "
@@ -84,24 +84,24 @@ final class DemoCluster implements AutoCloseable {
 
     @Override
     public String toString() {
-      return "c" + contender + " (token " + token + ")";
+      return "c" + number + " (token " + token + ")";
     }
   }
 
-  DemoCluster(Path directory, Optional<BrokenClass> broken, Narrator narrator) {
+  DemoCluster(Path directory, Optional<DemoBugOption> seededBug, Narrator narrator) {
     this.directory = directory;
-    this.broken = broken;
-    this.children = new ChildProcesses(directory, disturbances::watch);
-    this.promises = new PromiseWatch(children, disturbances, narrator);
-    broken.filter(b -> !b.onlyAfterRestart()).ifPresent(this::replace);
+    this.seededBug = seededBug;
+    this.children = new ChildProcesses(directory, externalKills::watch);
+    this.liveness = new LivenessWatch(children, externalKills, narrator);
+    seededBug.filter(b -> !b.onlyAfterRestart()).ifPresent(this::seed);
     List<Integer> ports = Ports.free(7);
     this.cluster =
         new LocalCluster(
             children, LocalCluster.VM_OPTIONS, ports.subList(0, 3), ports.subList(3, 6), directory);
     this.database = new DemoDatabase(children, LocalCluster.VM_OPTIONS, directory, ports.get(6));
-    Path own = directory.resolve("history-demo.jsonl");
-    histories.add(own);
-    this.history = new HistoryFile(own);
+    Path demoHistory = directory.resolve("history-demo.jsonl");
+    histories.add(demoHistory);
+    this.history = new HistoryFile(demoHistory);
     this.coordinator =
         Coordinators.connect(
             cluster.uri(),
@@ -109,11 +109,11 @@ final class DemoCluster implements AutoCloseable {
     this.views = new NodeViews(cluster.addresses(), coordinator);
   }
 
-  /** Starts the coordinator and the database, and begins to observe. */
+  /** Starts the coordinator and the database, and starts observing the election. */
   void open() throws InterruptedException, SQLException, PhaseFailedException {
     startServers();
     var unused = awaitReadyNode("L-2");
-    String id = promises.await("a node to report the cluster id", "L-2", views::findClusterId);
+    String id = liveness.await("a node to report the cluster id", "L-2", views::findClusterId);
     database.ledger().create(new TokenSpace(id, ELECTION));
     coordinator.elections().observe(List.of(ELECTION), CoordinatorEventRecorder.to(history));
     for (int i = 0; i < cluster.size(); i++) {
@@ -121,20 +121,23 @@ final class DemoCluster implements AutoCloseable {
     }
   }
 
-  /** Nothing that fails without the folder was disturbed by anybody else. */
-  void requireFolder() {
+  /** Fails if the directory was deleted, so that this is not mistaken for an external kill. */
+  void requireDirectory() {
     if (Files.notExists(directory)) {
       throw new IllegalStateException(directory + " was deleted");
     }
   }
 
-  /** Everything is down: what starts from now on may be broken on purpose. */
+  /**
+   * Called when all processes are down. Those that start later load a bug that applies only after a
+   * restart.
+   */
   void allDown() {
-    broken.filter(BrokenClass::onlyAfterRestart).ifPresent(this::replace);
+    seededBug.filter(DemoBugOption::onlyAfterRestart).ifPresent(this::seed);
   }
 
-  private void replace(BrokenClass replaced) {
-    children.classPathFirst(replaced.extractTo(directory));
+  private void seed(DemoBugOption bug) {
+    children.classPathFirst(bug.extractTo(directory));
   }
 
   LocalCluster cluster() {
@@ -154,149 +157,148 @@ final class DemoCluster implements AutoCloseable {
   }
 
   /**
-   * Starts a contender's process; each start is an incarnation of its own.
+   * Starts a new incarnation of a candidate.
    *
-   * @throws IllegalStateException if the one before still runs: it would lead, and nobody would
-   *     know
+   * @throws IllegalStateException if the previous one is still running, because it could lead
+   *     unobserved
    */
-  CandidateProcess startContender(int contender) {
-    CandidateProcess before = contestants.get(contender);
-    if (before != null && before.child().isAlive()) {
-      throw new IllegalStateException(before.process() + " is still running");
+  CandidateProcess startCandidate(int number) {
+    CandidateProcess previous = candidates.get(number);
+    if (previous != null && previous.child().isAlive()) {
+      throw new IllegalStateException(previous.process() + " is still running");
     }
-    String process = "c" + contender + "." + nextIncarnation(contender);
+    String process = "c" + number + "." + nextIncarnation(number);
     Path file = directory.resolve("history-" + process + ".jsonl");
     histories.add(file);
     CandidateProcess candidate = new CandidateProcess(process);
-    List<String> call =
-        DemoCandidateCommand.call(
-            cluster.uri(), "c" + contender, process, ELECTION, database.url(), file);
+    List<String> mainAndArgs =
+        DemoCandidateCommand.mainAndArgs(
+            cluster.uri(), "c" + number, process, ELECTION, database.url(), file);
     record(new HistoryEvent.Started(process, System.nanoTime()));
     candidate.started(
-        children.java("c" + contender, LocalCluster.VM_OPTIONS, call, candidate::said));
-    contestants.put(contender, candidate);
+        children.java("c" + number, LocalCluster.VM_OPTIONS, mainAndArgs, candidate::addLine));
+    candidates.put(number, candidate);
     return candidate;
   }
 
-  private int nextIncarnation(int contender) {
-    CandidateProcess old = contestants.get(contender);
+  private int nextIncarnation(int number) {
+    CandidateProcess old = candidates.get(number);
     return old == null
         ? 1
         : Integer.parseInt(old.process().substring(old.process().indexOf('.') + 1)) + 1;
   }
 
-  Disturbances disturbances() {
-    return disturbances;
+  ExternalKills externalKills() {
+    return externalKills;
   }
 
-  /** Those that were started. */
-  Set<Integer> contenders() {
-    return contestants.keySet();
+  /** The numbers of the candidates that have been started. */
+  Set<Integer> candidateNumbers() {
+    return candidates.keySet();
   }
 
   /** The name of a process in the history. */
   String processOf(ChildProcess child) {
-    return contestants.values().stream()
+    return candidates.values().stream()
         .filter(c -> c.child() == child)
         .map(CandidateProcess::process)
         .findFirst()
         .orElse(child.name());
   }
 
-  CandidateProcess contestant(int contender) {
-    CandidateProcess found = contestants.get(contender);
+  CandidateProcess candidate(int number) {
+    CandidateProcess found = candidates.get(number);
     if (found == null) {
-      throw new IllegalArgumentException("candidate " + contender + " was never started");
+      throw new IllegalArgumentException("candidate " + number + " was never started");
     }
     return found;
   }
 
-  /** Waits for what is promised. */
-  PromiseWatch promises() {
-    return promises;
+  LivenessWatch liveness() {
+    return liveness;
   }
 
-  /** Waits until a contender says that it was elected with a token larger than that. */
+  /** Waits until a candidate reports its election with a larger token. */
   Leader awaitLeader(long afterToken, String rule)
       throws InterruptedException, PhaseFailedException {
-    return promises.await("a leader after token " + afterToken, rule, () -> findLeader(afterToken));
+    return liveness.await("a leader after token " + afterToken, rule, () -> findLeader(afterToken));
   }
 
-  /** Waits until the contender that was elected last lives and was not told to stop. */
+  /** Waits until the most recently elected candidate is alive and has no stop signal. */
   Leader awaitCurrentLeader(String rule) throws InterruptedException, PhaseFailedException {
-    return promises.await("a leader", rule, this::findCurrentLeader);
+    return liveness.await("a leader", rule, this::findCurrentLeader);
   }
 
   private Optional<Leader> findCurrentLeader() {
     return findLeader(0).filter(Leader::isCurrent);
   }
 
-  /** Waits until whoever leads was seen writing, so that what is measured is the next fault. */
+  /** Waits until the leader has been seen writing, so that only the next fault is measured. */
   Leader awaitWritingLeader(String rule) throws InterruptedException, PhaseFailedException {
-    return awaitWrite(rule).by();
+    return awaitWrite(rule).leader();
   }
 
-  /** A write that was acknowledged. */
-  record AcknowledgedWrite(Leader by, long atNanos) {}
+  record AcknowledgedWrite(Leader leader, long atNanos) {}
 
   /**
-   * Waits for an acknowledged write that is called from now on, whoever leads: on a busy machine
-   * another may meanwhile.
+   * Waits for the acknowledgement of a write that starts from now on, by any leader: on a busy
+   * machine, the leader may change meanwhile.
    */
   AcknowledgedWrite awaitWrite(String rule) throws InterruptedException, PhaseFailedException {
     long now = System.nanoTime();
-    TreeSet<String> asked = new TreeSet<>();
-    return promises.await(
+    TreeSet<String> requested = new TreeSet<>();
+    return liveness.await(
         "an acknowledged write",
         rule,
         () -> {
           Optional<Leader> leader = findCurrentLeader();
           leader
-              .filter(it -> asked.add(it.toString()))
-              .ifPresent(it -> it.contestant().child().say("report"));
+              .filter(it -> requested.add(it.toString()))
+              .ifPresent(it -> it.candidate().child().say("report"));
           return leader.flatMap(
               it ->
-                  it.contestant()
-                      .find(line -> line.word().equals("acknowledged") && line.nanos() > now)
+                  it.candidate()
+                      .find(line -> line.event().equals("acknowledged") && line.nanos() > now)
                       .map(line -> new AcknowledgedWrite(it, line.nanos())));
         });
   }
 
-  /** Waits for a line of a contender. */
+  /** Waits until a candidate prints a matching line. */
   CandidateProcess.Line awaitLine(
-      CandidateProcess candidate, String what, String rule, Predicate<CandidateProcess.Line> wanted)
+      CandidateProcess candidate, String what, String rule, Predicate<CandidateProcess.Line> filter)
       throws InterruptedException, PhaseFailedException {
-    return promises.await(candidate.process() + " to " + what, rule, () -> candidate.find(wanted));
+    return liveness.await(candidate.process() + " to " + what, rule, () -> candidate.find(filter));
   }
 
   /**
-   * Waits until the contender waits in the queue, or leads; and no session of a killed one of that
-   * name, which each failover of the coordinator gives its whole time to live again, waits beside
-   * it: a hand-over to a name that two sessions hold is refused.
+   * Waits until the candidate is queued or leads, and no session of a killed predecessor is queued
+   * under the same name. Each coordinator failover gives such a session a full TTL again, and a
+   * hand-over to a name that two sessions hold is rejected.
    */
-  void awaitStanding(CandidateProcess candidate) throws InterruptedException, PhaseFailedException {
+  void awaitCampaigning(CandidateProcess candidate)
+      throws InterruptedException, PhaseFailedException {
     String name = candidate.process().substring(0, candidate.process().indexOf('.'));
     boolean unused =
-        promises.await(
+        liveness.await(
             candidate.process() + " to be the only candidate with its name",
             "L-2",
-            () -> Optional.of(stands(name, candidate)).filter(stands -> stands));
+            () -> Optional.of(isCampaigning(name, candidate)).filter(campaigning -> campaigning));
   }
 
-  private boolean stands(String name, CandidateProcess candidate) {
-    Optional<Elections.Listed> listed = ask(ELECTION);
+  private boolean isCampaigning(String name, CandidateProcess candidate) {
+    Optional<Elections.Listed> listed = findElection(ELECTION);
     long waiting =
         listed.stream()
             .flatMap(it -> it.view().queue().stream())
-            .filter(waits -> waits.candidate().value().equals(name))
+            .filter(entry -> entry.candidate().value().equals(name))
             .count();
     return waiting == 1
         || (listed.isPresent()
             && waiting == 0
-            && candidate.find(CandidateProcess.word("elected")).isPresent());
+            && candidate.find(CandidateProcess.event("elected")).isPresent());
   }
 
-  private Optional<Elections.Listed> ask(ElectionName election) {
+  private Optional<Elections.Listed> findElection(ElectionName election) {
     try {
       return coordinator.elections().find(election, Freshness.LINEARIZABLE).join().value();
     } catch (CompletionException e) {
@@ -309,63 +311,62 @@ final class DemoCluster implements AutoCloseable {
 
   private Optional<Leader> findLeader(long afterToken) {
     Optional<Leader> newest = Optional.empty();
-    for (int contender : contestants.keySet()) {
-      CandidateProcess candidate = contestant(contender);
+    for (int number : candidates.keySet()) {
+      CandidateProcess candidate = candidate(number);
       Optional<CandidateProcess.Line> line =
-          candidate.find(it -> it.word().equals("elected") && it.token() > afterToken);
+          candidate.find(it -> it.event().equals("elected") && it.token() > afterToken);
       if (line.isPresent() && (newest.isEmpty() || line.get().token() > newest.get().token())) {
-        newest =
-            Optional.of(new Leader(contender, candidate, line.get().token(), line.get().nanos()));
+        newest = Optional.of(new Leader(number, candidate, line.get().token(), line.get().nanos()));
       }
     }
     return newest;
   }
 
-  /** Kills a contender; returns the time before which it lived. */
-  long killContender(int contender) throws InterruptedException {
-    CandidateProcess candidate = contestant(contender);
+  /** Kills a candidate, and returns a time at which it was still alive. */
+  long killCandidate(int number) throws InterruptedException {
+    CandidateProcess candidate = candidate(number);
     return kill(candidate.process(), candidate.child());
   }
 
-  /** Kills every contender that runs. */
-  void killContenders() throws InterruptedException {
-    for (int contender : contestants.keySet()) {
-      if (contestant(contender).child().isAlive()) {
-        var unused = killContender(contender);
+  /** Kills every running candidate. */
+  void killCandidates() throws InterruptedException {
+    for (int number : candidates.keySet()) {
+      if (candidate(number).child().isAlive()) {
+        var unused = killCandidate(number);
       }
     }
   }
 
-  /** Kills a node; returns the time before which it lived. */
+  /** Kills a node, and returns a time at which it was still alive. */
   long killNode(int node) throws InterruptedException {
     return kill("node-" + (node + 1), cluster.process(node));
   }
 
   private long kill(String process, ChildProcess child) throws InterruptedException {
-    long before = child.crash();
-    if (!child.awaitEnd(STARTING)) {
+    long aliveNanos = child.crash();
+    if (!child.awaitEnd(PROCESS_TIMEOUT)) {
       throw new IllegalStateException(process + " survived SIGKILL");
     }
     record(new HistoryEvent.Killed(process, System.nanoTime()));
     String evidence = "process " + child.pid() + " exited with code " + child.exitCode();
     record(new HistoryEvent.Fault("kill", process, evidence));
-    return before;
+    return aliveNanos;
   }
 
-  /** Waits until a node leads in Raft and serves; which. */
+  /** Waits for a ready Raft leader, and returns its index. */
   int awaitReadyNode(String rule) throws InterruptedException, PhaseFailedException {
-    return promises.await("a ready Raft leader", rule, views::findReadyLeader);
+    return liveness.await("a ready Raft leader", rule, views::findReadyLeader);
   }
 
-  /** Starts the database and all nodes, at the same time, and waits until each serves. */
+  /** Starts the database and all nodes concurrently, and waits until each is ready. */
   void startServers() throws InterruptedException, PhaseFailedException {
     List<Integer> all = IntStream.range(0, cluster.size()).boxed().toList();
     List<CompletableFuture<Void>> ready = all.stream().map(cluster::start).toList();
-    database.start(promises);
+    database.start(liveness);
     awaitNodes(all, ready);
   }
 
-  /** Starts nodes again, and waits until each serves. */
+  /** Restarts nodes, and waits until each is ready. */
   void startNodes(List<Integer> down) throws InterruptedException, PhaseFailedException {
     awaitNodes(down, down.stream().map(cluster::start).toList());
   }
@@ -373,16 +374,16 @@ final class DemoCluster implements AutoCloseable {
   private void awaitNodes(List<Integer> down, List<CompletableFuture<Void>> ready)
       throws InterruptedException, PhaseFailedException {
     for (int i = 0; i < down.size(); i++) {
-      CompletableFuture<Void> serves = ready.get(i);
+      CompletableFuture<Void> readiness = ready.get(i);
       String node = "node " + (down.get(i) + 1);
       boolean unused =
-          promises.await(
+          liveness.await(
               node + " to become ready",
               "L-2",
-              () -> Optional.of(serves.isDone()).filter(done -> done));
-      if (serves.isCompletedExceptionally()) {
-        String words = children.lastWords("node-" + (down.get(i) + 1));
-        throw new PhaseFailedException("L-2", node + " exited before it was ready: " + words);
+              () -> Optional.of(readiness.isDone()).filter(done -> done));
+      if (readiness.isCompletedExceptionally()) {
+        String output = children.lastWords("node-" + (down.get(i) + 1));
+        throw new PhaseFailedException("L-2", node + " exited before it was ready: " + output);
       }
     }
   }
@@ -391,15 +392,15 @@ final class DemoCluster implements AutoCloseable {
   void awaitCaughtUp(int node) throws InterruptedException, PhaseFailedException {
     long committed = views.lastCommitted();
     long unused =
-        promises.await(
+        liveness.await(
             "node " + (node + 1) + " to catch up",
             "L-2",
             () -> Optional.of(views.lastApplied(node)).filter(applied -> applied >= committed));
   }
 
-  /** For how long a contender's threads have had to wait for a processor since then. */
-  static long waitedNanos(CandidateProcess candidate, Map<String, CpuTime> before) {
-    return CpuTime.since(before, cpuTimes(candidate)).waitedNanos();
+  /** How long a candidate's threads have waited for a CPU since the earlier sample. */
+  static long waitedNanos(CandidateProcess candidate, Map<String, CpuTime> previous) {
+    return CpuTime.since(previous, cpuTimes(candidate)).waitedNanos();
   }
 
   static Map<String, CpuTime> cpuTimes(CandidateProcess candidate) {
@@ -411,9 +412,10 @@ final class DemoCluster implements AutoCloseable {
   }
 
   /**
-   * Reads what the storages hold, in their own commit order, into the history: both, or nothing.
+   * Adds the contents of both stores to the history, each in its own commit order. If either read
+   * fails, it adds nothing.
    */
-  void readStorages() throws SQLException, InterruptedException {
+  void readStores() throws SQLException, InterruptedException {
     List<HistoryEvent> committed = new ArrayList<>();
     database
         .ledger()
@@ -423,7 +425,7 @@ final class DemoCluster implements AutoCloseable {
                     new HistoryEvent.Committed(
                         LedgerTable.STORAGE, ELECTION.value(), position, token, label)));
     Optional<FencedStore.Stored> stored =
-        RepeatedRequest.await(
+        RetriedRequest.await(
                 () -> coordinator.store().get(DemoCandidate.COUNTER_KEY, Freshness.LINEARIZABLE))
             .value();
     committed.forEach(this::record);
@@ -446,25 +448,25 @@ final class DemoCluster implements AutoCloseable {
   }
 
   /**
-   * Ends the contenders in good order, so that each says how its last leadership ended. Returns why
-   * one did not end, if so: then all are killed.
+   * Stops the candidates gracefully, so that each reports the end of its last leadership. If one
+   * does not exit, kills them all and returns the failure.
    */
-  Optional<PhaseFailedException> endContenders() throws InterruptedException {
-    List<CandidateProcess> living =
-        contestants.values().stream().filter(c -> c.child().isAlive()).toList();
-    living.forEach(c -> c.child().expectEnd());
-    living.forEach(c -> c.child().say("end"));
+  Optional<PhaseFailedException> stopCandidates() throws InterruptedException {
+    List<CandidateProcess> alive =
+        candidates.values().stream().filter(c -> c.child().isAlive()).toList();
+    alive.forEach(c -> c.child().expectEnd());
+    alive.forEach(c -> c.child().say("end"));
     try {
-      for (CandidateProcess candidate : living) {
+      for (CandidateProcess candidate : alive) {
         boolean unused =
-            promises.await(
+            liveness.await(
                 candidate.process() + " to exit as requested",
                 "C-1",
                 () -> Optional.of(!candidate.child().isAlive()).filter(ended -> ended));
       }
       return Optional.empty();
     } catch (PhaseFailedException e) {
-      killContenders();
+      killCandidates();
       return Optional.of(e);
     }
   }

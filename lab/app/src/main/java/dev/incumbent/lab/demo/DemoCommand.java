@@ -38,7 +38,7 @@ public final class DemoCommand implements Callable<Integer> {
       description =
           "Replace one class with a faulty implementation, to see the checker detect "
               + "it. Requires a source checkout.")
-  private @Nullable BrokenClass broken;
+  private @Nullable DemoBugOption broken;
 
   private final GlobalOptions options;
 
@@ -48,27 +48,28 @@ public final class DemoCommand implements Callable<Integer> {
 
   @Override
   public Integer call() throws InterruptedException, SQLException {
-    Optional<BrokenClass> replaced = Optional.ofNullable(broken);
-    replaced.ifPresent(BrokenClass::requirePresent);
+    Optional<DemoBugOption> seededBug = Optional.ofNullable(broken);
+    seededBug.ifPresent(DemoBugOption::requirePresent);
     boolean json = options.output().isJson();
     PrintStream live = json ? options.surroundings().err() : options.surroundings().out();
-    try (TemporaryDirectory folder = new TemporaryDirectory("incumbent-demo-");
+    try (TemporaryDirectory temporary = new TemporaryDirectory("incumbent-demo-");
         Narrator narrator = new Narrator(live);
-        DemoCluster cluster = new DemoCluster(folder.path(), replaced, narrator)) {
-      Thread closer = new Thread(() -> end(List.of(cluster::close, folder::close)), "demo-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
-      Demo.Result result = play(new Demo(cluster, narrator), folder.path());
-      Runtime.getRuntime().removeShutdownHook(closer);
-      narrator.end();
+        DemoCluster cluster = new DemoCluster(temporary.path(), seededBug, narrator)) {
+      Thread cleanup =
+          new Thread(() -> runAll(List.of(cluster::close, temporary::close)), "demo-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
+      Demo.Result result = run(new Demo(cluster, narrator), temporary.path());
+      Runtime.getRuntime().removeShutdownHook(cleanup);
+      narrator.stopReminders();
       options.output().answer(() -> DemoText.table(result), () -> DemoJson.of(result));
       return result.clean() ? ExitCode.DONE : ExitCode.NO;
     }
   }
 
-  /** Whatever fails where the folder has gone fails because of that. */
-  private Demo.Result play(Demo demo, Path directory) throws InterruptedException, SQLException {
+  /** If the directory has been deleted, reports that as the cause of any failure. */
+  private Demo.Result run(Demo demo, Path directory) throws InterruptedException, SQLException {
     try {
-      return demo.play(Phases.of(seed));
+      return demo.run(Phases.of(seed));
     } catch (SQLException | RuntimeException e) {
       if (Files.exists(directory)) {
         throw e;
@@ -84,7 +85,7 @@ public final class DemoCommand implements Callable<Integer> {
     }
   }
 
-  private static void end(List<Runnable> closings) {
-    closings.forEach(Runnable::run);
+  private static void runAll(List<Runnable> actions) {
+    actions.forEach(Runnable::run);
   }
 }

@@ -12,19 +12,20 @@ import java.util.concurrent.CompletableFuture;
 import org.h2.jdbcx.JdbcConnectionPool;
 
 /**
- * The H2 server that keeps the demo's ledger; what it has committed outlives its process.
+ * The H2 server that stores the demo's ledger. Its commits survive a restart.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class DemoDatabase {
   /**
-   * Where H2 listens; without it, it asks for the machine's own name, which may resolve to nothing.
+   * The property for H2's listen address. Without it, H2 looks up the machine's host name, which
+   * may not resolve.
    */
   static final String BIND_ADDRESS = "h2.bindAddress";
 
   static final String LOOPBACK = "127.0.0.1";
 
-  private static final Duration STOPPING = Duration.ofMinutes(3);
+  private static final Duration STOP_TIMEOUT = Duration.ofMinutes(3);
 
   private final ChildProcesses children;
   private final List<String> vmOptions;
@@ -40,10 +41,10 @@ final class DemoDatabase {
     this.port = port;
   }
 
-  /** Returns once it listens. */
-  void start(PromiseWatch promises) throws InterruptedException, PhaseFailedException {
+  /** Returns when the server is listening. */
+  void start(LivenessWatch liveness) throws InterruptedException, PhaseFailedException {
     CompletableFuture<String> listening = new CompletableFuture<>();
-    List<String> call =
+    List<String> mainAndArgs =
         List.of(
             "org.h2.tools.Server",
             "-tcp",
@@ -52,27 +53,27 @@ final class DemoDatabase {
             "-baseDir",
             directory.toString(),
             "-ifNotExists");
-    ChildProcess started = children.java("database", vmOptions, call, listening::complete);
+    ChildProcess started = children.java("database", vmOptions, mainAndArgs, listening::complete);
     server = Optional.of(started);
-    boolean serves =
-        promises.await(
+    boolean isListening =
+        liveness.await(
             "the database",
             "L-2",
             () ->
                 listening.isDone()
                     ? Optional.of(true)
                     : started.isAlive() ? Optional.empty() : Optional.of(false));
-    if (!serves) {
+    if (!isListening) {
       throw new IllegalStateException(
           "the database did not start: " + children.lastWords("database"));
     }
   }
 
-  /** Stops it in good order. */
+  /** Stops the server gracefully. */
   void stop() throws InterruptedException {
     ChildProcess running = server.orElseThrow();
     running.signal("TERM");
-    if (!running.awaitEnd(STOPPING)) {
+    if (!running.awaitEnd(STOP_TIMEOUT)) {
       throw new IllegalStateException("the database did not stop");
     }
   }
@@ -85,7 +86,7 @@ final class DemoDatabase {
     return ledger(url());
   }
 
-  /** As an application would: connections are made once, not in the middle of a failover. */
+  /** Uses a pool, as an application would, so that no connection is opened during a failover. */
   static LedgerTable ledger(String url) {
     return new LedgerTable(JdbcConnectionPool.create(url, "sa", ""), "demo");
   }

@@ -4,14 +4,14 @@ import com.google.gson.JsonArray;
 import com.google.gson.JsonObject;
 import dev.incumbent.history.Verdict;
 
-/** The demo's result as the one object that {@code --json} ends with. */
+/** Formats the demo's result as the JSON object that {@code --json} prints last. */
 final class DemoJson {
   private DemoJson() {}
 
   static JsonObject of(Demo.Result result) {
     JsonObject object = new JsonObject();
     JsonArray phases = new JsonArray();
-    result.phases().forEach(played -> phases.add(phase(played)));
+    result.phases().forEach(it -> phases.add(phase(it)));
     object.add("phases", phases);
     Verdict verdict = result.verdict();
     JsonArray tokens = new JsonArray();
@@ -29,15 +29,15 @@ final class DemoJson {
     return object;
   }
 
-  private static JsonObject phase(Demo.Played played) {
+  private static JsonObject phase(Demo.PhaseResult result) {
     JsonObject phase = new JsonObject();
-    phase.addProperty("name", played.name());
-    phase.addProperty("ok", played.outcome() == Demo.Outcome.OK);
-    if (!played.why().isEmpty()) {
-      phase.addProperty("why", played.why());
+    phase.addProperty("name", result.name());
+    phase.addProperty("ok", result.outcome() == Demo.Outcome.OK);
+    if (!result.why().isEmpty()) {
+      phase.addProperty("why", result.why());
     }
     JsonObject figures = new JsonObject();
-    played.figures().forEach((name, figure) -> figures.add(name, figure.toJson()));
+    result.figures().forEach((name, figure) -> figures.add(name, figure.toJson()));
     phase.add("figures", figures);
     return phase;
   }

@@ -5,7 +5,7 @@ import dev.incumbent.history.Violation;
 import java.util.ArrayList;
 import java.util.List;
 
-/** The demo's result as a table for people. */
+/** Formats the demo's result as a table. */
 final class DemoText {
   private static final int VIOLATIONS_SHOWN = 10;
 
@@ -13,7 +13,7 @@ final class DemoText {
 
   static String table(Demo.Result result) {
     StringBuilder text = new StringBuilder("\n");
-    result.phases().forEach(played -> appendPhase(text, played));
+    result.phases().forEach(phase -> appendPhase(text, phase));
     Verdict verdict = result.verdict();
     text.append("\ntokens granted                  ").append(verdict.tokens());
     text.append("\nstale writes attempted          ").append(verdict.staleWritesAttempted());
@@ -26,16 +26,16 @@ final class DemoText {
     return text.toString();
   }
 
-  private static void appendPhase(StringBuilder text, Demo.Played played) {
+  private static void appendPhase(StringBuilder text, Demo.PhaseResult phase) {
     String outcome =
-        switch (played.outcome()) {
+        switch (phase.outcome()) {
           case OK -> "ok";
-          case NOTHING -> "unclear";
+          case INCONCLUSIVE -> "unclear";
           case FAILED -> "FAILED";
         };
-    text.append(String.format("%-18s %-7s ", played.name(), outcome)).append(played.why());
+    text.append(String.format("%-18s %-7s ", phase.name(), outcome)).append(phase.why());
     List<String> figures = new ArrayList<>();
-    played.figures().forEach((name, figure) -> figures.add(name + " " + figure));
+    phase.figures().forEach((name, figure) -> figures.add(name + " " + figure));
     text.append(String.join("\n" + " ".repeat(27), figures)).append('\n');
   }
 

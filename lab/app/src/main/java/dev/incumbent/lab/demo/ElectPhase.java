@@ -5,7 +5,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * {@code elect}: three contenders start, and one of them leads; those of an earlier try are gone.
+ * {@code elect}: starts three candidates, and waits until one leads. It first kills those of an
+ * earlier attempt.
  */
 final class ElectPhase implements Phase {
   @Override
@@ -19,15 +20,15 @@ final class ElectPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
-    cluster.killContenders();
+    cluster.killCandidates();
     long before = System.nanoTime();
-    for (int contender = 1; contender <= DemoCluster.CONTENDERS; contender++) {
-      var unused = cluster.startContender(contender);
+    for (int number = 1; number <= DemoCluster.CANDIDATES; number++) {
+      var unused = cluster.startCandidate(number);
     }
     DemoCluster.Leader leader = cluster.awaitCurrentLeader("L-2");
-    narrator.say("c" + leader.contender() + " leads with token " + leader.token());
+    narrator.print("c" + leader.number() + " leads with token " + leader.token());
     Figure figure = Figure.millis();
     figure.addNanos(leader.electedNanos() - before);
     SortedMap<String, Figure> figures = new TreeMap<>();

@@ -3,7 +3,7 @@ package dev.incumbent.lab.demo;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.RepeatedRequest;
+import dev.incumbent.lab.RetriedRequest;
 import java.time.Duration;
 import java.util.Locale;
 import java.util.Map;
@@ -12,17 +12,17 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
-/** {@code handover}: the leader is asked to hand over to a named candidate, several times. */
+/** {@code handover}: asks the leader to hand over to a named candidate, several times. */
 final class HandoverPhase implements Phase {
   private static final int TIMES = 10;
 
   /**
-   * A named successor that is not attached at that moment is passed over (L-4), and a leader that
-   * has just gone is not asked: not more often than this.
+   * How many hand-overs may miss. A named successor that is not attached at that moment is skipped
+   * (L-4), and a leader that has just been replaced does not get the request.
    */
-  private static final int MAY_MISS = 2;
+  private static final int MAX_MISSES = 2;
 
-  /** Two of the nodes have just started: a planned hand-over is measured once they are warm. */
+  /** Two nodes have just started, and hand-overs are measured after they have warmed up. */
   private static final Duration WARM_UP = Duration.ofSeconds(2);
 
   private final Random random;
@@ -42,37 +42,39 @@ final class HandoverPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     Figure granted = Figure.millis();
     Figure elected = Figure.millis();
     int missed = 0;
-    PromiseWatch.Beginning begun = cluster.promises().begin();
+    LivenessWatch.Baseline baseline = cluster.liveness().baseline();
     Thread.sleep(WARM_UP.toMillis());
     for (int done = 0; done < TIMES; ) {
-      int to = anotherThan(cluster.awaitCurrentLeader("L-4").contender());
-      cluster.awaitStanding(cluster.contestant(to));
+      int to = randomOtherCandidate(cluster.awaitCurrentLeader("L-4").number());
+      cluster.awaitCampaigning(cluster.candidate(to));
       DemoCluster.Leader old = cluster.awaitWritingLeader("L-4");
-      if (old.contender() != to && request(cluster, to)) {
+      if (old.number() != to && request(cluster, to)) {
         DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-4");
-        if (next.contender() == to) {
+        if (next.number() == to) {
           measure(cluster, old, next, narrator, granted, elected);
           done++;
           continue;
         }
-        narrator.say("c" + to + " is unavailable, so " + old + " hands over to " + next);
+        narrator.print("c" + to + " is unavailable, so " + old + " hands over to " + next);
       }
-      if (++missed > MAY_MISS) {
+      if (++missed > MAX_MISSES) {
         throw cluster
-            .promises()
-            .missed("L-4", "c" + to + " was named as the successor but was not elected", begun);
+            .liveness()
+            .failure("L-4", "c" + to + " was named as the successor but was not elected", baseline);
       }
     }
     return new TreeMap<>(
         Map.of("workReturnedToGranted", granted, "workReturnedToElected", elected));
   }
 
-  /** Granted is when the first fence, which costs nothing, was claimed; elected, when all were. */
+  /**
+   * "Granted" is the claim of the first fence, which costs nothing. "Elected" is after all claims.
+   */
   private static void measure(
       DemoCluster cluster,
       DemoCluster.Leader old,
@@ -85,7 +87,7 @@ final class HandoverPhase implements Phase {
     granted.addNanos(awaitNanos(cluster, next, "claimed") - returned);
     elected.addNanos(next.electedNanos() - returned);
     double millis = (next.electedNanos() - returned) / 1e6;
-    narrator.say(
+    narrator.print(
         String.format(
             Locale.ROOT,
             "%s hands over to %s: %.1f ms after its work returned",
@@ -94,28 +96,31 @@ final class HandoverPhase implements Phase {
             millis));
   }
 
-  private int anotherThan(int contender) {
+  private int randomOtherCandidate(int number) {
     return 1
-        + (contender - 1 + 1 + random.nextInt(DemoCluster.CONTENDERS - 1)) % DemoCluster.CONTENDERS;
+        + (number - 1 + 1 + random.nextInt(DemoCluster.CANDIDATES - 1)) % DemoCluster.CANDIDATES;
   }
 
-  private static long awaitNanos(DemoCluster cluster, DemoCluster.Leader leader, String word)
+  private static long awaitNanos(DemoCluster cluster, DemoCluster.Leader leader, String event)
       throws InterruptedException, PhaseFailedException {
     return cluster
         .awaitLine(
-            leader.contestant(),
-            "report '" + word + "'",
+            leader.candidate(),
+            "report '" + event + "'",
             "S-5",
-            CandidateProcess.word(word, leader.token()))
+            CandidateProcess.event(event, leader.token()))
         .nanos();
   }
 
-  /** Whether it is known that the leader was asked: else another may lead by now. */
+  /**
+   * Returns whether the request is known to have been accepted. Otherwise the leader may have
+   * changed.
+   */
   private static boolean request(DemoCluster cluster, int to) throws InterruptedException {
     CandidateName successor = new CandidateName("c" + to);
     try {
       var unused =
-          RepeatedRequest.await(
+          RetriedRequest.await(
               () ->
                   cluster
                       .coordinator()

@@ -10,15 +10,15 @@ import java.util.Locale;
  * <p>Thread-safe. The reminders come from a dedicated thread.
  */
 final class Narrator implements AutoCloseable {
-  /** Nobody is left without a line for five seconds. */
-  private static final long SILENCE_NANOS = 4_000_000_000L;
+  /** Keeps every gap in the output below five seconds. */
+  private static final long REMINDER_NANOS = 4_000_000_000L;
 
   private final PrintStream out;
   private final long startNanos = System.nanoTime();
-  private long saidNanos = startNanos;
+  private long lastPrintNanos = startNanos;
   private long awaitedNanos = startNanos;
   private String awaited = "";
-  private boolean ended;
+  private boolean stopped;
 
   Narrator(PrintStream out) {
     this.out = out;
@@ -27,27 +27,28 @@ final class Narrator implements AutoCloseable {
     reminder.start();
   }
 
-  synchronized void say(String line) {
-    saidNanos = System.nanoTime();
-    out.println(String.format(Locale.ROOT, "%6.1f s  %s", (saidNanos - startNanos) / 1e9, line));
+  synchronized void print(String line) {
+    lastPrintNanos = System.nanoTime();
+    out.println(
+        String.format(Locale.ROOT, "%6.1f s  %s", (lastPrintNanos - startNanos) / 1e9, line));
     out.flush();
   }
 
-  /** From now on this is waited for: said if it takes long. */
-  synchronized void awaits(String what) {
+  /** Sets what the reminders name. */
+  synchronized void waitingFor(String what) {
     awaited = what;
     awaitedNanos = System.nanoTime();
   }
 
   private synchronized void remind() {
     try {
-      while (!ended) {
-        long left = saidNanos + SILENCE_NANOS - System.nanoTime();
-        if (left > 0) {
-          wait(left / 1_000_000 + 1);
+      while (!stopped) {
+        long remainingNanos = lastPrintNanos + REMINDER_NANOS - System.nanoTime();
+        if (remainingNanos > 0) {
+          wait(remainingNanos / 1_000_000 + 1);
         } else {
           long seconds = (System.nanoTime() - awaitedNanos) / 1_000_000_000;
-          say("… waiting for " + awaited + (seconds > 0 ? " (" + seconds + " s)" : ""));
+          print("… waiting for " + awaited + (seconds > 0 ? " (" + seconds + " s)" : ""));
         }
       }
     } catch (InterruptedException e) {
@@ -55,14 +56,13 @@ final class Narrator implements AutoCloseable {
     }
   }
 
-  /** Says nothing more by itself. */
-  synchronized void end() {
-    ended = true;
+  synchronized void stopReminders() {
+    stopped = true;
     notifyAll();
   }
 
   @Override
   public void close() {
-    end();
+    stopReminders();
   }
 }

@@ -20,7 +20,7 @@ import java.util.TreeMap;
 import java.util.concurrent.CompletionException;
 
 /**
- * {@code no-quorum}: two of three nodes are down; the leader stops by itself, and nothing changes
+ * {@code no-quorum}: kills two of the three nodes. The leader stops by itself, and nothing changes
  * until they are back.
  */
 final class NoQuorumPhase implements Phase {
@@ -42,37 +42,39 @@ final class NoQuorumPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     DemoCluster.Leader old = cluster.awaitWritingLeader("L-2");
-    Map<String, CpuTime> before = DemoCluster.cpuTimes(old.contestant());
+    Map<String, CpuTime> before = DemoCluster.cpuTimes(old.candidate());
     int survivor = random.nextInt(cluster.cluster().size());
     List<Integer> down = killAllBut(survivor, cluster);
     long from = System.nanoTime();
-    narrator.say("killed two nodes; only node " + (survivor + 1) + " is left");
-    onlyStaleReadsAreAnswered(cluster, narrator);
+    narrator.print("killed two nodes; only node " + (survivor + 1) + " is left");
+    requireOnlyStaleReads(cluster, narrator);
     long stopNanos =
         cluster
                 .awaitLine(
-                    old.contestant(),
+                    old.candidate(),
                     "stop at its local deadline",
                     "S-7",
-                    CandidateProcess.word("stop", old.token()))
+                    CandidateProcess.event("stop", old.token()))
                 .nanos()
             - from;
-    narrator.say(old + " stopped at its local deadline after " + stopNanos / 1_000_000 + " ms");
+    narrator.print(old + " stopped at its local deadline after " + stopNanos / 1_000_000 + " ms");
     long to = System.nanoTime();
-    // A thread that has to wait for a processor tells so much later that it stops.
-    long late = DemoCluster.waitedNanos(old.contestant(), before);
+    // A thread that waits for a CPU reports its stop that much later.
+    long cpuWaitNanos = DemoCluster.waitedNanos(old.candidate(), before);
     cluster.record(
-        new HistoryEvent.NoQuorum(from, to, LeaseTimings.defaults().ttl().toNanos() + late));
+        new HistoryEvent.NoQuorum(
+            from, to, LeaseTimings.defaults().ttl().toNanos() + cpuWaitNanos));
     cluster.startNodes(down);
-    long back = System.nanoTime();
+    long restartedNanos = System.nanoTime();
     DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-2");
-    narrator.say("nodes restarted: c" + next.contender() + " leads with token " + next.token());
+    narrator.print("nodes restarted: c" + next.number() + " leads with token " + next.token());
     SortedMap<String, Figure> figures = new TreeMap<>();
     figures.put("quorumLostToLeaderStopped", Figure.millis(stopNanos));
-    figures.put("nodesReadyToElected", Figure.millis(Math.max(0, next.electedNanos() - back)));
+    figures.put(
+        "nodesReadyToElected", Figure.millis(Math.max(0, next.electedNanos() - restartedNanos)));
     return figures;
   }
 
@@ -88,11 +90,11 @@ final class NoQuorumPhase implements Phase {
     return down;
   }
 
-  private static void onlyStaleReadsAreAnswered(DemoCluster cluster, Narrator narrator)
+  private static void requireOnlyStaleReads(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     boolean unused =
         cluster
-            .promises()
+            .liveness()
             .await(
                 "a stale read to succeed",
                 "S-10",
@@ -104,9 +106,9 @@ final class NoQuorumPhase implements Phase {
     }
   }
 
-  /** Reads the counter; whether an answer came. */
+  /** Reads the counter, and returns whether the read succeeded. */
   private static boolean read(DemoCluster cluster, Narrator narrator, Freshness freshness) {
-    long call = System.nanoTime();
+    long startNanos = System.nanoTime();
     try {
       Read<Optional<FencedStore.Stored>> read =
           cluster.coordinator().store().get(DemoCandidate.COUNTER_KEY, freshness).join();
@@ -115,19 +117,19 @@ final class NoQuorumPhase implements Phase {
           new HistoryEvent.Read(
               "demo",
               DemoCandidate.KEY_VALUE,
-              call,
+              startNanos,
               System.nanoTime(),
               read.linearizable(),
               position));
-      narrator.say("a stale read succeeds: " + age(read));
+      narrator.print("a stale read succeeds: " + age(read));
       return true;
     } catch (CompletionException e) {
-      if (e.getCause() instanceof IncumbentException refusal) {
-        narrator.say(
+      if (e.getCause() instanceof IncumbentException error) {
+        narrator.print(
             "a "
                 + freshness.name().toLowerCase(Locale.ROOT)
                 + " read is rejected: "
-                + refusal.failure().message());
+                + error.failure().message());
         return false;
       }
       throw e;

@@ -5,9 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The stretches of time without a Raft leader.
+ * The periods without a Raft leader.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class Outages {
   private final List<Outage> all = new ArrayList<>();
@@ -18,12 +18,12 @@ final class Outages {
     }
   }
 
-  /** From the kill of the Raft leader to the next acknowledged write. */
+  /** Adds the period from the kill of the Raft leader to the next acknowledged write. */
   void add(long fromNanos, long toNanos) {
     all.add(new Outage(fromNanos, toNanos));
   }
 
-  /** How many leaderships ended while the coordinator changed its leader. */
+  /** The number of leaderships that ended during a coordinator failover. */
   long leadershipsLost(List<HistoryEvent> events) {
     return events.stream()
         .filter(HistoryEvent.Ended.class::isInstance)

@@ -12,8 +12,8 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * {@code pause}: the leader is stopped beyond its lease with a write half-way; what it does later
- * is refused.
+ * {@code pause}: pauses the leader in the middle of a write, for longer than its lease. Its later
+ * writes must be rejected.
  */
 final class PausePhase implements Phase {
   @Override
@@ -28,33 +28,33 @@ final class PausePhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     DemoCluster.Leader old = awaitHeldWrite(cluster);
-    CandidateProcess paused = old.contestant();
+    CandidateProcess paused = old.candidate();
     long stopped = System.nanoTime();
     paused.child().signal("STOP");
-    narrator.say("paused " + old + " in an open transaction");
+    narrator.print("paused " + old + " in an open transaction");
     DemoCluster.Leader next = cluster.awaitLeader(old.token(), "L-1");
-    narrator.say(next.electedAfter(stopped));
-    awaitLeaseOver(stopped, narrator);
+    narrator.print(next.electedAfter(stopped));
+    awaitLeaseExpiry(stopped, narrator);
     long resumed = System.nanoTime();
     paused.child().signal("CONT");
     paused.child().say("go");
-    refusals(cluster, old, next, narrator);
+    narrateStaleWrites(cluster, old, next, narrator);
     long seen =
         cluster
             .awaitLine(
                 paused,
                 "notice that it must stop",
                 "S-7",
-                CandidateProcess.word("stop", old.token()))
+                CandidateProcess.event("stop", old.token()))
             .nanos();
     if (seen < resumed) {
-      throw PhaseFailedException.showsNothing(old + " had been told to stop before it was paused");
+      throw PhaseFailedException.inconclusive(old + " had been told to stop before it was paused");
     }
     String gap =
-        "c%s was paused for %s ms".formatted(old.contender(), (resumed - stopped) / 1_000_000);
+        "c%s was paused for %s ms".formatted(old.number(), (resumed - stopped) / 1_000_000);
     cluster.record(new HistoryEvent.Fault("pause", paused.process(), gap));
     return new TreeMap<>(
         Map.of(
@@ -62,32 +62,38 @@ final class PausePhase implements Phase {
             "resumedToStopSeen", Figure.millis(seen - resumed)));
   }
 
-  /** Its silence was found long before: the pause goes on until nothing of its lease is left. */
-  private static void awaitLeaseOver(long stoppedNanos, Narrator narrator)
+  /**
+   * Extends the pause until the lease has expired, although the failure detector noticed it much
+   * earlier.
+   */
+  private static void awaitLeaseExpiry(long stoppedNanos, Narrator narrator)
       throws InterruptedException {
-    narrator.awaits("the paused leader's lease to expire");
-    long over = stoppedNanos + LeaseTimings.defaults().ttl().toNanos();
-    long left = over - System.nanoTime();
-    if (left > 0) {
-      Thread.sleep(left / 1_000_000 + 1);
+    narrator.waitingFor("the paused leader's lease to expire");
+    long expiryNanos = stoppedNanos + LeaseTimings.defaults().ttl().toNanos();
+    long remainingNanos = expiryNanos - System.nanoTime();
+    if (remainingNanos > 0) {
+      Thread.sleep(remainingNanos / 1_000_000 + 1);
     }
   }
 
-  /** Waits until whoever leads is half-way through a write; on a busy machine that may change. */
+  /**
+   * Waits until the leader is holding a write before its commit. On a busy machine, the leader may
+   * change meanwhile.
+   */
   private static DemoCluster.Leader awaitHeldWrite(DemoCluster cluster)
       throws InterruptedException, PhaseFailedException {
     while (true) {
       DemoCluster.Leader leader = cluster.awaitWritingLeader("L-1");
-      CandidateProcess candidate = leader.contestant();
+      CandidateProcess candidate = leader.candidate();
       candidate.child().say("hold");
       boolean held =
           cluster
-              .promises()
+              .liveness()
               .await(
                   candidate.process() + " to be in the middle of a write",
                   "L-1",
                   () ->
-                      candidate.find(CandidateProcess.word("held", leader.token())).isPresent()
+                      candidate.find(CandidateProcess.event("held", leader.token())).isPresent()
                           ? Optional.of(true)
                           : Optional.of(false).filter(lost -> !leader.isCurrent()));
       if (held) {
@@ -97,23 +103,23 @@ final class PausePhase implements Phase {
     }
   }
 
-  private static void refusals(
+  private static void narrateStaleWrites(
       DemoCluster cluster, DemoCluster.Leader old, DemoCluster.Leader next, Narrator narrator)
       throws InterruptedException, PhaseFailedException {
-    for (String storage : List.of(DemoCandidate.KEY_VALUE, LedgerTable.STORAGE)) {
+    for (String store : List.of(DemoCandidate.KEY_VALUE, LedgerTable.STORAGE)) {
       CandidateProcess.Line late =
           cluster.awaitLine(
-              old.contestant(),
-              "attempt a write to " + storage,
+              old.candidate(),
+              "attempt a write to " + store,
               "S-3",
-              CandidateProcess.word("late", old.token())
-                  .and(line -> line.rest().get(1).equals(storage)));
-      String answer = String.join(" ", late.rest().subList(2, late.rest().size()));
-      narrator.say(
+              CandidateProcess.event("late", old.token())
+                  .and(line -> line.arguments().get(1).equals(store)));
+      String answer = String.join(" ", late.arguments().subList(2, late.arguments().size()));
+      narrator.print(
           "resumed c"
-              + old.contender()
+              + old.number()
               + " writes to "
-              + storage
+              + store
               + " with token "
               + old.token()
               + " while token "

@@ -4,20 +4,20 @@ import dev.incumbent.lab.Figure;
 import java.sql.SQLException;
 import java.util.SortedMap;
 
-/** One act of the demo. */
+/** One phase of the demo. */
 interface Phase {
-  /** Its name, as in the verdict. */
+  /** The name in the result. */
   String name();
 
   /** What happens, in one sentence. */
   String summary();
 
   /**
-   * Plays it.
+   * Runs the phase.
    *
-   * @return what was measured, by name
-   * @throws PhaseFailedException if it did not come to what is promised
+   * @return the measurements, by name
+   * @throws PhaseFailedException if a guarantee is violated, or the phase is inconclusive
    */
-  SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException, SQLException;
 }

@@ -2,25 +2,25 @@ package dev.incumbent.lab.demo;
 
 import java.util.Optional;
 
-/** A phase did not come to what the specification promises, or shows nothing of it. */
+/** A phase violated a rule of the specification, or was inconclusive. */
 final class PhaseFailedException extends Exception {
   private static final long serialVersionUID = 1L;
 
-  /** The empty string if it shows nothing. */
+  /** Empty if the phase was inconclusive. */
   private final String rule;
 
-  /** The rule whose promise was not kept, and how. */
+  /** Reports a violation of {@code rule}. */
   PhaseFailedException(String rule, String message) {
     super(message);
     this.rule = rule;
   }
 
-  /** What the phase was to show did not come about, and no rule says that it must. */
-  static PhaseFailedException showsNothing(String why) {
-    return new PhaseFailedException("", why);
+  /** Reports that the situation under test did not arise, although no rule requires it to. */
+  static PhaseFailedException inconclusive(String reason) {
+    return new PhaseFailedException("", reason);
   }
 
-  /** The rule that was broken, if one was. */
+  /** The violated rule, if there is one. */
   Optional<String> rule() {
     return Optional.of(rule).filter(it -> !it.isEmpty());
   }

@@ -3,7 +3,7 @@ package dev.incumbent.lab.demo;
 import java.util.List;
 import java.util.Random;
 
-/** The acts of the demo, in order. */
+/** The phases of the demo, in order. */
 final class Phases {
   private Phases() {}
 

@@ -5,7 +5,7 @@ import dev.incumbent.hosts.ChildProcess;
 import java.util.List;
 import java.util.stream.IntStream;
 
-/** Puts the scene in order after somebody else has ended one of its processes. */
+/** Restores the demo's processes after an external kill or an aborted phase. */
 final class ProcessRepair {
   private final DemoCluster cluster;
   private final Narrator narrator;
@@ -16,44 +16,45 @@ final class ProcessRepair {
   }
 
   /**
-   * Records what somebody else has ended and starts again what is down; nothing if none has.
+   * Records the external kills, and restarts what is down. Does nothing if there was no kill and no
+   * aborted phase.
    *
-   * @param halfDone whether a phase was given up, which may have left anything behind
+   * @param phaseAborted whether a phase was aborted, which may have left processes paused or dead
    */
-  void afterDisturbance(boolean halfDone) throws InterruptedException, PhaseFailedException {
-    List<ChildProcess> ended = cluster.disturbances().take();
-    if (ended.isEmpty() && !halfDone) {
+  void restoreProcesses(boolean phaseAborted) throws InterruptedException, PhaseFailedException {
+    List<ChildProcess> killed = cluster.externalKills().drain();
+    if (killed.isEmpty() && !phaseAborted) {
       return;
     }
-    ended.forEach(this::record);
+    killed.forEach(this::record);
     if (!cluster.database().isAlive()) {
-      cluster.database().start(cluster.promises());
+      cluster.database().start(cluster.liveness());
     }
     cluster.startNodes(
         IntStream.range(0, cluster.cluster().size())
             .filter(node -> !cluster.cluster().process(node).isAlive())
             .boxed()
             .toList());
-    startContenders();
+    startCandidates();
   }
 
   private void record(ChildProcess child) {
     String process = cluster.processOf(child);
-    narrator.say(process + " was killed from outside the demo: restarting what is down");
+    narrator.print(process + " was killed from outside the demo: restarting what is down");
     cluster.record(new HistoryEvent.Killed(process, System.nanoTime()));
     String evidence = "process " + child.pid() + " exited with code " + child.exitCode();
     cluster.record(new HistoryEvent.Fault("kill by somebody else", process, evidence));
   }
 
-  /** One that a phase had stopped goes on. */
-  private void startContenders() {
-    for (int contender : cluster.contenders()) {
-      ChildProcess child = cluster.contestant(contender).child();
+  /** Also resumes any candidate that a phase left paused. */
+  private void startCandidates() {
+    for (int number : cluster.candidateNumbers()) {
+      ChildProcess child = cluster.candidate(number).child();
       if (child.isAlive()) {
         child.signal("CONT");
         child.say("go");
       } else {
-        var unused = cluster.startContender(contender);
+        var unused = cluster.startCandidate(number);
       }
     }
   }

@@ -5,7 +5,7 @@ import dev.incumbent.fencing.Fence;
 import dev.incumbent.fencing.GrantId;
 
 /** A fence whose claims are recorded once they have succeeded. */
-record RecordedFence(Fence fence, String storage, String process, CandidateReports reports)
+record RecordedFence(Fence fence, String store, String process, CandidateReports reports)
     implements Fence {
   @Override
   public String name() {
@@ -20,7 +20,7 @@ record RecordedFence(Fence fence, String storage, String process, CandidateRepor
   @Override
   public void claim(Claim claim) throws InterruptedException {
     fence.claim(claim);
-    reports.claimed(process, storage, claim.space().election(), claim.token().value());
+    reports.claimed(process, store, claim.space().election(), claim.token().value());
   }
 
   @Override

@@ -21,22 +21,21 @@ import org.h2.tools.Server;
 import picocli.CommandLine.Command;
 
 /**
- * Goes once through everything in one process: a node, a candidate that leads and writes to both
- * storages, a database. The launcher runs it after a build, so that the JVM can archive the classes
- * that were loaded.
+ * Runs a node, a database, and a candidate that leads and writes to both stores, all in one
+ * process. The launcher runs it after a build, so that the JVM can archive the loaded classes.
  */
 @Command(
     name = "rehearse",
     hidden = true,
     description = "Loads the classes that a node and a candidate need.")
 public final class RehearseCommand implements Runnable {
-  private static final Duration BOUND = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   @Override
   public void run() {
     List<Integer> ports = Ports.free(3);
-    try (TemporaryDirectory folder = new TemporaryDirectory("incumbent-rehearsal-")) {
-      rehearse(folder.path(), ports);
+    try (TemporaryDirectory directory = new TemporaryDirectory("incumbent-rehearsal-")) {
+      rehearse(directory.path(), ports);
     } catch (SQLException e) {
       throw new IllegalStateException("the database operation failed", e);
     } catch (InterruptedException e) {
@@ -58,7 +57,7 @@ public final class RehearseCommand implements Runnable {
     database.start();
     try (Node node = Node.start(config);
         HistoryFile history = new HistoryFile(directory.resolve("history"))) {
-      if (node.awaitReady(BOUND)) {
+      if (node.awaitReady(TIMEOUT)) {
         LedgerTable ledger =
             DemoDatabase.ledger("jdbc:h2:tcp://127.0.0.1:" + ports.get(2) + "/./rehearsal");
         ledger.create(new TokenSpace(node.cluster().orElseThrow(), DemoCluster.ELECTION));
@@ -71,19 +70,19 @@ public final class RehearseCommand implements Runnable {
 
   private static void lead(Node node, LedgerTable ledger, HistoryFile history)
       throws InterruptedException {
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
     CandidateReports reports =
-        new CandidateReports(history, new PrintStream(said, true, StandardCharsets.UTF_8));
+        new CandidateReports(history, new PrintStream(output, true, StandardCharsets.UTF_8));
     try (Coordinator coordinator = node.connect(ClientConfig.of("rehearsal"))) {
       DemoCandidate candidate =
           new DemoCandidate(
               "rehearsal", DemoCluster.ELECTION, coordinator.store(), ledger, reports);
-      candidate.order("report");
+      candidate.execute("report");
       var unused =
           coordinator.campaign(candidate.campaign(new CandidateName("rehearsal")), candidate);
-      long begin = System.nanoTime();
-      while (!said.toString(StandardCharsets.UTF_8).contains("acknowledged")
-          && System.nanoTime() - begin < BOUND.toNanos()) {
+      long startNanos = System.nanoTime();
+      while (!output.toString(StandardCharsets.UTF_8).contains("acknowledged")
+          && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
         Thread.sleep(10);
       }
       coordinator.nodes();

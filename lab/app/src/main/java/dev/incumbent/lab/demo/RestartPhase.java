@@ -4,7 +4,7 @@ import dev.incumbent.lab.Figure;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** {@code restart}: everything is killed, the database is stopped, and all of it starts again. */
+/** {@code restart}: kills every node and candidate, stops the database, and restarts them all. */
 final class RestartPhase implements Phase {
   @Override
   public String name() {
@@ -17,31 +17,31 @@ final class RestartPhase implements Phase {
   }
 
   @Override
-  public SortedMap<String, Figure> play(DemoCluster cluster, Narrator narrator)
+  public SortedMap<String, Figure> run(DemoCluster cluster, Narrator narrator)
       throws PhaseFailedException, InterruptedException {
     DemoCluster.Leader old = cluster.awaitWritingLeader("S-1");
-    endEverything(cluster);
-    narrator.say("everything is down; the last token was " + old.token());
-    long begin = System.nanoTime();
+    stopEverything(cluster);
+    narrator.print("everything is down; the last token was " + old.token());
+    long startNanos = System.nanoTime();
     cluster.startServers();
     long ready = System.nanoTime();
-    for (int contender = 1; contender <= DemoCluster.CONTENDERS; contender++) {
-      var unused = cluster.startContender(contender);
+    for (int number = 1; number <= DemoCluster.CANDIDATES; number++) {
+      var unused = cluster.startCandidate(number);
     }
     DemoCluster.Leader next = cluster.awaitLeader(0, "S-1");
     if (next.token() <= old.token()) {
       throw new PhaseFailedException("S-1", next + " was elected after " + old);
     }
     DemoCluster.Leader unused = cluster.awaitWritingLeader("L-2");
-    narrator.say("c" + next.contender() + " leads with token " + next.token());
+    narrator.print("c" + next.number() + " leads with token " + next.token());
     SortedMap<String, Figure> figures = new TreeMap<>();
-    figures.put("startToNodesReady", Figure.millis(ready - begin));
-    figures.put("startToElected", Figure.millis(next.electedNanos() - begin));
+    figures.put("startToNodesReady", Figure.millis(ready - startNanos));
+    figures.put("startToElected", Figure.millis(next.electedNanos() - startNanos));
     return figures;
   }
 
-  private static void endEverything(DemoCluster cluster) throws InterruptedException {
-    cluster.killContenders();
+  private static void stopEverything(DemoCluster cluster) throws InterruptedException {
+    cluster.killCandidates();
     for (int node = 0; node < cluster.cluster().size(); node++) {
       var unused = cluster.killNode(node);
     }

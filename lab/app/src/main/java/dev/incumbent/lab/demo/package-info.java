@@ -1,4 +1,4 @@
-/** The demo: real processes, real faults, a recorded history, and a verdict on it. */
+/** The demo: it injects real faults into real processes, records their history, and checks it. */
 @NullMarked
 package dev.incumbent.lab.demo;
 

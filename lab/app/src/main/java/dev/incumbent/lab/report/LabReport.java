@@ -18,7 +18,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 
 /**
- * Plays every cell of the lab with one seed, and renders the results as one HTML page. All of its
+ * Runs every cell of the lab with one seed, and renders the results as one HTML page. All of its
  * text is the lab's own, so nothing is escaped.
  */
 public final class LabReport {
@@ -36,7 +36,7 @@ public final class LabReport {
   private final StringBuilder lateClaims = new StringBuilder();
   private final StringBuilder quorums = new StringBuilder();
 
-  /** Plays all runs. */
+  /** Runs all simulations. */
   public LabReport(long seed) {
     this.seed = seed;
     for (Algorithm algorithm : Algorithm.values()) {

@@ -8,7 +8,7 @@ import dev.incumbent.cli.CommandLineRun;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.driver.Comparison;
-import dev.incumbent.lab.bench.driver.NamedSide;
+import dev.incumbent.lab.bench.driver.FakeSystem;
 import dev.incumbent.lab.bench.peers.PeerSystems;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -25,7 +25,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("lab")
 class BenchCommandTest {
   @Test
-  void refusesABenchmarkThatThereIsNot() {
+  void rejectsAnUnknownBenchmark() {
     CommandLineRun run = CommandLineRun.of("bench", "start-up");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -38,7 +38,7 @@ class BenchCommandTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"0", "-1", "1001"})
-  void refusesRunsOutOfRange(String runs) {
+  void rejectsRunsOutOfRange(String runs) {
     CommandLineRun run = CommandLineRun.of("bench", "handover", "--runs=" + runs);
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -46,10 +46,10 @@ class BenchCommandTest {
   }
 
   @Test
-  void saysWhichSideCouldNotBeMeasuredAndWhy() {
-    List<ComparedSystem> sides = List.of(new NamedSide("etcd"));
+  void reportsWhichSystemCouldNotBeMeasuredAndWhy() {
+    List<ComparedSystem> systems = List.of(new FakeSystem("etcd"));
     try (Comparison comparison = new Comparison(progress -> {})) {
-      assertThatThrownBy(() -> comparison.run(Benchmarks.RESTART, sides, 1))
+      assertThatThrownBy(() -> comparison.run(Benchmarks.RESTART, systems, 1))
           .isInstanceOfSatisfying(
               CommandFailedException.class,
               failed -> {
@@ -61,7 +61,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesACrashInAStoreWithoutFastFailover() {
+  void rejectsACrashInAStoreWithoutFastFailover() {
     CommandLineRun run = CommandLineRun.of("bench", "crash", "--coordinator", "mem:bench");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -103,7 +103,7 @@ class BenchCommandTest {
           jobs --count 5 | are only for
           handover --limit 5s | are only for
           """)
-  void refusesAnOptionThatDoesNotFitTheBenchmark(String arguments, String message) {
+  void rejectsAnInvalidOrUnrelatedOption(String arguments, String message) {
     CommandLineRun run = CommandLineRun.of(("bench " + arguments).split(" ", -1));
 
     assertThat(run.exitCode()).as(run.err()).isEqualTo(ExitCode.BAD_INPUT);
@@ -115,11 +115,11 @@ class BenchCommandTest {
     CommandLineRun run = CommandLineRun.of("bench", "--help");
 
     assertThat(run.out().replaceAll("\\s+", " "))
-        .contains("The benchmark: " + Benchmarks.words() + ".");
+        .contains("The benchmark: " + Benchmarks.nameList() + ".");
   }
 
   @Test
-  void refusesAPeerThatThereIsNot() {
+  void rejectsAnUnknownPeer() {
     CommandLineRun run = CommandLineRun.of("bench", "handover", "--against", "zookeeper,consul");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -127,7 +127,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesAPeerThatCannotBeAskedForIt() {
+  void rejectsAPeerThatLacksTheOperation() {
     CommandLineRun run = CommandLineRun.of("bench", "renewals", "--against", "etcd,zookeeper");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -137,7 +137,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesPeersWithoutTheirClients() {
+  void rejectsPeersWithoutTheirClients() {
     CommandLineRun run = CommandLineRun.of("bench", "handover", "--against", "zookeeper");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -146,7 +146,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void refusesPeersWhereOursAloneIsMeasured() {
+  void rejectsPeersForAnIncumbentOnlyBenchmark() {
     CommandLineRun run = CommandLineRun.of("bench", "crash-embedded", "--against", "etcd");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);
@@ -155,7 +155,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void saysWhatToInstallWhereThereIsNoEtcd(@TempDir Path directory) throws IOException {
+  void namesThePackageToInstallIfEtcdIsMissing(@TempDir Path directory) throws IOException {
     Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
 
     assertThatThrownBy(
@@ -170,7 +170,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void takesEachPeerOnce(@TempDir Path directory) throws IOException {
+  void ignoresDuplicatePeers(@TempDir Path directory) throws IOException {
     Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
     Path etcd = Files.createFile(directory.resolve("etcd"));
     assertThat(etcd.toFile().setExecutable(true)).isTrue();
@@ -186,7 +186,7 @@ class BenchCommandTest {
   }
 
   @Test
-  void takesPeersAtTheirBestWhereThatMatters(@TempDir Path directory) throws IOException {
+  void addsTunedPeersIfFailureDetectionMatters(@TempDir Path directory) throws IOException {
     Path jar = Files.createFile(directory.resolve("benchmarks.jar"));
 
     assertThat(PeerSystems.require(Benchmarks.CRASH, List.of("zookeeper"), Map.of(), jar))

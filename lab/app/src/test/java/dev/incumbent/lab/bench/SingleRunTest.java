@@ -16,29 +16,29 @@ import org.junit.jupiter.params.provider.ValueSource;
 
 /** One run of each benchmark of the command line ends with a clean verdict. */
 @Tag("bench")
-@Isolated("beside another benchmark its leader starves, and is replaced")
+@Isolated("a concurrent benchmark would starve its leader of CPU")
 class SingleRunTest {
   @ParameterizedTest
   @ValueSource(strings = {"handover", "crash-embedded", "crash-after-lease", "restart"})
   void hasACleanVerdict(String benchmark) {
     JsonObject object = bench(benchmark);
 
-    assertThat(ours(object).get("median").getAsDouble()).isPositive();
+    assertThat(incumbent(object).get("median").getAsDouble()).isPositive();
   }
 
   @Test
   void measuresACrashOfTheCoordinatorsLeaderWhichCostsNoLeadership() {
     JsonObject object = bench("coordinator-crash");
 
-    assertThat(ours(object).get("median").getAsDouble()).isPositive();
+    assertThat(incumbent(object).get("median").getAsDouble()).isPositive();
     assertThat(beside(object, "leaderships lost").get("median").getAsDouble()).isZero();
   }
 
   @Test
-  void measuresAPauseAfterWhichNothingOfTheOldLeaderIsAccepted() {
+  void measuresAPauseAfterWhichNoStaleWriteIsAccepted() {
     JsonObject object = bench("pause");
 
-    assertThat(ours(object).get("median").getAsDouble()).isPositive();
+    assertThat(incumbent(object).get("median").getAsDouble()).isPositive();
     assertThat(beside(object, "its writes accepted").get("median").getAsDouble()).isZero();
     assertThat(beside(object, "old one believes after SIGCONT").get("n").getAsInt()).isEqualTo(1);
   }
@@ -60,7 +60,7 @@ class SingleRunTest {
     MysqlServer server = MysqlServer.mariadb();
     try {
       String coordinator = " --coordinator " + server.url();
-      assertThat(ours(bench("crash" + coordinator)).get("median").getAsDouble()).isPositive();
+      assertThat(incumbent(bench("crash" + coordinator)).get("median").getAsDouble()).isPositive();
       JsonObject object = bench("shards --count 10 --ttl 10s --fast-failover" + coordinator);
       for (String name : List.of("idle statements", "idle WAL", "all members", "one is killed")) {
         assertThat(beside(object, name).get("median").getAsDouble()).as(name).isPositive();
@@ -72,7 +72,7 @@ class SingleRunTest {
 
   @Test
   void measuresTheAgent() {
-    assertThat(ours(bench("agent-handover")).get("median").getAsDouble()).isPositive();
+    assertThat(incumbent(bench("agent-handover")).get("median").getAsDouble()).isPositive();
     assertThat(beside(bench("agent-memory"), "threads").get("median").getAsDouble())
         .isLessThan(500);
   }
@@ -84,15 +84,15 @@ class SingleRunTest {
     assertThat(run.exitCode()).as(run.err() + run.out()).isEqualTo(ExitCode.DONE);
     JsonObject object = JsonParser.parseString(run.out()).getAsJsonObject();
     assertThat(object.get("verdict").getAsString()).isEqualTo("clean");
-    assertThat(ours(object).get("n").getAsInt()).isEqualTo(1);
+    assertThat(incumbent(object).get("n").getAsInt()).isEqualTo(1);
     return object;
   }
 
-  private static JsonObject ours(JsonObject object) {
+  private static JsonObject incumbent(JsonObject object) {
     return object.getAsJsonObject("ours");
   }
 
   private static JsonObject beside(JsonObject object, String name) {
-    return ours(object).getAsJsonObject("beside").getAsJsonObject(name);
+    return incumbent(object).getAsJsonObject("beside").getAsJsonObject(name);
   }
 }

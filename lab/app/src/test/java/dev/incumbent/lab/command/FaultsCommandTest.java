@@ -10,7 +10,7 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** What is refused before a lab is made. */
+/** The input that is rejected before any network namespace is created. */
 final class FaultsCommandTest {
   @ParameterizedTest
   @CsvSource({
@@ -29,7 +29,7 @@ final class FaultsCommandTest {
   }
 
   @Test
-  void refusesAHistoryThatCannotBeWritten(@TempDir Path directory) {
+  void rejectsAnUnwritableHistoryFile(@TempDir Path directory) {
     Path file = directory.resolve("missing").resolve("history");
 
     CommandLineRun run = CommandLineRun.of("faults", "--history", file.toString());

@@ -52,7 +52,7 @@ class LabCommandTest {
   }
 
   @Test
-  void refusesAFileThatItCannotWrite() {
+  void rejectsAnUnwritableFile() {
     CommandLineRun missing =
         CommandLineRun.of("lab", "--out", directory.resolve("absent/lab.html").toString());
     CommandLineRun notAFile = CommandLineRun.of("lab", "--out", directory.toString());

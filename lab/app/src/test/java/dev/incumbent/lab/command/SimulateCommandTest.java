@@ -10,7 +10,7 @@ import org.junit.jupiter.api.Test;
 
 class SimulateCommandTest {
   @Test
-  void runsSeedsAndSaysWhatTheyExercised() {
+  void runsSeedsAndReportsWhatTheyExercised() {
     CommandLineRun run = CommandLineRun.of("simulate", "--seeds", "20", "--from", "100");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.DONE);
@@ -19,7 +19,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void saysTheSameAsJson() {
+  void reportsTheSameAsJson() {
     CommandLineRun run = CommandLineRun.of("simulate", "--seeds", "20", "--json", "--quiet");
 
     JsonObject object = JsonParser.parseString(run.out()).getAsJsonObject();
@@ -30,7 +30,7 @@ class SimulateCommandTest {
   }
 
   @Test
-  void refusesNumbersOutOfRange() {
+  void rejectsNumbersOutOfRange() {
     CommandLineRun run = CommandLineRun.of("simulate", "--seeds", "0");
 
     assertThat(run.exitCode()).isEqualTo(ExitCode.BAD_INPUT);

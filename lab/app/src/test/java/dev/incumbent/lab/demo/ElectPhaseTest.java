@@ -17,20 +17,20 @@ class ElectPhaseTest {
   @TempDir private Path directory;
 
   @Test
-  void leavesNobodyBehindWhoLeadsUnseenWhenItIsPlayedAgain() throws Exception {
-    ByteArrayOutputStream said = new ByteArrayOutputStream();
-    Narrator narrator = new Narrator(new PrintStream(said, true, StandardCharsets.UTF_8));
+  void killsTheCandidatesOfAnEarlierAttempt() throws Exception {
+    ByteArrayOutputStream output = new ByteArrayOutputStream();
+    Narrator narrator = new Narrator(new PrintStream(output, true, StandardCharsets.UTF_8));
     try (DemoCluster cluster = new DemoCluster(directory, Optional.empty(), narrator)) {
       cluster.open();
-      new ElectPhase().play(cluster, narrator);
+      new ElectPhase().run(cluster, narrator);
       DemoCluster.Leader first = cluster.awaitCurrentLeader("L-2");
 
-      new ElectPhase().play(cluster, narrator);
+      new ElectPhase().run(cluster, narrator);
 
       DemoCluster.Leader second = cluster.awaitCurrentLeader("L-2");
       assertThat(second.token()).isGreaterThan(first.token());
-      assertThat(first.contestant().child().isAlive()).isFalse();
-      assertThat(said.toString(StandardCharsets.UTF_8).lines())
+      assertThat(first.candidate().child().isAlive()).isFalse();
+      assertThat(output.toString(StandardCharsets.UTF_8).lines())
           .filteredOn(line -> !line.contains("… waiting for "))
           .hasSize(2);
     }

@@ -17,8 +17,8 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.IntFunction;
 
 /**
- * A candidate of etcd's own election, through jetcd, with a lease that is kept alive. Its token is
- * the revision at which its key was made.
+ * A candidate in etcd's own election, through jetcd, with a lease that is kept alive. Its token is
+ * the revision at which its key was created.
  */
 final class EtcdCandidate {
   private static final long PAUSE_MILLIS = 100;
@@ -26,30 +26,32 @@ final class EtcdCandidate {
   private EtcdCandidate() {}
 
   /**
-   * Takes the endpoints with commas between, the candidate's name, the lease in seconds, and the
-   * election unless that is {@code bench}.
+   * Takes the comma-separated endpoints, the candidate's name, the lease in seconds, and optionally
+   * the election, which defaults to {@code bench}.
    */
   public static void main(String[] args) throws InterruptedException {
-    PeerOrders orders = PeerOrders.read();
+    PeerCommands commands = PeerCommands.fromStdin();
     ByteSequence election = bytes(args.length > 3 ? args[3] : "bench");
     try (Client client = Client.builder().endpoints(args[0].split(",")).build()) {
-      boolean goesOn = true;
-      while (goesOn) {
-        goesOn = stand(client, Long.parseLong(args[2]), election, bytes(args[1]), orders);
+      boolean keepRunning = true;
+      while (keepRunning) {
+        keepRunning =
+            campaignWithNewLease(
+                client, Long.parseLong(args[2]), election, bytes(args[1]), commands);
       }
     }
   }
 
   /**
-   * Stands with one lease, until that is lost or it is told to end; whether to go on. What a server
-   * that dies takes along is not tried again by jetcd: then it stands anew.
+   * Campaigns with one lease until it is lost or {@code end} arrives, and returns whether to
+   * continue. jetcd does not retry a call whose server dies, so the candidate then starts again.
    */
-  private static boolean stand(
-      Client client, long seconds, ByteSequence election, ByteSequence name, PeerOrders orders)
+  private static boolean campaignWithNewLease(
+      Client client, long seconds, ByteSequence election, ByteSequence name, PeerCommands commands)
       throws InterruptedException {
     try {
       long lease = client.getLeaseClient().grant(seconds).get().getID();
-      return standWith(lease, client, election, name, orders);
+      return campaignWithLease(lease, client, election, name, commands);
     } catch (ExecutionException e) {
       System.err.println("it stands anew: " + e.getCause());
       Thread.sleep(PAUSE_MILLIS);
@@ -57,29 +59,29 @@ final class EtcdCandidate {
     }
   }
 
-  private static boolean standWith(
-      long lease, Client client, ByteSequence election, ByteSequence name, PeerOrders orders)
+  private static boolean campaignWithLease(
+      long lease, Client client, ByteSequence election, ByteSequence name, PeerCommands commands)
       throws InterruptedException, ExecutionException {
-    Alive alive = new Alive(orders);
-    CloseableClient kept = client.getLeaseClient().keepAlive(lease, alive);
+    KeepAliveListener keepAlive = new KeepAliveListener(commands);
+    CloseableClient keepAliveStream = client.getLeaseClient().keepAlive(lease, keepAlive);
     try {
-      boolean goesOn = true;
-      while (goesOn && !alive.lost) {
-        goesOn = campaign(client, lease, election, name, orders, alive);
+      boolean keepRunning = true;
+      while (keepRunning && !keepAlive.lost) {
+        keepRunning = campaign(client, lease, election, name, commands, keepAlive);
       }
-      return goesOn;
+      return keepRunning;
     } finally {
-      kept.close();
-      if (!alive.lost) {
-        giveBack(client.getLeaseClient().revoke(lease));
+      keepAliveStream.close();
+      if (!keepAlive.lost) {
+        awaitRelease(client.getLeaseClient().revoke(lease));
       }
     }
   }
 
-  /** What cannot be given back ends with its lease. */
-  private static void giveBack(CompletableFuture<?> answer) throws InterruptedException {
+  /** A failure is only logged, because whatever is not released expires with its lease. */
+  private static void awaitRelease(CompletableFuture<?> response) throws InterruptedException {
     try {
-      var unused = answer.get();
+      var unused = response.get();
     } catch (ExecutionException e) {
       System.err.println("it is not given back: " + e.getCause());
     }
@@ -88,23 +90,23 @@ final class EtcdCandidate {
   private static boolean campaign(
       Client client,
       long lease,
-      ByteSequence named,
+      ByteSequence electionName,
       ByteSequence name,
-      PeerOrders orders,
-      Alive alive)
+      PeerCommands commands,
+      KeepAliveListener keepAlive)
       throws InterruptedException, ExecutionException {
     Election election = client.getElectionClient();
-    LeaderKey leader = election.campaign(named, lease, name).get().getLeader();
+    LeaderKey leader = election.campaign(electionName, lease, name).get().getLeader();
     long token = leader.getRevision();
-    boolean goesOn = orders.lead(token, System.nanoTime(), works(client, lease, name));
-    if (!alive.lost) {
-      giveBack(election.resign(leader));
+    boolean keepRunning = commands.lead(token, System.nanoTime(), workloads(client, lease, name));
+    if (!keepAlive.lost) {
+      awaitRelease(election.resign(leader));
     }
-    orders.released(token);
-    return goesOn;
+    commands.released(token);
+    return keepRunning;
   }
 
-  private static Map<String, IntFunction<BusyClients.Work>> works(
+  private static Map<String, IntFunction<BusyClients.Work>> workloads(
       Client client, long lease, ByteSequence name) {
     Election election = client.getElectionClient();
     KV store = client.getKVClient();
@@ -113,15 +115,18 @@ final class EtcdCandidate {
         "write",
         writer ->
             () -> {
-              // Else a write that was under way when its server died may never return.
+              // Without a timeout, a write that was in flight when its server died may never
+              // return.
               var unused = store.put(bytes("written/" + writer), value).get(1, TimeUnit.SECONDS);
             },
         "cycle",
         number ->
             () -> {
-              ByteSequence own = bytes("cycle-" + number);
+              ByteSequence ownElection = bytes("cycle-" + number);
               var unused =
-                  election.resign(election.campaign(own, lease, name).get().getLeader()).get();
+                  election
+                      .resign(election.campaign(ownElection, lease, name).get().getLeader())
+                      .get();
             });
   }
 
@@ -129,37 +134,37 @@ final class EtcdCandidate {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
-  /** What the lease's stream says: when that ends, or the lease has, the leadership is lost. */
-  private static final class Alive implements StreamObserver<LeaseKeepAliveResponse> {
-    private final PeerOrders orders;
+  /** Treats the leadership as lost when the lease expires or its keep-alive stream ends. */
+  private static final class KeepAliveListener implements StreamObserver<LeaseKeepAliveResponse> {
+    private final PeerCommands commands;
     private volatile boolean lost;
 
-    private Alive(PeerOrders orders) {
-      this.orders = orders;
+    private KeepAliveListener(PeerCommands commands) {
+      this.commands = commands;
     }
 
     @Override
-    public void onNext(LeaseKeepAliveResponse answer) {
-      if (answer.getTTL() <= 0) {
-        lose("the lease has ended");
+    public void onNext(LeaseKeepAliveResponse response) {
+      if (response.getTTL() <= 0) {
+        onLost("the lease has ended");
       }
     }
 
     @Override
     public void onError(Throwable failure) {
-      lose(failure.toString());
+      onLost(failure.toString());
     }
 
     @Override
     public void onCompleted() {
-      lose("its stream has ended");
+      onLost("its stream has ended");
     }
 
-    private void lose(String why) {
+    private void onLost(String reason) {
       long now = System.nanoTime();
       lost = true;
-      orders.lose(now);
-      System.err.println("the lease is kept alive no more: " + why);
+      commands.onLost(now);
+      System.err.println("the lease is kept alive no more: " + reason);
     }
   }
 }

@@ -23,74 +23,76 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.Semaphore;
 
 /**
- * A process that stands in many elections of etcd: whoever makes an election's key leads it, by a
- * transaction that finds none, with a lease that is kept alive; who waits watches all keys by one
- * watch, and tries again when one is deleted. The token is the revision at which the key was made.
+ * A process that campaigns in many etcd elections. A candidate wins by creating the election's key,
+ * in a transaction that requires it to be absent, with a lease that is kept alive. A standby has
+ * one watch on all keys, and retries when one is deleted. The token is the revision at which the
+ * key was created.
  *
- * <p>etcd's own election, one call that waits for each, does not come to an end with thousands of
- * them.
+ * <p>etcd's own election API, with one blocking call per election, does not finish with thousands
+ * of elections.
  */
-final class EtcdMass implements MassOrders.Stand {
-  /** Transactions under way at a time. */
+final class EtcdMass implements MassCommands.Campaign {
+  /** The maximum number of transactions in flight. */
   private static final int WINDOW = 1_000;
 
   private final Client client;
   private final KV store;
   private final long lease;
   private final ByteSequence name;
-  private final MassTold told;
+  private final MassReporter reporter;
   private final Map<String, Long> held = new ConcurrentHashMap<>();
-  private final List<CompletableFuture<Void>> first = new ArrayList<>();
+  private final List<CompletableFuture<Void>> firstAttempts = new ArrayList<>();
   private final Semaphore window = new Semaphore(WINDOW);
   private volatile boolean leaving;
 
-  private EtcdMass(Client client, long lease, String name, MassTold told) {
+  private EtcdMass(Client client, long lease, String name, MassReporter reporter) {
     this.client = client;
     this.store = client.getKVClient();
     this.lease = lease;
     this.name = bytes(name);
-    this.told = told;
+    this.reporter = reporter;
   }
 
-  /** Takes the endpoints with commas between, the candidate's name, and the lease in seconds. */
+  /** Takes the comma-separated endpoints, the candidate's name, and the lease in seconds. */
   public static void main(String[] args) throws Exception {
     try (Client client = Client.builder().endpoints(args[0].split(",", -1)).build()) {
       long lease = client.getLeaseClient().grant(Long.parseLong(args[2])).get().getID();
-      CloseableClient alive = client.getLeaseClient().keepAlive(lease, new Ignored());
-      MassOrders.read(stand -> new EtcdMass(client, lease, args[1], stand));
-      alive.close();
+      CloseableClient keepAlive = client.getLeaseClient().keepAlive(lease, new KeepAliveListener());
+      MassCommands.read(events -> new EtcdMass(client, lease, args[1], events));
+      keepAlive.close();
       var unused = client.getLeaseClient().revoke(lease).get();
     }
   }
 
   @Override
-  public void begin() throws InterruptedException {
+  public void start() throws InterruptedException {
     WatchOption deletions = WatchOption.builder().isPrefix(true).withNoPut(true).build();
-    var unused = client.getWatchClient().watch(bytes(told.prefix()), deletions, this::changed);
-    for (int i = 0; i < told.count(); i++) {
-      first.add(attempt(told.prefix() + i));
+    var unused =
+        client.getWatchClient().watch(bytes(reporter.prefix()), deletions, this::onWatchEvents);
+    for (int i = 0; i < reporter.count(); i++) {
+      firstAttempts.add(attempt(reporter.prefix() + i));
     }
   }
 
-  private void changed(WatchResponse response) {
+  private void onWatchEvents(WatchResponse response) {
     for (WatchEvent event : response.getEvents()) {
       String election = event.getKeyValue().getKey().toString(StandardCharsets.UTF_8);
       if (event.getEventType() == WatchEvent.EventType.DELETE && !leaving) {
-        again(election);
+        retry(election);
       }
     }
   }
 
-  /** Not bounded: the thread that watches must not wait. */
-  private void again(String election) {
-    var unused = commit(election).thenAccept(result -> tried(election, result));
+  /** Bypasses the window, because the watch thread must not block. */
+  private void retry(String election) {
+    var unused = commit(election).thenAccept(result -> onResult(election, result));
   }
 
   private CompletableFuture<Void> attempt(String election) throws InterruptedException {
     window.acquire();
     return commit(election)
         .whenComplete((result, failure) -> window.release())
-        .thenAccept(result -> tried(election, result));
+        .thenAccept(result -> onResult(election, result));
   }
 
   private CompletableFuture<TxnResponse> commit(String election) {
@@ -103,30 +105,30 @@ final class EtcdMass implements MassOrders.Stand {
         .commit();
   }
 
-  private void tried(String election, TxnResponse result) {
+  private void onResult(String election, TxnResponse result) {
     if (result.isSucceeded()) {
       held.put(election, result.getHeader().getRevision());
-      told.leads(election, result.getHeader().getRevision());
+      reporter.elected(election, result.getHeader().getRevision());
     }
   }
 
   @Override
-  public void awaitStanding() {
-    first.forEach(CompletableFuture::join);
+  public void awaitCampaigning() {
+    firstAttempts.forEach(CompletableFuture::join);
   }
 
   @Override
   public void leave() throws InterruptedException {
     leaving = true;
     List<CompletableFuture<Void>> deletions = new ArrayList<>();
-    for (Map.Entry<String, Long> one : held.entrySet()) {
+    for (Map.Entry<String, Long> entry : held.entrySet()) {
       window.acquire();
-      told.leaves(one.getKey(), one.getValue());
+      reporter.releasing(entry.getKey(), entry.getValue());
       deletions.add(
           store
-              .delete(bytes(one.getKey()))
+              .delete(bytes(entry.getKey()))
               .whenComplete((result, failure) -> window.release())
-              .thenAccept(deleted -> told.left(one.getKey(), one.getValue())));
+              .thenAccept(deleted -> reporter.released(entry.getKey(), entry.getValue())));
     }
     deletions.forEach(CompletableFuture::join);
   }
@@ -135,10 +137,10 @@ final class EtcdMass implements MassOrders.Stand {
     return ByteSequence.from(text, StandardCharsets.UTF_8);
   }
 
-  /** Who only holds has no use for the answers. */
-  private static final class Ignored implements StreamObserver<LeaseKeepAliveResponse> {
+  /** Only logs failures: a process that just holds its keys does not need the responses. */
+  private static final class KeepAliveListener implements StreamObserver<LeaseKeepAliveResponse> {
     @Override
-    public void onNext(LeaseKeepAliveResponse answer) {}
+    public void onNext(LeaseKeepAliveResponse response) {}
 
     @Override
     public void onError(Throwable failure) {

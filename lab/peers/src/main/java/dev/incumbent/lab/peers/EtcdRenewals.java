@@ -17,22 +17,22 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A process with many leases of etcd, each kept alive again as soon as that was last acknowledged,
- * by streams on one connection to the server that leads: others ask it for each. Its orders are
- * {@code open COUNT …} and {@code count MILLIS}.
+ * A process with many etcd leases, each renewed again as soon as its previous keep-alive is
+ * acknowledged. Its streams share one connection to the leader, because the other servers would
+ * forward each request to it. Its commands are {@code open COUNT …} and {@code count MILLIS}.
  */
 final class EtcdRenewals {
-  /** A server takes a stream's requests one after the other. */
+  /** A server processes the requests of one stream sequentially. */
   private static final int STREAMS = 16;
 
-  /** Grants under way at a time. */
+  /** The maximum number of grants in flight. */
   private static final int WINDOW = 500;
 
   private final Client client;
   private final ManagedChannel leader;
   private final long ttlSeconds;
   private final LongAdder acknowledged = new LongAdder();
-  private volatile boolean ends;
+  private volatile boolean stopping;
 
   private EtcdRenewals(Client client, ManagedChannel leader, long ttlSeconds) {
     this.client = client;
@@ -40,7 +40,7 @@ final class EtcdRenewals {
     this.ttlSeconds = ttlSeconds;
   }
 
-  /** Takes the endpoints with commas between, the process's name, and the lease in seconds. */
+  /** Takes the comma-separated endpoints, the process's name, and the lease in seconds. */
   public static void main(String[] args) throws Exception {
     String[] endpoints = args[0].split(",", -1);
     try (Client client = Client.builder().endpoints(endpoints).build()) {
@@ -51,8 +51,8 @@ final class EtcdRenewals {
               .directExecutor()
               .build();
       EtcdRenewals renewals = new EtcdRenewals(client, channel, Long.parseLong(args[2]));
-      StdinCommands.read(renewals::obey);
-      renewals.ends = true;
+      StdinCommands.read(renewals::execute);
+      renewals.stopping = true;
       var unused = channel.shutdownNow();
     }
   }
@@ -67,11 +67,11 @@ final class EtcdRenewals {
     throw new IllegalStateException("no server says that it leads");
   }
 
-  private void obey(String[] order) throws Exception {
-    switch (order[0]) {
-      case "open" -> open(Integer.parseInt(order[1]));
-      case "count" -> count(Long.parseLong(order[1]));
-      default -> throw StdinCommands.unknown(order[0]);
+  private void execute(String[] command) throws Exception {
+    switch (command[0]) {
+      case "open" -> open(Integer.parseInt(command[1]));
+      case "count" -> count(Long.parseLong(command[1]));
+      default -> throw StdinCommands.unknown(command[0]);
     }
   }
 
@@ -85,20 +85,20 @@ final class EtcdRenewals {
       grants.forEach(grant -> leases.add(grant.join().getID()));
     }
     for (int i = 0; i < STREAMS; i++) {
-      new Stream(this).begin(leases, i);
+      new Stream(this).start(leases, i);
     }
     System.out.println("opened " + count + " " + System.nanoTime());
   }
 
   private void count(long millis) throws InterruptedException {
     long before = acknowledged.sum();
-    long begin = System.nanoTime();
+    long startNanos = System.nanoTime();
     Thread.sleep(millis);
     long count = acknowledged.sum() - before;
-    System.out.println("did " + count + " " + (System.nanoTime() - begin));
+    System.out.println("did " + count + " " + (System.nanoTime() - startNanos));
   }
 
-  /** One stream's leases, each asked for again when it is answered. */
+  /** A stream that sends a lease's next keep-alive when the previous one is acknowledged. */
   private static final class Stream implements StreamObserver<LeaseKeepAliveResponse> {
     private final EtcdRenewals owner;
     private final StreamObserver<LeaseKeepAliveRequest> requests;
@@ -108,30 +108,30 @@ final class EtcdRenewals {
       this.requests = LeaseGrpc.newStub(owner.leader).leaseKeepAlive(this);
     }
 
-    private void begin(List<Long> leases, int first) {
+    private void start(List<Long> leases, int first) {
       for (int i = first; i < leases.size(); i += STREAMS) {
-        ask(leases.get(i));
+        sendKeepAlive(leases.get(i));
       }
     }
 
-    /** A stream is no use to two threads at a time. */
-    private synchronized void ask(long lease) {
+    /** Synchronized because a gRPC stream is not thread-safe. */
+    private synchronized void sendKeepAlive(long lease) {
       requests.onNext(LeaseKeepAliveRequest.newBuilder().setID(lease).build());
     }
 
     @Override
-    public void onNext(LeaseKeepAliveResponse answer) {
-      if (answer.getTTL() <= 0) {
+    public void onNext(LeaseKeepAliveResponse response) {
+      if (response.getTTL() <= 0) {
         System.out.println("violated - a lease that was kept alive has ended");
         return;
       }
       owner.acknowledged.increment();
-      ask(answer.getID());
+      sendKeepAlive(response.getID());
     }
 
     @Override
     public void onError(Throwable failure) {
-      if (!owner.ends) {
+      if (!owner.stopping) {
         System.out.println("violated - a stream of keep-alives failed: " + failure);
       }
     }

@@ -15,8 +15,8 @@ import org.apache.curator.retry.ExponentialBackoffRetry;
 import org.apache.zookeeper.KeeperException;
 
 /**
- * A candidate of ZooKeeper, through Curator's LeaderLatch. Its token is the sequence number of its
- * node, counted from one.
+ * A ZooKeeper candidate, through Curator's LeaderLatch. Its token is its znode's sequence number
+ * plus one.
  */
 final class ZooKeeperCandidate {
   private static final int CONNECTION_MILLIS = 15_000;
@@ -25,11 +25,11 @@ final class ZooKeeperCandidate {
   private ZooKeeperCandidate() {}
 
   /**
-   * Takes the connection string, the candidate's name, the session in milliseconds, and the
-   * election unless that is {@code bench}.
+   * Takes the connection string, the candidate's name, the session timeout in milliseconds, and
+   * optionally the election, which defaults to {@code bench}.
    */
   public static void main(String[] args) throws Exception {
-    PeerOrders orders = PeerOrders.read();
+    PeerCommands commands = PeerCommands.fromStdin();
     String election = "/" + (args.length > 3 ? args[3] : "bench");
     try (CuratorFramework client =
         CuratorFrameworkFactory.newClient(
@@ -38,18 +38,19 @@ final class ZooKeeperCandidate {
             CONNECTION_MILLIS,
             new ExponentialBackoffRetry(100, 10))) {
       client.start();
-      boolean goesOn = true;
-      while (goesOn) {
-        goesOn = campaign(client, election, args[1], orders);
+      boolean keepRunning = true;
+      while (keepRunning) {
+        keepRunning = campaign(client, election, args[1], commands);
       }
     }
   }
 
   private static boolean campaign(
-      CuratorFramework client, String election, String name, PeerOrders orders) throws Exception {
+      CuratorFramework client, String election, String name, PeerCommands commands)
+      throws Exception {
     BlockingQueue<Long> elected = new LinkedBlockingQueue<>();
     LeaderLatch latch = new LeaderLatch(client, election, name);
-    latch.addListener(new Told(elected, orders));
+    latch.addListener(new LatchListener(elected, commands));
     latch.start();
     long electedNanos = elected.take();
     if (!latch.hasLeadership()) {
@@ -58,14 +59,14 @@ final class ZooKeeperCandidate {
     }
     String node = latch.getOurPath();
     long token = Long.parseLong(node.substring(node.lastIndexOf('-') + 1)) + 1;
-    boolean goesOn = orders.lead(token, electedNanos, works(client));
+    boolean keepRunning = commands.lead(token, electedNanos, workloads(client));
     latch.close();
-    orders.released(token);
-    return goesOn;
+    commands.released(token);
+    return keepRunning;
   }
 
-  /** What the latch says of its leadership. */
-  private record Told(BlockingQueue<Long> elected, PeerOrders orders)
+  /** Forwards the latch's leadership changes. */
+  private record LatchListener(BlockingQueue<Long> elected, PeerCommands commands)
       implements LeaderLatchListener {
     @Override
     public void isLeader() {
@@ -74,17 +75,17 @@ final class ZooKeeperCandidate {
 
     @Override
     public void notLeader() {
-      orders.lose(System.nanoTime());
+      commands.onLost(System.nanoTime());
     }
   }
 
-  private static Map<String, IntFunction<BusyClients.Work>> works(CuratorFramework client) {
+  private static Map<String, IntFunction<BusyClients.Work>> workloads(CuratorFramework client) {
     return Map.of(
         "write", writer -> () -> write(client, "/written/" + writer),
         "cycle", number -> () -> cycle(new InterProcessMutex(client, "/cycle/" + number)));
   }
 
-  /** The node is made when it is first written. */
+  /** The first write creates the znode. */
   private static void write(CuratorFramework client, String node) throws Exception {
     try {
       var unused = client.setData().forPath(node, VALUE);

@@ -9,25 +9,25 @@ import org.apache.curator.framework.recipes.leader.LeaderLatchListener;
 import org.apache.curator.retry.ExponentialBackoffRetry;
 
 /**
- * A process that stands in many elections of ZooKeeper, through a LeaderLatch of Curator's for
- * each. A token is the sequence number of its node, counted from one.
+ * A process that campaigns in many ZooKeeper elections, with one Curator LeaderLatch each. A token
+ * is its znode's sequence number plus one.
  */
-final class ZooKeeperMass implements MassOrders.Stand {
+final class ZooKeeperMass implements MassCommands.Campaign {
   private static final int CONNECTION_MILLIS = 15_000;
-  private static final long LOOK_MILLIS = 50;
+  private static final long POLL_MILLIS = 50;
 
   private final CuratorFramework client;
   private final String name;
-  private final MassTold told;
+  private final MassReporter reporter;
   private final List<LeaderLatch> latches = new ArrayList<>();
 
-  private ZooKeeperMass(CuratorFramework client, String name, MassTold told) {
+  private ZooKeeperMass(CuratorFramework client, String name, MassReporter reporter) {
     this.client = client;
     this.name = name;
-    this.told = told;
+    this.reporter = reporter;
   }
 
-  /** Takes the connection string, the candidate's name, and the session in milliseconds. */
+  /** Takes the connection string, the candidate's name, and the session timeout in milliseconds. */
   public static void main(String[] args) throws Exception {
     try (CuratorFramework client =
         CuratorFrameworkFactory.newClient(
@@ -36,20 +36,20 @@ final class ZooKeeperMass implements MassOrders.Stand {
             CONNECTION_MILLIS,
             new ExponentialBackoffRetry(100, 10))) {
       client.start();
-      MassOrders.read(stand -> new ZooKeeperMass(client, args[1], stand));
+      MassCommands.read(events -> new ZooKeeperMass(client, args[1], events));
     }
   }
 
   @Override
-  public void begin() throws Exception {
-    for (int i = 0; i < told.count(); i++) {
-      String election = told.prefix() + i;
+  public void start() throws Exception {
+    for (int i = 0; i < reporter.count(); i++) {
+      String election = reporter.prefix() + i;
       LeaderLatch latch = new LeaderLatch(client, "/" + election, name);
       latch.addListener(
           new LeaderLatchListener() {
             @Override
             public void isLeader() {
-              told.leads(election, token(latch));
+              reporter.elected(election, token(latch));
             }
 
             @Override
@@ -66,9 +66,9 @@ final class ZooKeeperMass implements MassOrders.Stand {
   }
 
   @Override
-  public void awaitStanding() throws InterruptedException {
+  public void awaitCampaigning() throws InterruptedException {
     while (latches.stream().anyMatch(latch -> latch.getOurPath() == null)) {
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
   }
 
@@ -76,15 +76,15 @@ final class ZooKeeperMass implements MassOrders.Stand {
   public void leave() throws Exception {
     for (int i = 0; i < latches.size(); i++) {
       LeaderLatch latch = latches.get(i);
-      String election = told.prefix() + i;
+      String election = reporter.prefix() + i;
       long token = token(latch);
       boolean led = latch.hasLeadership();
       if (led) {
-        told.leaves(election, token);
+        reporter.releasing(election, token);
       }
       latch.close();
       if (led) {
-        told.left(election, token);
+        reporter.released(election, token);
       }
     }
   }

@@ -1,6 +1,7 @@
 /**
- * Candidates that lead through somebody else's coordinator, each a process. What they say and obey
- * is what the benchmarks' own candidate says and obeys.
+ * The child programs of the systems that the benchmarks compare Incumbent with: candidates for etcd
+ * and ZooKeeper, and replicas for ShedLock and db-scheduler. They read the same commands and print
+ * the same events as Incumbent's programs.
  */
 @NullMarked
 package dev.incumbent.lab.peers;

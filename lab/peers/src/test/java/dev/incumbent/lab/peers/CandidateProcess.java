@@ -14,19 +14,19 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
 
 /**
- * A candidate that obeys {@link PeerOrders}, or a program that runs a command while it leads. The
- * latter says {@code elected}, and its work is to end that command.
+ * A candidate that executes {@link PeerCommands}, or a program that runs a command while it leads.
+ * That command prints {@code elected}, and terminating it ends the work.
  */
 final class CandidateProcess {
-  /** Said by who leads from then on. */
+  /** A candidate's report that it has been elected. */
   record Elected(CandidateProcess leader, long nanos) {}
 
-  private static final long PATIENCE_SECONDS = 150;
+  private static final long TIMEOUT_SECONDS = 150;
 
   private final Process process;
   private final BlockingQueue<Elected> elected;
   private final BlockingQueue<Long> stops = new LinkedBlockingQueue<>();
-  private final BlockingQueue<String> answers = new LinkedBlockingQueue<>();
+  private final BlockingQueue<String> writeOutcomes = new LinkedBlockingQueue<>();
 
   private CandidateProcess(Process process, BlockingQueue<Elected> elected) {
     this.process = process;
@@ -47,24 +47,24 @@ final class CandidateProcess {
   private void readAll() {
     try (BufferedReader lines = process.inputReader(StandardCharsets.UTF_8)) {
       for (String line = lines.readLine(); line != null; line = lines.readLine()) {
-        hear(line.split(" ", -1), System.nanoTime());
+        onLine(line.split(" ", -1), System.nanoTime());
       }
     } catch (IOException e) {
       System.err.println("it is heard no more: " + e);
     }
-    // Who ends says so by that.
-    answers.add("ENDED");
+    // An exit counts as a stop, and as the outcome of a pending write.
+    writeOutcomes.add("ENDED");
     stops.add(System.nanoTime());
   }
 
-  private void hear(String[] words, long now) {
-    switch (words[0]) {
+  private void onLine(String[] fields, long now) {
+    switch (fields[0]) {
       case "elected" ->
-          elected.add(new Elected(this, words.length > 2 ? Long.parseLong(words[2]) : now));
-      case "stop" -> stops.add(Long.parseLong(words[2]));
-      case "late" -> answers.add(words[4]);
+          elected.add(new Elected(this, fields.length > 2 ? Long.parseLong(fields[2]) : now));
+      case "stop" -> stops.add(Long.parseLong(fields[2]));
+      case "late" -> writeOutcomes.add(fields[4]);
       default -> {
-        // Of no interest here.
+        // Other events are not measured.
       }
     }
   }
@@ -73,7 +73,7 @@ final class CandidateProcess {
     return process.isAlive();
   }
 
-  /** Sends a signal to it and to what it runs. */
+  /** Sends a signal to the process and its descendants. */
   void signal(String name) throws IOException, InterruptedException {
     List<String> command = new ArrayList<>(List.of("kill", "-" + name));
     Stream.concat(Stream.of(process.toHandle()), process.descendants())
@@ -81,12 +81,12 @@ final class CandidateProcess {
     new ProcessBuilder(command).redirectError(Redirect.DISCARD).start().waitFor();
   }
 
-  /** Lets it give up in good order; returns when its work ended. */
-  long giveUp() throws InterruptedException {
+  /** Makes the leader resign gracefully, and returns the time at which its work ended. */
+  long resign() throws InterruptedException {
     List<ProcessHandle> work = process.descendants().toList();
     stops.clear();
     if (work.isEmpty()) {
-      say("release");
+      send("release");
       return next(stops);
     }
     long now = System.nanoTime();
@@ -95,35 +95,35 @@ final class CandidateProcess {
   }
 
   /**
-   * Wakes it after a pause; returns for how long it took itself for the leader, or less than zero
-   * if it knew better at once.
+   * Resumes the process after a pause. Returns how long it still believed that it led, or a
+   * negative number if it knew immediately that it did not.
    */
-  long wake() throws IOException, InterruptedException {
+  long resume() throws IOException, InterruptedException {
     stops.clear();
-    answers.clear();
-    // It finds the question before it can have heard anything.
-    say("try");
+    writeOutcomes.clear();
+    // Sent before SIGCONT, so that it reads the command before any message from the coordinator.
+    send("try");
     long now = System.nanoTime();
     signal("CONT");
-    String answer = next(answers);
+    String outcome = next(writeOutcomes);
     long stopped = next(stops);
-    return answer.equals("IDLE") ? -1 : Math.max(0, stopped - now);
+    return outcome.equals("IDLE") ? -1 : Math.max(0, stopped - now);
   }
 
-  private void say(String order) {
+  private void send(String command) {
     try {
-      process.getOutputStream().write((order + "\n").getBytes(StandardCharsets.UTF_8));
+      process.getOutputStream().write((command + "\n").getBytes(StandardCharsets.UTF_8));
       process.getOutputStream().flush();
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot say " + order, e);
+      throw new UncheckedIOException("cannot say " + command, e);
     }
   }
 
-  /** The next of them, with patience for a lease that has to run out. */
+  /** Takes the next element, waiting long enough for a lease to expire. */
   static <T> T next(BlockingQueue<T> queue) throws InterruptedException {
-    T next = queue.poll(PATIENCE_SECONDS, TimeUnit.SECONDS);
+    T next = queue.poll(TIMEOUT_SECONDS, TimeUnit.SECONDS);
     if (next == null) {
-      throw new IllegalStateException("nothing was said for " + PATIENCE_SECONDS + " s");
+      throw new IllegalStateException("nothing was said for " + TIMEOUT_SECONDS + " s");
     }
     return next;
   }

@@ -15,20 +15,20 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * One server of a coordinator, in a process of its own, which ends with the end of its stdin.
+ * One coordinator server in its own process, which exits when its stdin closes.
  *
- * @param url what our candidates connect to
+ * @param url the URL that Incumbent's candidates connect to
  */
 record CoordinatorServer(Process process, int port, String url) implements AutoCloseable {
   private static final Path ROOT = Path.of("..", "..").toAbsolutePath().normalize();
-  private static final int LOOKS = 600;
+  private static final int MAX_POLLS = 600;
 
-  /** Who starts a JVM with the classes of a module, its tests, and all that it depends on. */
+  /** The command that starts a JVM with a module's classes, tests and dependencies. */
   static List<String> java(String module, String main, String... arguments) {
     List<String> classes = new ArrayList<>();
-    for (String own : List.of("lab/peers", "lab/harness", module)) {
-      classes.add(ROOT.resolve(own).resolve("target/test-classes").toString());
-      classes.add(ROOT.resolve(own).resolve("target/classes").toString());
+    for (String directory : List.of("lab/peers", "lab/harness", module)) {
+      classes.add(ROOT.resolve(directory).resolve("target/test-classes").toString());
+      classes.add(ROOT.resolve(directory).resolve("target/classes").toString());
     }
     try {
       classes.add(Files.readString(ROOT.resolve(module).resolve("target/coordinators.cp")).strip());
@@ -44,7 +44,8 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
   }
 
   /**
-   * Starts the one of the module's own tests; empty, with a word on stderr, if it cannot be had.
+   * Starts the server that the module's own tests use. If it is unavailable, prints a message to
+   * stderr and returns empty.
    */
   static Optional<CoordinatorServer> start(String module, String type, String method, Path log)
       throws IOException {
@@ -52,19 +53,19 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
         java("coordinators/" + module, ServerStarter.class.getName(), type, method);
     Process process =
         new ProcessBuilder(command).redirectError(Redirect.appendTo(log.toFile())).start();
-    // Not closed: the process may say more.
-    BufferedReader said = process.inputReader(StandardCharsets.UTF_8);
-    for (String line = said.readLine(); line != null; line = said.readLine()) {
-      String[] words = line.split(" ", -1);
-      if (words[0].equals("serves")) {
-        return Optional.of(new CoordinatorServer(process, Integer.parseInt(words[1]), words[2]));
+    // Not closed, because the process may print more.
+    BufferedReader output = process.inputReader(StandardCharsets.UTF_8);
+    for (String line = output.readLine(); line != null; line = output.readLine()) {
+      String[] fields = line.split(" ", -1);
+      if (fields[0].equals("serves")) {
+        return Optional.of(new CoordinatorServer(process, Integer.parseInt(fields[1]), fields[2]));
       }
     }
     System.err.println("LEFT OUT: " + type + " did not start, see " + log);
     return Optional.empty();
   }
 
-  /** ZooKeeper with its sample configuration, which says how long a session may be. */
+  /** Starts ZooKeeper with its sample configuration, which limits the session timeout. */
   static CoordinatorServer startZooKeeper(Path directory, Path log)
       throws IOException, InterruptedException {
     int port = Ports.free();
@@ -79,9 +80,10 @@ record CoordinatorServer(Process process, int port, String url) implements AutoC
     Path file = Files.write(data.resolve("zoo.cfg"), settings);
     List<String> command =
         java("lab/peers", "org.apache.zookeeper.server.ZooKeeperServerMain", file.toString());
-    Redirect said = Redirect.appendTo(log.toFile());
-    Process process = new ProcessBuilder(command).redirectOutput(said).redirectError(said).start();
-    for (int i = 0; i < LOOKS && !listens(port); i++) {
+    Redirect output = Redirect.appendTo(log.toFile());
+    Process process =
+        new ProcessBuilder(command).redirectOutput(output).redirectError(output).start();
+    for (int i = 0; i < MAX_POLLS && !listens(port); i++) {
       Thread.sleep(50);
     }
     return new CoordinatorServer(process, port, "zookeeper://127.0.0.1:" + port + "/incumbent");

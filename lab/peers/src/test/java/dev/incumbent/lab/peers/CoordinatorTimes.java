@@ -14,33 +14,36 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * How long a crash, a pause and a hand-over take over each coordinator, ours beside the same
- * server's own way. Crashes and pauses are waits for leases: all sides have theirs at the same
- * time. Hand-overs are short: one after the other.
+ * Measures a crash, a pause and a hand-over on each coordinator, with Incumbent and with that
+ * server's usual election mechanism. Crashes and pauses mostly wait for leases, so all systems run
+ * them concurrently. Hand-overs are short, and run one system at a time.
  */
 final class CoordinatorTimes {
-  private static final Path FOLDER = Path.of("target", "coordinators").toAbsolutePath();
-  private static final String OURS = "Incumbent";
+  private static final Path DIRECTORY = Path.of("target", "coordinators").toAbsolutePath();
+  private static final String INCUMBENT = "Incumbent";
 
-  /** Until who was started in a dead one's place stands: longer than a lease of ours, maybe. */
+  /**
+   * Long enough for a replacement process to campaign, which may take longer than Incumbent's
+   * lease.
+   */
   private static final long SETTLE_MILLIS = 15_000;
 
-  /** The same where it has a long lease's time for that, and where nobody has to be started. */
+  /** The wait if the replacement can start during a long lease, or if no process has to start. */
   private static final long SETTLE_WITHIN_LEASE_MILLIS = 6_000;
 
   private static final long SHORT_MILLIS = 1_000;
 
-  /** Until who gave up stands again. */
+  /** Long enough for a LeaderElector that has resigned to campaign again. */
   private static final long ELECTOR_MILLIS = 8_000;
 
   private final int runs;
   private final long untilNanos;
   private final boolean handOversOnly;
   private final List<String> modules;
-  private final List<AutoCloseable> open = new CopyOnWriteArrayList<>();
-  private final List<Side> sides = new ArrayList<>();
-  private final ExecutorService lanes = Executors.newCachedThreadPool();
-  private final CountDownLatch allStand = new CountDownLatch(1);
+  private final List<AutoCloseable> resources = new CopyOnWriteArrayList<>();
+  private final List<MeasuredSystem> systems = new ArrayList<>();
+  private final ExecutorService executor = Executors.newCachedThreadPool();
+  private final CountDownLatch allStarted = new CountDownLatch(1);
   private final Semaphore handOvers = new Semaphore(1);
 
   private CoordinatorTimes(int runs, long seconds, List<String> modules) {
@@ -51,43 +54,44 @@ final class CoordinatorTimes {
   }
 
   /** One row of the table. */
-  private record Side(
+  private record MeasuredSystem(
       String coordinator,
-      String way,
-      Contest.Command command,
+      String mechanism,
+      CandidatePair.Command command,
       Spread crashes,
       Spread pauses,
-      Spread beliefs,
+      Spread staleBeliefs,
       Spread handOvers) {
-    private static Side of(String coordinator, String way, Contest.Command command) {
-      return new Side(
-          coordinator, way, command, new Spread(), new Spread(), new Spread(), new Spread());
+    private static MeasuredSystem of(
+        String coordinator, String mechanism, CandidatePair.Command command) {
+      return new MeasuredSystem(
+          coordinator, mechanism, command, new Spread(), new Spread(), new Spread(), new Spread());
     }
 
     private String row(int runs) {
-      String believed =
-          beliefs.count() == 0
+      String staleBelief =
+          staleBeliefs.count() == 0
               ? "never"
-              : beliefs.count() + " of " + pauses.count() + ", for " + beliefs.text(0);
+              : staleBeliefs.count() + " of " + pauses.count() + ", for " + staleBeliefs.text(0);
       return String.join(
           " | ",
           "| " + coordinator,
-          way,
+          mechanism,
           crashes.text(runs),
           pauses.text(runs),
-          pauses.count() == 0 ? "–" : believed,
+          pauses.count() == 0 ? "–" : staleBelief,
           handOvers.text(runs) + " |");
     }
   }
 
-  /** A thing to measure once. */
+  /** One measurement. */
   private interface Run {
     void once() throws IOException, InterruptedException;
   }
 
   /**
-   * Takes how many runs, after how many seconds no crash or pause is begun any more (0: hand-overs
-   * only), and the coordinators' modules (none: all).
+   * Takes the number of runs, the seconds after which no crash or pause starts (0 measures only
+   * hand-overs), and the coordinators' modules (default: all).
    */
   public static void main(String[] args) throws Exception {
     CoordinatorTimes times =
@@ -95,100 +99,104 @@ final class CoordinatorTimes {
             Integer.parseInt(args[0]),
             Long.parseLong(args[1]),
             List.of(args).subList(2, args.length));
-    Runtime.getRuntime().addShutdownHook(new Thread(times::end));
+    Runtime.getRuntime().addShutdownHook(new Thread(times::closeAll));
     times.run();
     System.exit(0);
   }
 
   private void run() throws IOException, InterruptedException {
-    Files.createDirectories(FOLDER);
-    addSides();
-    for (Side side : sides) {
+    Files.createDirectories(DIRECTORY);
+    addSystems();
+    for (MeasuredSystem system : systems) {
       if (handOversOnly) {
-        onlyHandOver(side);
+        onlyHandOver(system);
       } else {
-        begin(side);
+        start(system);
       }
     }
-    allStand.countDown();
-    lanes.shutdown();
-    lanes.awaitTermination(1, TimeUnit.HOURS);
+    allStarted.countDown();
+    executor.shutdown();
+    executor.awaitTermination(1, TimeUnit.HOURS);
     System.out.println("| coordinator | elected by | crash | pause | then two lead | hand-over |");
     System.out.println("|---|---|---|---|---|---|");
-    sides.forEach(side -> System.out.println(side.row(runs)));
+    systems.forEach(system -> System.out.println(system.row(runs)));
   }
 
-  /** Those with the longest leases first: they have the longest way to go. */
-  private void addSides() throws IOException, InterruptedException {
-    List<Side> ours = new ArrayList<>();
+  /** Adds the systems with the longest leases first, because they take longest. */
+  private void addSystems() throws IOException, InterruptedException {
+    List<MeasuredSystem> incumbent = new ArrayList<>();
     Optional<CoordinatorServer> etcd = server("etcd", "dev.incumbent.testing.EtcdServer", "begin");
-    etcd.ifPresent(it -> sides.add(Side.of("etcd", "jetcd's Election", etcdCandidate(it))));
-    etcd.ifPresent(it -> ours.add(ours("etcd", "etcd", it)));
+    etcd.ifPresent(
+        it -> systems.add(MeasuredSystem.of("etcd", "jetcd's Election", etcdCandidate(it))));
+    etcd.ifPresent(it -> incumbent.add(incumbent("etcd", "etcd", it)));
 
-    if (isWanted("zookeeper")) {
-      CoordinatorServer zookeeper = CoordinatorServer.startZooKeeper(FOLDER, log("zookeeper"));
-      open.add(zookeeper);
-      sides.add(Side.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
-      ours.add(ours("ZooKeeper", "zookeeper", zookeeper));
+    if (isSelected("zookeeper")) {
+      CoordinatorServer zookeeper = CoordinatorServer.startZooKeeper(DIRECTORY, log("zookeeper"));
+      resources.add(zookeeper);
+      systems.add(
+          MeasuredSystem.of("ZooKeeper", "Curator's LeaderLatch", zooKeeperCandidate(zookeeper)));
+      incumbent.add(incumbent("ZooKeeper", "zookeeper", zookeeper));
     }
 
     Optional<CoordinatorServer> consul =
         server("consul", "dev.incumbent.coordinators.consul.ConsulServer", "begin");
-    consul.ifPresent(it -> sides.add(Side.of("Consul", "`consul lock`", consulLock(it))));
-    consul.ifPresent(it -> ours.add(ours("Consul", "consul", it)));
+    consul.ifPresent(
+        it -> systems.add(MeasuredSystem.of("Consul", "`consul lock`", consulLock(it))));
+    consul.ifPresent(it -> incumbent.add(incumbent("Consul", "consul", it)));
 
     Optional<CoordinatorServer> kubernetes =
         server("kubernetes", "dev.incumbent.coordinators.kubernetes.ApiServer", "begin");
     kubernetes.ifPresent(
-        it -> sides.add(Side.of("Kubernetes", "fabric8's LeaderElector", elector(it))));
-    kubernetes.ifPresent(it -> ours.add(ours("Kubernetes", "kubernetes", it)));
+        it -> systems.add(MeasuredSystem.of("Kubernetes", "fabric8's LeaderElector", elector(it))));
+    kubernetes.ifPresent(it -> incumbent.add(incumbent("Kubernetes", "kubernetes", it)));
 
     server("jdbc", "dev.incumbent.testing.PostgresServer", "begin")
-        .ifPresent(it -> ours.add(ours("PostgreSQL", "jdbc", it)));
+        .ifPresent(it -> incumbent.add(incumbent("PostgreSQL", "jdbc", it)));
     server("jdbc", "dev.incumbent.testing.MysqlServer", "mariadb")
-        .ifPresent(it -> ours.add(ours("MariaDB", "jdbc", it)));
-    sides.addAll(ours);
+        .ifPresent(it -> incumbent.add(incumbent("MariaDB", "jdbc", it)));
+    systems.addAll(incumbent);
   }
 
   private Optional<CoordinatorServer> server(String module, String type, String method)
       throws IOException {
-    if (!isWanted(module)) {
+    if (!isSelected(module)) {
       return Optional.empty();
     }
     Optional<CoordinatorServer> started = CoordinatorServer.start(module, type, method, log(type));
-    started.ifPresent(open::add);
+    started.ifPresent(resources::add);
     return started;
   }
 
-  private boolean isWanted(String module) {
+  private boolean isSelected(String module) {
     return modules.isEmpty() || modules.contains(module);
   }
 
   private static Path log(String name) {
-    return FOLDER.resolve(name + ".log");
+    return DIRECTORY.resolve(name + ".log");
   }
 
-  private static Side ours(String coordinator, String module, CoordinatorServer server) {
-    return Side.of(
+  private static MeasuredSystem incumbent(
+      String coordinator, String module, CoordinatorServer server) {
+    return MeasuredSystem.of(
         coordinator,
-        OURS,
+        INCUMBENT,
         (election, name) ->
             CoordinatorServer.java(
                 "coordinators/" + module,
-                OwnCandidate.class.getName(),
+                IncumbentCandidate.class.getName(),
                 server.url(),
                 name,
                 election));
   }
 
-  private static Contest.Command etcdCandidate(CoordinatorServer server) {
+  private static CandidatePair.Command etcdCandidate(CoordinatorServer server) {
     String endpoint = "http://" + server.address();
     return (election, name) ->
         CoordinatorServer.java(
             "lab/peers", EtcdCandidate.class.getName(), endpoint, name, "60", election);
   }
 
-  private static Contest.Command zooKeeperCandidate(CoordinatorServer server) {
+  private static CandidatePair.Command zooKeeperCandidate(CoordinatorServer server) {
     return (election, name) ->
         CoordinatorServer.java(
             "lab/peers",
@@ -199,14 +207,14 @@ final class CoordinatorTimes {
             election);
   }
 
-  private static Contest.Command consulLock(CoordinatorServer server) {
+  private static CandidatePair.Command consulLock(CoordinatorServer server) {
     String program = Optional.ofNullable(System.getenv("INCUMBENT_TEST_CONSUL")).orElse("consul");
     String address = "-http-addr=" + server.address();
     return (election, name) ->
         List.of(program, "lock", address, election, "echo elected; exec sleep 100000");
   }
 
-  private static Contest.Command elector(CoordinatorServer server) {
+  private static CandidatePair.Command elector(CoordinatorServer server) {
     String kubeconfig = server.url().replaceFirst(".*kubeconfig=", "");
     return (election, name) ->
         CoordinatorServer.java(
@@ -217,98 +225,103 @@ final class CoordinatorTimes {
             election);
   }
 
-  private static Path log(Side side) {
-    return log(side.coordinator() + "-" + side.way().replaceAll("\\W", ""));
+  private static Path log(MeasuredSystem system) {
+    return log(system.coordinator() + "-" + system.mechanism().replaceAll("\\W", ""));
   }
 
-  /** No other side's candidates run meanwhile. */
-  private void onlyHandOver(Side side) throws IOException, InterruptedException {
-    allStand.countDown();
-    try (Contest contest = new Contest(side.command(), "hand-over", log(side))) {
-      open.add(contest);
-      // For the second candidate to start.
+  /** No other system's candidates run meanwhile. */
+  private void onlyHandOver(MeasuredSystem system) throws IOException, InterruptedException {
+    allStarted.countDown();
+    try (CandidatePair pair = new CandidatePair(system.command(), "hand-over", log(system))) {
+      resources.add(pair);
+      // Lets the second candidate start.
       Thread.sleep(SHORT_MILLIS);
-      handOver(side, contest);
+      handOver(system, pair);
     }
   }
 
-  private void begin(Side side) throws IOException, InterruptedException {
-    Path log = log(side);
-    Contest crashed = new Contest(side.command(), "crash", log);
-    open.add(crashed);
-    Contest paused = new Contest(side.command(), "pause", log);
-    open.add(paused);
-    lanes.execute(
+  private void start(MeasuredSystem system) throws IOException, InterruptedException {
+    Path log = log(system);
+    CandidatePair crashed = new CandidatePair(system.command(), "crash", log);
+    resources.add(crashed);
+    CandidatePair paused = new CandidatePair(system.command(), "pause", log);
+    resources.add(paused);
+    executor.execute(
         () -> {
-          awaitOthers(side);
-          repeat(side, untilNanos, () -> side.crashes().add(crashed.crash(settleMillis(side))));
-          handOver(side, crashed);
+          awaitOthers(system);
+          repeat(
+              system, untilNanos, () -> system.crashes().add(crashed.crash(settleMillis(system))));
+          handOver(system, crashed);
           crashed.close();
         });
-    lanes.execute(
+    executor.execute(
         () -> {
-          awaitOthers(side);
-          repeat(side, untilNanos, () -> pause(side, paused));
+          awaitOthers(system);
+          repeat(system, untilNanos, () -> pause(system, paused));
           paused.close();
         });
   }
 
-  private static long settleMillis(Side side) {
-    return side.way().equals(OURS) ? SETTLE_MILLIS : SETTLE_WITHIN_LEASE_MILLIS;
+  private static long settleMillis(MeasuredSystem system) {
+    return system.mechanism().equals(INCUMBENT) ? SETTLE_MILLIS : SETTLE_WITHIN_LEASE_MILLIS;
   }
 
-  /** To start processes takes little of a lease of a minute, and much of one of five seconds. */
-  private void awaitOthers(Side side) {
-    if (side.way().equals(OURS)) {
+  /**
+   * Incumbent waits until all processes have started: that load is negligible for a lease of a
+   * minute, but not for one of five seconds.
+   */
+  private void awaitOthers(MeasuredSystem system) {
+    if (system.mechanism().equals(INCUMBENT)) {
       awaitAll();
     }
   }
 
   private void awaitAll() {
     try {
-      allStand.await();
+      allStarted.await();
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  private void handOver(Side side, Contest contest) {
-    long settle = side.way().endsWith("LeaderElector") ? ELECTOR_MILLIS : SHORT_MILLIS;
+  private void handOver(MeasuredSystem system, CandidatePair pair) {
+    long settle = system.mechanism().endsWith("LeaderElector") ? ELECTOR_MILLIS : SHORT_MILLIS;
     awaitAll();
     handOvers.acquireUninterruptibly();
     try {
-      repeat(side, Long.MAX_VALUE, () -> side.handOvers().add(contest.handOver(settle)));
+      repeat(system, Long.MAX_VALUE, () -> system.handOvers().add(pair.handOver(settle)));
     } finally {
       handOvers.release();
     }
   }
 
-  private static void pause(Side side, Contest contest) throws IOException, InterruptedException {
-    Contest.Pause pause = contest.pause(SETTLE_WITHIN_LEASE_MILLIS);
-    side.pauses().add(pause.nanos());
-    if (pause.believed() >= 0) {
-      side.beliefs().add(pause.believed());
+  private static void pause(MeasuredSystem system, CandidatePair pair)
+      throws IOException, InterruptedException {
+    CandidatePair.Pause pause = pair.pause(SETTLE_WITHIN_LEASE_MILLIS);
+    system.pauses().add(pause.nanos());
+    if (pause.staleBeliefNanos() >= 0) {
+      system.staleBeliefs().add(pause.staleBeliefNanos());
     }
   }
 
-  /** What fails is said, and leaves the runs that there were. */
-  private void repeat(Side side, long until, Run run) {
+  /** A failure is logged, and the completed runs are kept. */
+  private void repeat(MeasuredSystem system, long until, Run run) {
     try {
       for (int i = 0; i < runs && System.nanoTime() < until; i++) {
         run.once();
       }
     } catch (IOException | RuntimeException e) {
-      System.err.println(side.coordinator() + ", " + side.way() + ": " + e);
+      System.err.println(system.coordinator() + ", " + system.mechanism() + ": " + e);
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Candidates first, who may stand still; then the servers. */
-  private void end() {
-    for (int i = open.size() - 1; i >= 0; i--) {
+  /** Closes the candidates first, because they may be paused, and then the servers. */
+  private void closeAll() {
+    for (int i = resources.size() - 1; i >= 0; i--) {
       try {
-        open.get(i).close();
+        resources.get(i).close();
       } catch (Exception e) {
         System.err.println("something may still run: " + e);
       }

@@ -19,25 +19,28 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.LinkedBlockingQueue;
 
 /**
- * A candidate of Kubernetes, through fabric8's LeaderElector with the times that client-go's users
- * have by default. It has no token.
+ * A Kubernetes candidate, through fabric8's LeaderElector with the default timings of client-go's
+ * users. It has no token.
  */
 final class KubernetesCandidate {
   private static final long NO_TOKEN = 0;
 
-  /** Others look every two to five seconds: who stands again at once elects itself. */
+  /**
+   * The others poll every two to five seconds, so a candidate that rejoined immediately would win
+   * again.
+   */
   private static final long PAUSE_MILLIS = 6_000;
 
   private KubernetesCandidate() {}
 
   /** Takes a kubeconfig, the candidate's name, and the election. */
   public static void main(String[] args) throws Exception {
-    PeerOrders orders = PeerOrders.read();
+    PeerCommands commands = PeerCommands.fromStdin();
     Config config = Config.fromKubeconfig(Files.readString(Path.of(args[0])));
     ExecutorService threads = Executors.newCachedThreadPool();
     try (KubernetesClient client = new KubernetesClientBuilder().withConfig(config).build()) {
       LeaseLock lock = new LeaseLock("default", args[2], args[1]);
-      while (campaign(client, lock, threads, orders)) {
+      while (campaign(client, lock, threads, commands)) {
         Thread.sleep(PAUSE_MILLIS);
       }
     }
@@ -45,7 +48,7 @@ final class KubernetesCandidate {
   }
 
   private static boolean campaign(
-      KubernetesClient client, LeaseLock lock, ExecutorService threads, PeerOrders orders)
+      KubernetesClient client, LeaseLock lock, ExecutorService threads, PeerCommands commands)
       throws InterruptedException {
     BlockingQueue<Long> elected = new LinkedBlockingQueue<>();
     LeaderElectionConfig config =
@@ -59,13 +62,14 @@ final class KubernetesCandidate {
             .withLeaderCallbacks(
                 new LeaderCallbacks(
                     () -> elected.add(System.nanoTime()),
-                    () -> orders.lose(System.nanoTime()),
+                    () -> commands.onLost(System.nanoTime()),
                     leader -> {}))
             .build();
     CompletableFuture<?> running = new LeaderElector(client, config, threads).start();
-    boolean goesOn = orders.lead(NO_TOKEN, elected.take(), Map.of("write", writer -> () -> {}));
+    boolean keepRunning =
+        commands.lead(NO_TOKEN, elected.take(), Map.of("write", writer -> () -> {}));
     running.cancel(true);
-    orders.released(NO_TOKEN);
-    return goesOn;
+    commands.released(NO_TOKEN);
+    return keepRunning;
   }
 }

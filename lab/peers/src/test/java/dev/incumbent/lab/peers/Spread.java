@@ -5,7 +5,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 
-/** What was measured again and again: its median, with the least and the greatest. */
+/** Repeated measurements, shown as their median, minimum and maximum. */
 final class Spread {
   private static final double MILLISECOND = 1e6;
   private static final double SECOND = 1e9;
@@ -21,11 +21,11 @@ final class Spread {
   }
 
   /**
-   * In seconds, or milliseconds below one second.
+   * Formats them in seconds, or in milliseconds below one second.
    *
-   * @param wanted if there are fewer, it says how many there are
+   * @param expectedCount if there are fewer measurements, their number is appended
    */
-  String text(int wanted) {
+  String text(int expectedCount) {
     List<Long> sorted = nanos.stream().sorted().toList();
     if (sorted.isEmpty()) {
       return "–";
@@ -45,7 +45,7 @@ final class Spread {
                 isShort ? "ms" : "s",
                 number(sorted.get(0) / unit, isWhole),
                 number(sorted.get(sorted.size() - 1) / unit, isWhole));
-    return sorted.size() < wanted ? text + ", n = " + sorted.size() : text;
+    return sorted.size() < expectedCount ? text + ", n = " + sorted.size() : text;
   }
 
   private static String number(double value, boolean isWhole) {

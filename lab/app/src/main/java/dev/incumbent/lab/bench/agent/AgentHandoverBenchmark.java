@@ -34,32 +34,32 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
   private static final long PAUSE_MILLIS = 20;
 
   /** The start or the end of a candidate's work. */
-  private record Step(boolean isStart, long nanos) {}
+  private record WorkEvent(boolean isStart, long nanos) {}
 
   @Override
-  public List<ComparedSystem> sides() {
+  public List<ComparedSystem> systems() {
     return List.of(new AgentSystem(true), new AgentSystem(false));
   }
 
   @Override
-  public List<String> take(BenchmarkRun run) throws InterruptedException {
-    BlockingQueue<Step> steps = new LinkedBlockingQueue<>();
+  public List<String> measureRound(BenchmarkRun run) throws InterruptedException {
+    BlockingQueue<WorkEvent> events = new LinkedBlockingQueue<>();
     List<Coordinator> clients = new ArrayList<>();
-    try (ChildProcesses children = new ChildProcesses(run.folder())) {
-      run.opened().accept(children::close);
-      SystemServers servers = run.side().servers(children, run.folder());
+    try (ChildProcesses children = new ChildProcesses(run.directory())) {
+      run.registerCleanup().accept(children::close);
+      SystemServers servers = run.system().servers(children, run.directory());
       servers.start();
       try {
         clients.add(connect(servers));
         for (String name : List.of("first", "second")) {
-          if (run.side().equals(new AgentSystem(true))) {
+          if (run.system().equals(new AgentSystem(true))) {
             String url = AgentSystem.startAgent(children, servers.endpoints()).url();
-            Daemon.thread("bench-" + name, () -> campaign(url, steps)).start();
+            Daemon.thread("bench-" + name, () -> campaign(url, events)).start();
           } else {
-            clients.add(campaign(connect(servers), name, steps));
+            clients.add(campaign(connect(servers), name, events));
           }
         }
-        return measure(run, clients.get(0), steps);
+        return measure(run, clients.get(0), events);
       } finally {
         clients.forEach(Coordinator::close);
       }
@@ -71,14 +71,14 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
   }
 
   private static List<String> measure(
-      BenchmarkRun run, Coordinator operator, BlockingQueue<Step> steps)
+      BenchmarkRun run, Coordinator operator, BlockingQueue<WorkEvent> events)
       throws InterruptedException {
     List<String> violations = new ArrayList<>();
-    next(steps);
-    for (int i = -run.uncounted(); i < run.runs(); i++) {
+    next(events);
+    for (int i = -run.warmUpRuns(); i < run.runs(); i++) {
       operator.elections().requestHandover(ELECTION, awaitStandby(operator)).join();
-      Step end = next(steps);
-      Step start = next(steps);
+      WorkEvent end = next(events);
+      WorkEvent start = next(events);
       if (end.isStart() || !start.isStart()) {
         violations.add("a successor started before its predecessor had stopped");
       }
@@ -108,39 +108,40 @@ public final class AgentHandoverBenchmark implements BenchmarkProcedure {
     throw new IllegalStateException("no candidate is waiting");
   }
 
-  private static Step next(BlockingQueue<Step> steps) throws InterruptedException {
-    Step step = steps.poll(1, TimeUnit.MINUTES);
-    if (step == null) {
+  private static WorkEvent next(BlockingQueue<WorkEvent> events) throws InterruptedException {
+    WorkEvent event = events.poll(1, TimeUnit.MINUTES);
+    if (event == null) {
       throw new IllegalStateException("no hand-over happened within a minute");
     }
-    return step;
+    return event;
   }
 
-  private static Coordinator campaign(Coordinator client, String name, BlockingQueue<Step> steps) {
+  private static Coordinator campaign(
+      Coordinator client, String name, BlockingQueue<WorkEvent> events) {
     client.campaign(
         CampaignConfig.of(ELECTION, new CandidateName(name)).build(),
         leadership -> {
-          steps.add(new Step(true, System.nanoTime()));
+          events.add(new WorkEvent(true, System.nanoTime()));
           leadership.stopSignal().await();
-          steps.add(new Step(false, System.nanoTime()));
+          events.add(new WorkEvent(false, System.nanoTime()));
         });
     return client;
   }
 
-  /** Follows the API until the agent ends. */
-  private static void campaign(String url, BlockingQueue<Step> steps) {
+  /** Campaigns through the agent's HTTP API until the agent exits. */
+  private static void campaign(String url, BlockingQueue<WorkEvent> events) {
     try {
       JsonObject reply = call(url, "{\"election\":\"" + ELECTION + "\"}");
       String candidacy = url + "/" + reply.get("id").getAsString();
       while (true) {
         reply = pollWhile("standby", candidacy, reply);
-        steps.add(new Step(true, System.nanoTime()));
+        events.add(new WorkEvent(true, System.nanoTime()));
         reply = pollWhile("leading", candidacy, reply);
-        steps.add(new Step(false, System.nanoTime()));
+        events.add(new WorkEvent(false, System.nanoTime()));
         reply = call(candidacy + "/stopped", "{\"token\":" + reply.get("token") + "}");
       }
     } catch (IOException e) {
-      // The run is over, or it fails because no further step arrives.
+      // The run is over, or it will fail because no further event arrives.
     }
   }
 

@@ -24,7 +24,7 @@ public final class AgentMemoryBenchmark implements BenchmarkProcedure {
   private static final long START_GAP_MILLIS = 5;
 
   @Override
-  public ComparedSystem ours() {
+  public ComparedSystem incumbent() {
     return new AgentSystem(true);
   }
 
@@ -34,10 +34,10 @@ public final class AgentMemoryBenchmark implements BenchmarkProcedure {
   }
 
   @Override
-  public List<String> take(BenchmarkRun run) throws InterruptedException {
-    try (ChildProcesses children = new ChildProcesses(run.folder())) {
-      run.opened().accept(children::close);
-      SystemServers servers = run.side().servers(children, run.folder());
+  public List<String> measureRound(BenchmarkRun run) throws InterruptedException {
+    try (ChildProcesses children = new ChildProcesses(run.directory())) {
+      run.registerCleanup().accept(children::close);
+      SystemServers servers = run.system().servers(children, run.directory());
       servers.start();
       AgentSystem.Started agent = AgentSystem.startAgent(children, servers.endpoints());
       PollingApplication application = new PollingApplication(agent.url());
@@ -45,17 +45,20 @@ public final class AgentMemoryBenchmark implements BenchmarkProcedure {
         application.campaign("bench-" + i);
         TimeUnit.MILLISECONDS.sleep(START_GAP_MILLIS);
       }
-      double most = 0;
+      double maxMebibytes = 0;
       for (int second = 0; second < HOLD_SECONDS; second++) {
         TimeUnit.SECONDS.sleep(1);
-        most = Math.max(most, ServerFootprint.residentMebibytes(agent.process().pid()));
+        maxMebibytes =
+            Math.max(maxMebibytes, ServerFootprint.residentMebibytes(agent.process().pid()));
       }
       if (application.leading.size() < CANDIDACIES) {
         throw new IllegalStateException("only " + application.leading.size() + " candidacies lead");
       }
-      run.figure().add(most);
-      ServerFootprint footprint = ServerFootprint.of(List.of(agent.process()), run.folder());
-      run.figure().beside("threads", "threads").add(footprint.amount(ServerFootprint.Of.THREADS));
+      run.figure().add(maxMebibytes);
+      ServerFootprint footprint = ServerFootprint.of(List.of(agent.process()), run.directory());
+      run.figure()
+          .beside("threads", "threads")
+          .add(footprint.amount(ServerFootprint.Resource.THREADS));
       return List.of();
     }
   }

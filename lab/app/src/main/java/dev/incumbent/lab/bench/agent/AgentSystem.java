@@ -7,7 +7,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -19,10 +19,11 @@ import java.util.concurrent.TimeUnit;
 
 /** The built-in cluster, with candidates that use either agents or the Java client. */
 record AgentSystem(boolean usesAgents) implements ComparedSystem {
-  /** What the launcher chooses for {@code agent}. */
-  private static final List<String> VM = List.of("-XX:TieredStopAtLevel=1", "-Xms32m", "-Xmn8m");
+  /** The JVM options that the launcher chooses for {@code agent}. */
+  private static final List<String> JVM_OPTIONS =
+      List.of("-XX:TieredStopAtLevel=1", "-Xms32m", "-Xmn8m");
 
-  private static final OurSystem CLUSTER = new OurSystem(Revocation.AFTER_LEASE);
+  private static final IncumbentSystem CLUSTER = new IncumbentSystem(Revocation.AFTER_LEASE);
 
   /** An agent that is listening. */
   record Started(ChildProcess process, String url) {}
@@ -31,7 +32,7 @@ record AgentSystem(boolean usesAgents) implements ComparedSystem {
       throws InterruptedException {
     int port = Ports.free();
     String address = "127.0.0.1:" + port;
-    List<String> call =
+    List<String> mainAndArgs =
         List.of(
             Main.class.getName(),
             "agent",
@@ -41,7 +42,7 @@ record AgentSystem(boolean usesAgents) implements ComparedSystem {
             coordinator,
             "--grace",
             "0s");
-    ChildProcess process = children.java("agent-" + port, VM, call, line -> {});
+    ChildProcess process = children.java("agent-" + port, JVM_OPTIONS, mainAndArgs, line -> {});
     while (process.isAlive()) {
       try {
         new Socket(InetAddress.getLoopbackAddress(), port).close();
@@ -66,7 +67,7 @@ record AgentSystem(boolean usesAgents) implements ComparedSystem {
     settings.put(
         "candidates",
         usesAgents
-            ? "in the benchmark's JVM, over HTTP; agents: " + String.join(" ", VM)
+            ? "in the benchmark's JVM, over HTTP; agents: " + String.join(" ", JVM_OPTIONS)
             : "in the benchmark's JVM, each with its own client");
     return settings;
   }

@@ -8,13 +8,13 @@ import dev.incumbent.lab.harness.BusyClients;
 import java.util.concurrent.atomic.AtomicLong;
 
 /**
- * A client that acquires an election of its own and releases it at once. Each token must be larger
- * than the one before (S-1).
+ * A client that acquires its own election and releases it immediately. It checks that each token is
+ * larger than the previous one (S-1).
  */
 final class AcquireReleaseClient implements BusyClients.Work {
   private final Coordinator coordinator;
   private final CampaignConfig campaign;
-  private long token;
+  private long lastToken;
 
   AcquireReleaseClient(Coordinator coordinator, CandidateName candidate, int client) {
     this.coordinator = coordinator;
@@ -29,10 +29,10 @@ final class AcquireReleaseClient implements BusyClients.Work {
         .finished()
         .toCompletableFuture()
         .join();
-    if (granted.get() <= token) {
+    if (granted.get() <= lastToken) {
       throw new IllegalStateException(
-          "token " + granted.get() + " was granted after " + token + ": S-1 is broken");
+          "token " + granted.get() + " was granted after " + lastToken + ": S-1 is broken");
     }
-    token = granted.get();
+    lastToken = granted.get();
   }
 }

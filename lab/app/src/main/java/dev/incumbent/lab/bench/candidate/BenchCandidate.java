@@ -23,35 +23,44 @@ import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
 
 /**
- * A process with one fenced candidate. It says {@code elected TOKEN NANOS}, {@code stop TOKEN
- * NANOS} when its work is about to return, {@code ended TOKEN NANOS REASON} on stdout, and when it
- * stood still ({@link PauseReporter}). While it leads it does nothing but what it is told on stdin:
- * {@code write CLIENTS MILLIS} ({@link WritesBenchmark}), {@code cycle CLIENTS MILLIS} ({@link
- * AcquireReleaseClient}), {@code fence 1 MILLIS} ({@link FencedCounter}), {@code begin}, {@code
- * first NANOS} and {@code rest} ({@link SteadyWriter}). {@code try} is obeyed even when it leads no
- * more ({@link PausedLeaderWrite}). {@code end}, or the end of stdin, ends it in good order: it
- * says {@code finished}.
+ * A process with one fenced candidate.
+ *
+ * <p>It prints {@code elected TOKEN NANOS}, {@code stop TOKEN NANOS} when its work is about to
+ * return, {@code ended TOKEN NANOS REASON}, and its own pauses ({@link PauseReporter}). While it
+ * leads, it is idle except for these commands on stdin:
+ *
+ * <ul>
+ *   <li>{@code write CLIENTS MILLIS}: see {@link FencedWriteClient}.
+ *   <li>{@code cycle CLIENTS MILLIS}: see {@link AcquireReleaseClient}.
+ *   <li>{@code fence 1 MILLIS}: see {@link FencedCounter}.
+ *   <li>{@code begin}, {@code first NANOS} and {@code rest}: see {@link SteadyWriter}.
+ *   <li>{@code try}, which also runs after the leadership has ended: see {@link PausedLeaderWrite}.
+ *   <li>{@code end}, or the end of stdin: shuts down gracefully, and prints {@code finished}.
+ * </ul>
  */
 public final class BenchCandidate implements LeaderTask {
   public static final ElectionName ELECTION =
       new ElectionName(System.getProperty("bench.election", "bench"));
 
-  /** Of a candidate that counts: what a fence costs does not depend on it, and it is not lost. */
-  public static final Duration COUNTERS_TTL = Duration.ofSeconds(60);
+  /**
+   * The TTL while the fence's cost is measured. It does not affect that cost, and is long so that
+   * the lease is not lost.
+   */
+  public static final Duration COUNTER_TTL = Duration.ofSeconds(60);
 
-  private static final long END_TOLD_SECONDS = 30;
+  private static final long END_CALLBACK_SECONDS = 30;
 
   private final Coordinator coordinator;
   private final CandidateName name;
   private final Revocation revocation;
   private final Optional<FencedCounter> counter;
-  private volatile Optional<FencedStore.Writer> newest = Optional.empty();
+  private volatile Optional<FencedStore.Writer> lastWriter = Optional.empty();
   private volatile Optional<Leadership> leading = Optional.empty();
 
-  /** Has no permit from a leadership's begin until its end was told. */
-  private final Semaphore endTold = new Semaphore(1);
+  /** Held from the start of a leadership until its end has been reported. */
+  private final Semaphore endReported = new Semaphore(1);
 
-  private Optional<SteadyWriter> steady = Optional.empty();
+  private Optional<SteadyWriter> steadyWriter = Optional.empty();
 
   BenchCandidate(Coordinator coordinator, String name, Revocation revocation) {
     this(coordinator, name, revocation, Optional.empty());
@@ -69,79 +78,83 @@ public final class BenchCandidate implements LeaderTask {
   }
 
   /**
-   * Takes the coordinator's URI, the candidate's name, how it loses a leadership and, if there is
-   * one, the URL and the user of the database that it counts in.
+   * Takes the coordinator's URI, the candidate's name, its {@link Revocation} and, optionally, the
+   * URL and user of the {@link FencedCounter}'s database.
    */
   public static void main(String[] args) throws InterruptedException {
     ClientConfig config = ClientConfig.of(args[1]);
     Optional<FencedCounter> counter = Optional.empty();
     if (args.length > 3) {
       counter = Optional.of(new FencedCounter(args[3], args[4]));
-      config = new ClientConfig(LeaseTimings.ofTtl(COUNTERS_TTL), args[1], config.timeout());
+      config = new ClientConfig(LeaseTimings.ofTtl(COUNTER_TTL), args[1], config.timeout());
     }
     try (Coordinator coordinator = Coordinators.connect(args[0], config)) {
       new BenchCandidate(coordinator, args[1], Revocation.valueOf(args[2]), counter).run();
     }
   }
 
-  /** Campaigns and obeys until it is told to end. */
+  /** Campaigns, and executes commands until {@code end}. */
   void run() throws InterruptedException {
-    PauseReporter.tell();
-    StdinCommands.readBeside(System.in, this::obey, this::end);
+    PauseReporter.start();
+    StdinCommands.readBeside(System.in, this::execute, this::shutDown);
     campaign();
-    awaitEndTold();
+    awaitEndReported();
     System.out.println("finished");
   }
 
-  /** A candidacy is finished when its last work has returned: the end may be told after that. */
-  private void awaitEndTold() throws InterruptedException {
-    var unused = endTold.tryAcquire(END_TOLD_SECONDS, TimeUnit.SECONDS);
+  /**
+   * A candidacy finishes when its last work has returned, which can be before {@link #ended} is
+   * called.
+   */
+  private void awaitEndReported() throws InterruptedException {
+    var unused = endReported.tryAcquire(END_CALLBACK_SECONDS, TimeUnit.SECONDS);
   }
 
-  private void end() {
-    steady.ifPresent(SteadyWriter::rest);
+  private void shutDown() {
+    steadyWriter.ifPresent(SteadyWriter::rest);
     coordinator.close();
   }
 
-  private void obey(String[] order) throws InterruptedException {
-    switch (order[0]) {
-      case "begin" -> begin(newest.orElseThrow());
-      case "first" -> steady.ifPresent(s -> s.tellFirstAfter(Long.parseLong(order[1])));
-      case "rest" -> steady.ifPresent(SteadyWriter::rest);
+  private void execute(String[] command) throws InterruptedException {
+    switch (command[0]) {
+      case "begin" -> startSteadyWriter(lastWriter.orElseThrow());
+      case "first" -> steadyWriter.ifPresent(s -> s.tellFirstAfter(Long.parseLong(command[1])));
+      case "rest" -> steadyWriter.ifPresent(SteadyWriter::rest);
       case "try" ->
-          PausedLeaderWrite.attempt(coordinator.store(), newest.orElseThrow(), System.out::println);
-      default -> work(order);
+          PausedLeaderWrite.attempt(
+              coordinator.store(), lastWriter.orElseThrow(), System.out::println);
+      default -> runAndReport(command);
     }
   }
 
-  private void work(String[] order) {
+  private void runAndReport(String[] command) {
     try {
-      System.out.println(done(order));
+      System.out.println(runWorkload(command));
     } catch (RuntimeException e) {
       System.out.println("failed " + e);
       throw e;
     }
   }
 
-  private void begin(FencedStore.Writer writer) {
-    steady.ifPresent(SteadyWriter::rest);
-    WritesBenchmark writing = new WritesBenchmark(coordinator.store(), writer, 0);
-    steady = Optional.of(SteadyWriter.begin(writing, System.out::println));
+  private void startSteadyWriter(FencedStore.Writer writer) {
+    steadyWriter.ifPresent(SteadyWriter::rest);
+    FencedWriteClient client = new FencedWriteClient(coordinator.store(), writer, 0);
+    steadyWriter = Optional.of(SteadyWriter.begin(client, System.out::println));
   }
 
-  private String done(String[] order) {
-    int clients = Integer.parseInt(order[1]);
-    long millis = Long.parseLong(order[2]);
+  private String runWorkload(String[] command) {
+    int clients = Integer.parseInt(command[1]);
+    long millis = Long.parseLong(command[2]);
     Leadership current = leading.orElseThrow(() -> new IllegalStateException("leads no more"));
     FencedStore.Writer writer = FencedStore.Writer.of(current);
-    return switch (order[0]) {
+    return switch (command[0]) {
       case "write" ->
           BusyClients.run(
-              clients, millis, i -> new WritesBenchmark(coordinator.store(), writer, i));
+              clients, millis, i -> new FencedWriteClient(coordinator.store(), writer, i));
       case "cycle" ->
           BusyClients.run(clients, millis, i -> new AcquireReleaseClient(coordinator, name, i));
       case "fence" -> compare(counter.orElseThrow(), current, millis);
-      default -> throw StdinCommands.unknown(order[0]);
+      default -> throw StdinCommands.unknown(command[0]);
     };
   }
 
@@ -162,22 +175,22 @@ public final class BenchCandidate implements LeaderTask {
 
   @Override
   public void lead(Leadership leadership) throws InterruptedException {
-    endTold.acquire();
-    say("elected", leadership, "");
-    newest = Optional.of(FencedStore.Writer.of(leadership));
+    endReported.acquire();
+    printEvent("elected", leadership, "");
+    lastWriter = Optional.of(FencedStore.Writer.of(leadership));
     leading = Optional.of(leadership);
     leadership.stopSignal().await();
     leading = Optional.empty();
-    say("stop", leadership, "");
+    printEvent("stop", leadership, "");
   }
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    say("ended", leadership, " " + Output.word(reason));
-    endTold.release();
+    printEvent("ended", leadership, " " + Output.word(reason));
+    endReported.release();
   }
 
-  private static void say(String what, Leadership leadership, String more) {
-    System.out.println(what + " " + leadership.token() + " " + System.nanoTime() + more);
+  private static void printEvent(String event, Leadership leadership, String suffix) {
+    System.out.println(event + " " + leadership.token() + " " + System.nanoTime() + suffix);
   }
 }

@@ -8,13 +8,16 @@ import java.nio.file.Path;
 import java.util.concurrent.CountDownLatch;
 
 /**
- * A {@link BenchCandidate} in one process with a node of its own coordinator. The node goes on when
- * the candidate has ended, until the process is: others may end after it.
+ * A {@link BenchCandidate} with an embedded cluster node. The node keeps running after the
+ * candidate has finished, until the process is killed, because other candidates may finish later.
  */
 public final class BenchReplica {
   private BenchReplica() {}
 
-  /** Takes the candidate's name, the node's address, Raft port and folder, and all addresses. */
+  /**
+   * Takes the candidate's name; the node's address, Raft port and data directory; and the addresses
+   * of all nodes.
+   */
   public static void main(String[] args) throws InterruptedException {
     int raftPort = Integer.parseInt(args[2]);
     try (EmbeddedNode node = EmbeddedNode.start(args[1], raftPort, Path.of(args[3]), args[4]);

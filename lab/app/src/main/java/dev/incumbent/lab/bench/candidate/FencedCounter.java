@@ -17,71 +17,70 @@ import java.sql.SQLException;
 import java.sql.Statement;
 
 /**
- * A number in a database that small transactions count up, with a fence and without: what a fence
- * costs, and the least that one more statement does.
+ * A counter in a database, which small transactions increment with and without a fence. It measures
+ * the fence's cost, and for comparison the minimum cost of one more statement.
  *
- * <p>Threads: for use by one at a time.
+ * <p>Not thread-safe.
  */
 public final class FencedCounter {
   private static final String TABLE =
       "CREATE TABLE counter (id integer PRIMARY KEY, value bigint NOT NULL)";
-  private static final String COUNT = "UPDATE counter SET value = value + 1 WHERE id = 1";
-  private static final String COUNT_PROTECTED =
+  private static final String INCREMENT = "UPDATE counter SET value = value + 1 WHERE id = 1";
+  private static final String INCREMENT_PROTECTED =
       "UPDATE protected_counter SET value = value + 1 WHERE id = 1";
   private static final String TOTAL =
       "SELECT counter.value + protected_counter.value FROM counter, protected_counter";
-  private static final String NOTHING = "SELECT 1";
+  private static final String EMPTY_STATEMENT = "SELECT 1";
   private static final String SCOPE = "counter";
 
-  /** Transactions of one kind, one after the other, before those of the other kind. */
+  /** The number of consecutive transactions of one kind. */
   private static final int BATCH = 20;
 
-  private final KeptConnection connections;
-  private final DriverDataSource others;
+  private final SingleConnectionDataSource sharedConnection;
+  private final DriverDataSource newConnections;
   private final JdbcFence fence;
 
   /**
-   * What a transaction took, on average.
+   * The mean time of each kind of transaction.
    *
    * @param plainNanos without the fence
-   * @param emptyNanos with a statement in its place that does nothing
+   * @param emptyNanos with an empty statement in place of the fence
    * @param protectedNanos with the fence, on a protected table
    */
   public record Times(long plainNanos, long fencedNanos, long emptyNanos, long protectedNanos) {
-    private Times plus(Times more) {
+    private Times plus(Times other) {
       return new Times(
-          plainNanos + more.plainNanos,
-          fencedNanos + more.fencedNanos,
-          emptyNanos + more.emptyNanos,
-          protectedNanos + more.protectedNanos);
+          plainNanos + other.plainNanos,
+          fencedNanos + other.fencedNanos,
+          emptyNanos + other.emptyNanos,
+          protectedNanos + other.protectedNanos);
     }
   }
 
-  /** Connects to nothing yet. */
+  /** Does not connect yet. */
   public FencedCounter(String url, String user) {
-    this.connections = new KeptConnection(url, user, "");
-    this.others = new DriverDataSource(url, user, "");
-    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(connections, SCOPE, "database");
-    this.fence = JdbcFence.of(config.claimsThrough(others).build());
+    this.sharedConnection = new SingleConnectionDataSource(url, user, "");
+    this.newConnections = new DriverDataSource(url, user, "");
+    JdbcFenceConfig.Builder config = JdbcFenceConfig.of(sharedConnection, SCOPE, "database");
+    this.fence = JdbcFence.of(config.claimsThrough(newConnections).build());
   }
 
-  /** Whether the database takes connections. */
-  public boolean answers() {
-    try (Connection connection = others.getConnection()) {
+  public boolean acceptsConnections() {
+    try (Connection connection = newConnections.getConnection()) {
       return connection.isValid(1);
     } catch (SQLException e) {
       return false;
     }
   }
 
-  /** Whether the coordinator has told its cluster's id, which {@link #create} needs. */
-  public static boolean knows(Coordinator coordinator) {
+  /** Whether the coordinator has reported its cluster id, which {@link #create} needs. */
+  public static boolean hasClusterId(Coordinator coordinator) {
     return ClusterId.find(coordinator).isPresent();
   }
 
-  /** Makes the number, 0, and the fence, unclaimed, for the tokens of that election. */
+  /** Creates the counter at 0, and an unclaimed fence for the tokens of that election. */
   public void create(Coordinator coordinator, ElectionName election) {
-    try (Connection connection = others.getConnection();
+    try (Connection connection = newConnections.getConnection();
         Statement statement = connection.createStatement()) {
       statement.execute(TABLE);
       statement.execute("INSERT INTO counter VALUES (1, 0)");
@@ -98,17 +97,17 @@ public final class FencedCounter {
     }
   }
 
-  /** The fence; a leader has claimed it before it counts. */
+  /** The fence, which a leader must claim before it calls {@link #compare}. */
   public Fence fence() {
     return fence;
   }
 
   /**
-   * Counts in batches until the time is over: without the fence, with it, with an empty statement,
-   * and with the fence on a protected table.
+   * Runs batches of each kind of transaction until the time is up: unfenced, fenced, with an empty
+   * statement, and fenced on a protected table.
    *
-   * @throws IllegalStateException if the database did not do what was asked for, or has counted
-   *     another number of transactions
+   * @throws IllegalStateException if a statement fails, or the counter does not match the number of
+   *     transactions
    */
   public Times compare(Leadership leadership, long millis) {
     try {
@@ -117,7 +116,7 @@ public final class FencedCounter {
       long transactions = 0;
       Times sum = new Times(0, 0, 0, 0);
       do {
-        sum = sum.plus(countEachWay(leadership));
+        sum = sum.plus(timeBatches(leadership));
         transactions += BATCH;
       } while (System.nanoTime() < end);
       requireCounted(value() - valueBefore, 4 * transactions);
@@ -131,55 +130,55 @@ public final class FencedCounter {
     }
   }
 
-  private Times countEachWay(Leadership leadership) throws SQLException {
-    long begin = System.nanoTime();
-    countUnfenced(connection -> count(connection, COUNT));
+  private Times timeBatches(Leadership leadership) throws SQLException {
+    long startNanos = System.nanoTime();
+    runUnfencedBatch(connection -> increment(connection, INCREMENT));
     long plain = System.nanoTime();
-    countFenced(leadership, COUNT);
+    runFencedBatch(leadership, INCREMENT);
     long fenced = System.nanoTime();
-    countUnfenced(FencedCounter::askAndCount);
+    runUnfencedBatch(FencedCounter::selectAndIncrement);
     long empty = System.nanoTime();
-    countFenced(leadership, COUNT_PROTECTED);
-    return new Times(plain - begin, fenced - plain, empty - fenced, System.nanoTime() - empty);
+    runFencedBatch(leadership, INCREMENT_PROTECTED);
+    return new Times(plain - startNanos, fenced - plain, empty - fenced, System.nanoTime() - empty);
   }
 
   private interface Work {
-    int in(Connection connection) throws SQLException;
+    int run(Connection connection) throws SQLException;
   }
 
-  private void countUnfenced(Work work) throws SQLException {
+  private void runUnfencedBatch(Work work) throws SQLException {
     for (int i = 0; i < BATCH; i++) {
-      try (Connection connection = connections.getConnection()) {
+      try (Connection connection = sharedConnection.getConnection()) {
         connection.setAutoCommit(false);
-        var unused = work.in(connection);
+        var unused = work.run(connection);
         connection.commit();
         connection.setAutoCommit(true);
       }
     }
   }
 
-  private void countFenced(Leadership leadership, String update) throws SQLException {
+  private void runFencedBatch(Leadership leadership, String update) throws SQLException {
     for (int i = 0; i < BATCH; i++) {
-      var unused = fence.transaction(leadership, connection -> count(connection, update));
+      var unused = fence.transaction(leadership, connection -> increment(connection, update));
     }
   }
 
-  private static int askAndCount(Connection connection) throws SQLException {
-    try (PreparedStatement statement = connection.prepareStatement(NOTHING);
+  private static int selectAndIncrement(Connection connection) throws SQLException {
+    try (PreparedStatement statement = connection.prepareStatement(EMPTY_STATEMENT);
         ResultSet rows = statement.executeQuery()) {
       rows.next();
     }
-    return count(connection, COUNT);
+    return increment(connection, INCREMENT);
   }
 
-  private static int count(Connection connection, String update) throws SQLException {
+  private static int increment(Connection connection, String update) throws SQLException {
     try (PreparedStatement statement = connection.prepareStatement(update)) {
       return statement.executeUpdate();
     }
   }
 
   private long value() throws SQLException {
-    try (Connection connection = others.getConnection();
+    try (Connection connection = newConnections.getConnection();
         Statement statement = connection.createStatement();
         ResultSet rows = statement.executeQuery(TOTAL)) {
       rows.next();
@@ -187,10 +186,10 @@ public final class FencedCounter {
     }
   }
 
-  private static void requireCounted(long counted, long wanted) {
-    if (counted != wanted) {
+  private static void requireCounted(long counted, long expected) {
+    if (counted != expected) {
       throw new IllegalStateException(
-          "the database counted " + counted + " transactions of " + wanted);
+          "the database counted " + counted + " transactions of " + expected);
     }
   }
 }

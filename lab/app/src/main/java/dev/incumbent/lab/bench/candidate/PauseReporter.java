@@ -5,54 +5,54 @@ import dev.incumbent.lab.CandidateProcess;
 import java.util.List;
 
 /**
- * Tells on stdout when this process has stood still: {@code silent FROM TO}, by the machine's
- * clock. A process that was stopped, or got no processor, cannot renew its lease meanwhile.
+ * Prints {@code silent FROM TO}, in the machine's monotonic time, after each pause of this process.
+ * A process that is stopped or starved of CPU cannot renew its lease.
  */
 public final class PauseReporter {
-  public static final String WORD = "silent";
+  public static final String EVENT = "silent";
 
   private static final long PERIOD_MILLIS = 50;
 
-  /** So late is suspicious: 100 ms later than it was due. */
-  private static final long LONG_NANOS = 150_000_000L;
+  /** A wake-up that is 100 ms late counts as a pause. */
+  private static final long PAUSE_NANOS = 150_000_000L;
 
   private PauseReporter() {}
 
-  /** Looks from now on, on a thread of its own. */
-  static void tell() {
-    Thread watch = new Thread(PauseReporter::watch, "bench-silence");
-    watch.setDaemon(true);
-    watch.start();
+  /** Starts detecting pauses on a daemon thread. */
+  static void start() {
+    Thread thread = new Thread(PauseReporter::detectPauses, "bench-silence");
+    thread.setDaemon(true);
+    thread.start();
   }
 
-  private static void watch() {
+  private static void detectPauses() {
     try {
-      long before = System.nanoTime();
+      long previous = System.nanoTime();
       while (true) {
         Thread.sleep(PERIOD_MILLIS);
         long now = System.nanoTime();
-        if (now - before >= LONG_NANOS) {
-          System.out.println(WORD + " " + before + " " + now);
+        if (now - previous >= PAUSE_NANOS) {
+          System.out.println(EVENT + " " + previous + " " + now);
         }
-        before = now;
+        previous = now;
       }
     } catch (InterruptedException e) {
       Thread.currentThread().interrupt();
     }
   }
 
-  /** Whether a line tells that it stood still at least between these two times. */
+  /** Whether a line reports a pause that includes this whole interval. */
   public static boolean covers(CandidateProcess.Line line, long fromNanos, long toNanos) {
-    if (!line.word().equals(WORD)) {
+    if (!line.event().equals(EVENT)) {
       return false;
     }
-    HistoryEvent.Silent silent = read("", line.rest());
+    HistoryEvent.Silent silent = parse("", line.arguments());
     return silent.fromNanos() <= fromNanos && silent.toNanos() >= toNanos;
   }
 
-  /** What the words after {@code silent} tell of. */
-  public static HistoryEvent.Silent read(String process, List<String> words) {
+  /** Parses the fields after {@code silent}. */
+  public static HistoryEvent.Silent parse(String process, List<String> fields) {
     return new HistoryEvent.Silent(
-        process, Long.parseLong(words.get(0)), Long.parseLong(words.get(1)));
+        process, Long.parseLong(fields.get(0)), Long.parseLong(fields.get(1)));
   }
 }

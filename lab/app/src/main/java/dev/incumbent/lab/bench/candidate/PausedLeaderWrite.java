@@ -17,84 +17,89 @@ import java.util.function.Consumer;
 import java.util.function.Predicate;
 
 /**
- * What a leader tries that was paused: a fenced write with the token that it had, whatever became
- * of its leadership, until the storage has said yes or no.
+ * The write of a leader that was paused: a fenced write with its old token, whether or not it still
+ * leads, retried until the store accepts or rejects it.
  *
- * <p>It says {@code late TOKEN CALL RETURN OUTCOME POSITION VALUE} of each attempt.
+ * <p>Each attempt prints {@code late TOKEN CALL RETURN OUTCOME POSITION VALUE}.
  */
 public final class PausedLeaderWrite {
-  public static final String WORD = "late";
+  public static final String EVENT = "late";
 
-  /** The key that is written. */
   public static final String KEY = "bench/late";
 
-  /** The coordinator's storage, as the history knows it. */
+  /** The name of the coordinator's key-value store in the history. */
   public static final String STORAGE = "key-value";
 
-  /** The session or the connection of the first attempts can be one that went away meanwhile. */
+  /** The first attempts may use a session or a connection that was lost during the pause. */
   private static final int ATTEMPTS = 100;
 
   private static final long PAUSE_MILLIS = 20;
 
-  /** The answers with which the storage itself has refused. */
-  private static final Set<FailureCode> DECIDED =
+  /** The codes with which the store itself rejects a write. */
+  private static final Set<FailureCode> REJECTIONS =
       EnumSet.of(FailureCode.STALE_TOKEN, FailureCode.LEADERSHIP_LOST);
 
   private PausedLeaderWrite() {}
 
-  static void attempt(FencedStore store, FencedStore.Writer writer, Consumer<String> told)
+  static void attempt(FencedStore store, FencedStore.Writer writer, Consumer<String> output)
       throws InterruptedException {
     String value = "late-" + writer.token() + "-";
-    for (int i = 0; i < ATTEMPTS && once(store, writer, value + i, told) == Outcome.UNKNOWN; i++) {
+    for (int i = 0;
+        i < ATTEMPTS && writeOnce(store, writer, value + i, output) == Outcome.UNKNOWN;
+        i++) {
       Thread.sleep(PAUSE_MILLIS);
     }
   }
 
-  private static Outcome once(
-      FencedStore store, FencedStore.Writer writer, String value, Consumer<String> told) {
-    long call = System.nanoTime();
+  private static Outcome writeOnce(
+      FencedStore store, FencedStore.Writer writer, String value, Consumer<String> output) {
+    long startNanos = System.nanoTime();
     Outcome outcome = Outcome.OK;
     long version = 0;
     try {
       version = store.put(writer, KEY, Bytes.utf8(value), OptionalLong.empty()).join();
     } catch (CompletionException e) {
-      boolean decided =
-          e.getCause() instanceof IncumbentException why && DECIDED.contains(why.code());
-      outcome = decided ? Outcome.REFUSED : Outcome.UNKNOWN;
+      boolean rejected =
+          e.getCause() instanceof IncumbentException failure && REJECTIONS.contains(failure.code());
+      outcome = rejected ? Outcome.REFUSED : Outcome.UNKNOWN;
     }
-    told.accept(
+    output.accept(
         "%s %s %d %d %s %d %s"
-            .formatted(WORD, writer.token(), call, System.nanoTime(), outcome, version, value));
+            .formatted(
+                EVENT, writer.token(), startNanos, System.nanoTime(), outcome, version, value));
     return outcome;
   }
 
-  /** Whether a line tells what became of the write with that token, of a peer's, too. */
-  public static Predicate<CandidateProcess.Line> decided(long token) {
-    return CandidateProcess.word(WORD, token)
+  /**
+   * Matches the line with the definite outcome of the write with that token. Peers print such lines
+   * too.
+   */
+  public static Predicate<CandidateProcess.Line> isFinalOutcome(long token) {
+    return CandidateProcess.event(EVENT, token)
         .and(line -> !outcome(line).equals(Outcome.UNKNOWN.name()));
   }
 
-  /** Whether the write that a line tells of took effect. */
+  /** Whether the line reports a write that took effect. */
   public static boolean isAccepted(CandidateProcess.Line line) {
     return outcome(line).equals(Outcome.OK.name());
   }
 
   private static String outcome(CandidateProcess.Line line) {
-    return line.rest().get(3);
+    return line.arguments().get(3);
   }
 
-  /** The write that the words after {@code late} tell of. */
-  public static HistoryEvent.Write read(String process, String election, List<String> words) {
-    Outcome outcome = Outcome.valueOf(words.get(3));
+  /** Parses the fields after {@code late}. */
+  public static HistoryEvent.Write parse(String process, String election, List<String> fields) {
+    Outcome outcome = Outcome.valueOf(fields.get(3));
     return new HistoryEvent.Write(
         process,
         STORAGE,
         election,
-        Long.parseLong(words.get(0)),
-        words.get(5),
-        Long.parseLong(words.get(1)),
-        Long.parseLong(words.get(2)),
+        Long.parseLong(fields.get(0)),
+        fields.get(5),
+        Long.parseLong(fields.get(1)),
+        Long.parseLong(fields.get(2)),
         outcome,
-        outcome == Outcome.OK ? Optional.of(Long.parseLong(words.get(4))) : Optional.empty());
+        outcome == Outcome.OK ? Optional.of(Long.parseLong(fields.get(4))) : Optional.empty());
   }
 }

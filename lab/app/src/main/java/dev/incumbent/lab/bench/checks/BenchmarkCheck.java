@@ -16,46 +16,50 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Judges one side's run: what its candidates said, beside what the coordinator told its observers.
+ * Checks one round: the leaderships that the candidates reported, against the grants and ends that
+ * the coordinator sent to an observer.
  */
 public final class BenchmarkCheck {
-  private static final Duration PATIENCE = Duration.ofSeconds(10);
+  private static final Duration TIMEOUT = Duration.ofSeconds(10);
 
   private BenchmarkCheck() {}
 
   /**
-   * What was wrong, a line each.
+   * Returns the violations, one line each. The candidates must have finished.
    *
-   * @param observed the file of what the coordinator told; the candidates have ended
+   * @param observed the history file with the observer's events
    */
   public static List<String> of(Candidates candidates, Path observed, ElectionName election)
       throws InterruptedException {
     List<HistoryEvent> events = new ArrayList<>();
     for (CandidateProcess candidate : candidates.all()) {
-      candidate.lines().forEach(line -> add(events, candidate.process(), election, line));
+      candidate.lines().forEach(line -> addEvents(events, candidate.process(), election, line));
     }
-    List<LeadershipRecord> spells = candidates.spells();
-    events.addAll(awaitObserved(observed, spells));
-    return violations(spells, events);
+    List<LeadershipRecord> leaderships = candidates.leaderships();
+    events.addAll(awaitObserved(observed, leaderships));
+    return violations(leaderships, events);
   }
 
-  /** What both the leaderships and the events show to be wrong. */
-  static List<String> violations(List<LeadershipRecord> spells, List<HistoryEvent> events) {
-    List<String> violations = new ArrayList<>(LeadershipRecord.violations(spells));
+  /** Returns the violations in the leaderships and in the events. */
+  static List<String> violations(List<LeadershipRecord> leaderships, List<HistoryEvent> events) {
+    List<String> violations = new ArrayList<>(LeadershipRecord.violations(leaderships));
     Set<Long> granted = granted(events);
-    spells.stream()
-        .filter(spell -> !granted.contains(spell.token()))
-        .forEach(spell -> violations.add("nobody saw the grant of " + spell));
+    leaderships.stream()
+        .filter(leadership -> !granted.contains(leadership.token()))
+        .forEach(leadership -> violations.add("nobody saw the grant of " + leadership));
     Checker.judge(new History(events))
         .violations()
         .forEach(violation -> violations.add(violation.rule() + " " + violation.what()));
     return violations;
   }
 
-  static void add(
-      List<HistoryEvent> events, String process, ElectionName of, CandidateProcess.Line line) {
-    String election = of.value();
-    switch (line.word()) {
+  static void addEvents(
+      List<HistoryEvent> events,
+      String process,
+      ElectionName electionName,
+      CandidateProcess.Line line) {
+    String election = electionName.value();
+    switch (line.event()) {
       case "elected" -> {
         long token = line.token();
         events.add(
@@ -69,22 +73,22 @@ public final class BenchmarkCheck {
       }
       case "ended" ->
           events.add(new HistoryEvent.EndTold(process, election, line.token(), line.nanos()));
-      case PausedLeaderWrite.WORD ->
-          events.add(PausedLeaderWrite.read(process, election, line.rest()));
-      case PauseReporter.WORD -> events.add(PauseReporter.read(process, line.rest()));
+      case PausedLeaderWrite.EVENT ->
+          events.add(PausedLeaderWrite.parse(process, election, line.arguments()));
+      case PauseReporter.EVENT -> events.add(PauseReporter.parse(process, line.arguments()));
       case "did", "first", "finished" -> {}
-      default -> throw new IllegalArgumentException("word '" + line.word() + "' is unknown");
+      default -> throw new IllegalArgumentException("word '" + line.event() + "' is unknown");
     }
   }
 
   /** The observer's stream may lag behind the candidates' pipes. */
-  private static List<HistoryEvent> awaitObserved(Path observed, List<LeadershipRecord> spells)
+  private static List<HistoryEvent> awaitObserved(Path observed, List<LeadershipRecord> leaderships)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (true) {
       List<HistoryEvent> events = HistoryFile.read(observed);
       Set<Long> granted = granted(events);
-      if (spells.stream().allMatch(spell -> granted.contains(spell.token()))
+      if (leaderships.stream().allMatch(leadership -> granted.contains(leadership.token()))
           || System.nanoTime() > deadline) {
         return events;
       }

@@ -10,21 +10,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Processes that stand in many elections at once, what they say of them, and what is done to them.
+ * The worker processes that campaign in many elections, the events that they report, and the faults
+ * that are injected into them.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class CandidateGroup {
-  private static final List<String> EVERYBODY = List.of("*");
+  private static final List<String> ALL_CANDIDATES = List.of("*");
 
   private final String prefix;
   private final List<CandidateProcess> workers = new ArrayList<>();
   private final Map<String, Long> killedNanos = new TreeMap<>();
-  private final List<HistoryEvent> done = new ArrayList<>();
+  private final List<HistoryEvent> faultEvents = new ArrayList<>();
 
-  /**
-   * @param prefix of the names of its elections
-   */
+  /** Creates an empty group for the elections whose names start with {@code prefix}. */
   public CandidateGroup(String prefix) {
     this.prefix = prefix;
   }
@@ -33,46 +32,49 @@ public final class CandidateGroup {
     workers.add(candidate);
   }
 
-  /** A process was killed then and has ended: whatever its candidate led ends by that. */
+  /** Records that a process was killed and has exited, which ends all of its leaderships. */
   public void killed(CandidateProcess candidateProcess, String candidate, long atNanos) {
     String evidence = "process " + candidateProcess.child().pid() + " ended";
     killedNanos.put(candidateProcess.process(), atNanos);
-    done.add(new HistoryEvent.Killed(candidateProcess.process(), atNanos));
-    done.add(new HistoryEvent.Fault("kill", candidateProcess.process(), evidence));
-    done.add(new HistoryEvent.Disturbed("kill", List.of(candidate), atNanos, Long.MAX_VALUE));
+    faultEvents.add(new HistoryEvent.Killed(candidateProcess.process(), atNanos));
+    faultEvents.add(new HistoryEvent.Fault("kill", candidateProcess.process(), evidence));
+    faultEvents.add(
+        new HistoryEvent.Disturbed("kill", List.of(candidate), atNanos, Long.MAX_VALUE));
   }
 
-  /** Everybody was told to leave then; what that leads to may be seen later. */
+  /**
+   * Records that all candidates were told to leave. The effects may be observed at any later time.
+   */
   public void left(long fromNanos) {
-    done.add(new HistoryEvent.Disturbed("leave", EVERYBODY, fromNanos, Long.MAX_VALUE));
+    faultEvents.add(new HistoryEvent.Disturbed("leave", ALL_CANDIDATES, fromNanos, Long.MAX_VALUE));
   }
 
-  /** What was done to its processes, and when they stood still. */
-  List<HistoryEvent> done() {
-    List<HistoryEvent> all = new ArrayList<>(done);
+  /** The injected faults, and the pauses that the processes reported. */
+  List<HistoryEvent> faultEvents() {
+    List<HistoryEvent> all = new ArrayList<>(faultEvents);
     for (CandidateProcess candidate : workers) {
       candidate.lines().stream()
-          .filter(CandidateProcess.word(PauseReporter.WORD))
-          .forEach(line -> all.add(PauseReporter.read(candidate.process(), line.rest())));
+          .filter(CandidateProcess.event(PauseReporter.EVENT))
+          .forEach(line -> all.add(PauseReporter.parse(candidate.process(), line.arguments())));
     }
     return all;
   }
 
-  /** What its processes said of their leaderships, by election. */
-  Map<String, List<HistoryEvent>> said() {
-    Map<String, List<HistoryEvent>> said = new TreeMap<>();
+  /** The leadership events that the processes reported, by election. */
+  Map<String, List<HistoryEvent>> reportedEvents() {
+    Map<String, List<HistoryEvent>> events = new TreeMap<>();
     for (CandidateProcess candidate : workers) {
       for (CandidateProcess.Line line : candidate.lines()) {
         event(candidate.process(), line)
-            .ifPresent(e -> said.computeIfAbsent(election(line), x -> new ArrayList<>()).add(e));
+            .ifPresent(e -> events.computeIfAbsent(election(line), x -> new ArrayList<>()).add(e));
       }
     }
-    return said;
+    return events;
   }
 
   private Optional<HistoryEvent> event(String process, CandidateProcess.Line line) {
-    boolean ours = line.rest().size() == 3 && election(line).startsWith(prefix);
-    return switch (ours ? line.word() : "") {
+    boolean isRelevant = line.arguments().size() == 3 && election(line).startsWith(prefix);
+    return switch (isRelevant ? line.event() : "") {
       case "led" ->
           Optional.of(
               new HistoryEvent.Elected(process, election(line), line.token(), line.nanos()));
@@ -87,26 +89,27 @@ public final class CandidateGroup {
   }
 
   private static String election(CandidateProcess.Line line) {
-    return line.rest().get(2);
+    return line.arguments().get(2);
   }
 
-  /** One election's leaderships, by what was said of it. */
-  List<LeadershipRecord> spells(List<HistoryEvent> said) {
+  /** Derives one election's leaderships from its reported events. */
+  List<LeadershipRecord> leaderships(List<HistoryEvent> events) {
     Map<String, Long> ends = new TreeMap<>();
-    for (HistoryEvent event : said) {
+    for (HistoryEvent event : events) {
       if (event instanceof HistoryEvent.WorkReturned returned) {
         ends.put(returned.process() + " " + returned.token(), returned.atNanos());
       }
     }
-    List<LeadershipRecord> spells = new ArrayList<>();
-    for (HistoryEvent event : said) {
-      if (event instanceof HistoryEvent.Elected led) {
+    List<LeadershipRecord> leaderships = new ArrayList<>();
+    for (HistoryEvent event : events) {
+      if (event instanceof HistoryEvent.Elected elected) {
         Optional<Long> end =
-            Optional.ofNullable(ends.get(led.process() + " " + led.token()))
-                .or(() -> Optional.ofNullable(killedNanos.get(led.process())));
-        spells.add(new LeadershipRecord(led.process(), led.token(), led.atNanos(), end));
+            Optional.ofNullable(ends.get(elected.process() + " " + elected.token()))
+                .or(() -> Optional.ofNullable(killedNanos.get(elected.process())));
+        leaderships.add(
+            new LeadershipRecord(elected.process(), elected.token(), elected.atNanos(), end));
       }
     }
-    return spells;
+    return leaderships;
   }
 }

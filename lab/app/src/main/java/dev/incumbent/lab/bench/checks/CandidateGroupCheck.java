@@ -10,59 +10,63 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/** Judges many elections: each by what concerns it. */
+/** Checks many elections, each against its own events. */
 public final class CandidateGroupCheck {
-  /** The checker compares all with all: many elections are judged in parts. */
-  private static final int ELECTIONS_A_PART = 100;
+  /** The checker's time is quadratic, so elections are checked in batches. */
+  private static final int ELECTIONS_PER_BATCH = 100;
 
   private CandidateGroupCheck() {}
 
-  /** What is wrong by what the crowd's processes said, a line each. */
-  public static List<String> bySaid(CandidateGroup candidates) {
+  /** Returns the violations in what the processes reported, one line each. */
+  public static List<String> ofReports(CandidateGroup candidates) {
     List<String> violations = new ArrayList<>();
     candidates
-        .said()
+        .reportedEvents()
         .forEach(
-            (election, said) ->
-                LeadershipRecord.violations(candidates.spells(said))
+            (election, reported) ->
+                LeadershipRecord.violations(candidates.leaderships(reported))
                     .forEach(what -> violations.add(election + ": " + what)));
     return violations;
   }
 
   /**
-   * What is wrong by that and by what the coordinator told.
+   * Returns the violations in what the processes reported and the observer saw.
    *
-   * @param observed grants and ends in the crowd's elections
-   * @param nodes how the coordinator's nodes were meanwhile
+   * @param observed the grants and ends in the group's elections
+   * @param nodes the pauses and Raft terms of the coordinator's nodes
    */
   static List<String> of(
       CandidateGroup candidates, List<HistoryEvent> observed, List<HistoryEvent> nodes) {
-    List<String> violations = bySaid(candidates);
-    Map<String, List<HistoryEvent>> all = candidates.said();
+    List<String> violations = ofReports(candidates);
+    Map<String, List<HistoryEvent>> all = candidates.reportedEvents();
     Set<Long> granted = granted(observed);
     all.values().stream()
-        .flatMap(said -> candidates.spells(said).stream())
-        .filter(spell -> !granted.contains(spell.token()))
-        .forEach(spell -> violations.add("nobody saw the grant of " + spell));
+        .flatMap(reported -> candidates.leaderships(reported).stream())
+        .filter(leadership -> !granted.contains(leadership.token()))
+        .forEach(leadership -> violations.add("nobody saw the grant of " + leadership));
     byElection(observed)
         .forEach(
-            (election, told) -> all.computeIfAbsent(election, e -> new ArrayList<>()).addAll(told));
-    List<HistoryEvent> common = new ArrayList<>(candidates.done());
+            (election, events) ->
+                all.computeIfAbsent(election, e -> new ArrayList<>()).addAll(events));
+    List<HistoryEvent> common = new ArrayList<>(candidates.faultEvents());
     common.addAll(nodes);
     List<String> elections = List.copyOf(all.keySet());
-    for (int i = 0; i < elections.size(); i += ELECTIONS_A_PART) {
-      List<HistoryEvent> part = new ArrayList<>(common);
+    for (int i = 0; i < elections.size(); i += ELECTIONS_PER_BATCH) {
+      List<HistoryEvent> batch = new ArrayList<>(common);
       elections
-          .subList(i, Math.min(i + ELECTIONS_A_PART, elections.size()))
-          .forEach(election -> part.addAll(all.getOrDefault(election, List.of())));
-      Checker.judge(new History(part))
+          .subList(i, Math.min(i + ELECTIONS_PER_BATCH, elections.size()))
+          .forEach(election -> batch.addAll(all.getOrDefault(election, List.of())));
+      Checker.judge(new History(batch))
           .violations()
           .forEach(violation -> violations.add(violation.rule() + " " + violation.what()));
     }
     return violations;
   }
 
-  /** The tokens whose grants were seen: a cluster has one counter for all elections. */
+  /**
+   * The tokens of the observed grants. They are unique, because a cluster has one counter for all
+   * elections.
+   */
   static Set<Long> granted(List<HistoryEvent> observed) {
     Set<Long> tokens = new TreeSet<>();
     new History(observed).grants().forEach(grant -> tokens.add(grant.token()));

@@ -9,78 +9,85 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * The candidates of one side, one a seat, and what they said of who leads.
+ * The candidate processes of one system, and the leaderships that they report. Each occupies a
+ * slot, which a new process takes over after a crash.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class Candidates {
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  private final List<CandidateProcess> seated = new ArrayList<>();
-  private final List<CandidateProcess> gone = new ArrayList<>();
+  private final List<CandidateProcess> active = new ArrayList<>();
+  private final List<CandidateProcess> replaced = new ArrayList<>();
   private final Map<String, Long> killedNanos = new TreeMap<>();
   private final Map<Long, Long> pausedNanos = new TreeMap<>();
 
-  /** Who leads, as it said itself. */
-  public record Leader(int seat, CandidateProcess candidate, long token, long electedNanos) {}
+  /** A leader, as reported by its own process. */
+  public record Leader(int slot, CandidateProcess candidate, long token, long electedNanos) {}
 
-  /** Gives a new process the next seat. */
+  /** Adds a process in a new slot. */
   public void add(CandidateProcess candidate) {
-    seated.add(candidate);
+    active.add(candidate);
   }
 
-  /** Gives a new process the seat of one that is gone. */
-  public void replace(int seat, CandidateProcess candidate) {
-    gone.add(seated.set(seat, candidate));
+  /** Puts a new process in the slot of one that has exited. */
+  public void replace(int slot, CandidateProcess candidate) {
+    replaced.add(active.set(slot, candidate));
   }
 
-  /** It was killed then, and lived until then. */
+  /** Records that a process was killed, and was alive until {@code atNanos}. */
   public void killed(CandidateProcess candidate, long atNanos) {
     killedNanos.put(candidate.process(), atNanos);
   }
 
   /**
-   * It was stopped then, so that another would lead: from then on its leadership may overlap with
-   * that one's, and what it does is for the fence to refuse.
+   * Records that a leader was paused to force a failover. From then on its leadership may overlap
+   * with its successor's, and the fence must reject its writes.
    */
   public void paused(Leader leader, long atNanos) {
     pausedNanos.put(leader.token(), atNanos);
   }
 
-  /** How many processes have had that seat. */
-  public int incarnations(int seat) {
-    String name = seated.get(seat).process().replaceFirst("\\..*", ".");
+  /** The number of processes that have occupied that slot. */
+  public int incarnations(int slot) {
+    String name = active.get(slot).process().replaceFirst("\\..*", ".");
     return (int) all().stream().filter(c -> c.process().startsWith(name)).count();
   }
 
-  /** Every leadership of which anybody told. */
-  public List<LeadershipRecord> spells() {
+  /** Every leadership that any process reported. */
+  public List<LeadershipRecord> leaderships() {
     return all().stream()
         .flatMap(
             c -> LeadershipRecord.of(c, Optional.ofNullable(killedNanos.get(c.process()))).stream())
-        .map(spell -> spell.endedBy(Optional.ofNullable(pausedNanos.get(spell.token()))))
+        .map(
+            leadership ->
+                leadership.endedNoLaterThan(
+                    Optional.ofNullable(pausedNanos.get(leadership.token()))))
         .toList();
   }
 
-  public int seats() {
-    return seated.size();
+  public int slots() {
+    return active.size();
   }
 
-  /** Those that have a seat now. */
-  public List<CandidateProcess> seated() {
-    return List.copyOf(seated);
+  /** The processes that occupy a slot now. */
+  public List<CandidateProcess> active() {
+    return List.copyOf(active);
   }
 
-  /** All that ever had a seat. */
+  /** All processes, including those that were replaced. */
   public List<CandidateProcess> all() {
-    List<CandidateProcess> all = new ArrayList<>(gone);
-    all.addAll(seated);
+    List<CandidateProcess> all = new ArrayList<>(replaced);
+    all.addAll(active);
     return all;
   }
 
-  /** Waits for somebody with a larger token to say that it was elected; the newest. */
+  /**
+   * Waits until a candidate reports its election with a larger token, and returns the latest such
+   * leader.
+   */
   public Leader awaitLeader(long afterToken) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
       Optional<Leader> leader = findLeader(afterToken);
       if (leader.isPresent()) {
@@ -89,27 +96,27 @@ public final class Candidates {
       Thread.sleep(1);
     }
     throw new IllegalStateException(
-        "nobody was elected after token " + afterToken + " within " + PATIENCE.toSeconds() + " s");
+        "nobody was elected after token " + afterToken + " within " + TIMEOUT.toSeconds() + " s");
   }
 
   public Optional<Leader> findLeader(long afterToken) {
     Optional<Leader> newest = Optional.empty();
-    for (int seat = 0; seat < seated.size(); seat++) {
-      CandidateProcess candidate = seated.get(seat);
-      Optional<CandidateProcess.Line> line = candidate.find(CandidateProcess.word("elected"));
+    for (int slot = 0; slot < active.size(); slot++) {
+      CandidateProcess candidate = active.get(slot);
+      Optional<CandidateProcess.Line> line = candidate.find(CandidateProcess.event("elected"));
       long token = line.map(CandidateProcess.Line::token).orElse(0L);
       if (token > afterToken && newest.map(n -> token > n.token()).orElse(true)) {
-        newest = Optional.of(new Leader(seat, candidate, token, line.orElseThrow().nanos()));
+        newest = Optional.of(new Leader(slot, candidate, token, line.orElseThrow().nanos()));
       }
     }
     return newest;
   }
 
-  /** When that leadership's work was about to return. */
+  /** Waits until the leader's work is about to return, and returns that time. */
   public static long awaitStop(Leader leader) throws InterruptedException {
     return leader
         .candidate()
-        .await(CandidateProcess.word("stop", leader.token()), PATIENCE)
+        .await(CandidateProcess.event("stop", leader.token()), TIMEOUT)
         .orElseThrow(
             () ->
                 new IllegalStateException(

@@ -14,16 +14,16 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * Records what our coordinator tells an observer of many elections, and judges by it.
+ * Observes many elections on the built-in cluster, records their grants and ends, and checks the
+ * candidates' reports against them.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class CoordinatorRecorder implements AutoCloseable {
-  /** An observation is of so many elections at most. */
-  private static final int AT_A_TIME = 1_000;
+  private static final int MAX_ELECTIONS_PER_OBSERVATION = 1_000;
 
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
-  private static final long LOOK_MILLIS = 200;
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
+  private static final long POLL_MILLIS = 200;
 
   private final Path file;
   private final Path nodes;
@@ -31,47 +31,51 @@ public final class CoordinatorRecorder implements AutoCloseable {
   private final List<Observation> observations = new ArrayList<>();
 
   /**
-   * Records from now on.
+   * Starts recording.
    *
-   * @param file to record to, a new one
-   * @param nodes where it is recorded how the nodes are
+   * @param file a new file for the observed events
+   * @param nodes the history file with the nodes' pauses and Raft terms
    */
   public CoordinatorRecorder(
       Path file, Path nodes, Elections elections, List<ElectionName> watched) {
     this.file = file;
     this.nodes = nodes;
     this.history = new HistoryFile(file);
-    for (int from = 0; from < watched.size(); from += AT_A_TIME) {
-      int to = Math.min(from + AT_A_TIME, watched.size());
+    for (int from = 0; from < watched.size(); from += MAX_ELECTIONS_PER_OBSERVATION) {
+      int to = Math.min(from + MAX_ELECTIONS_PER_OBSERVATION, watched.size());
       observations.add(
           elections.observe(watched.subList(from, to), CoordinatorEventRecorder.to(history)));
     }
   }
 
-  /** What was wrong, a line each, by what was seen and by what a crowd said. */
-  public List<String> judge(CandidateGroup candidates) throws InterruptedException {
-    Set<Long> led = new TreeSet<>();
+  /** Returns the violations in the observed and the reported events, one line each. */
+  public List<String> check(CandidateGroup candidates) throws InterruptedException {
+    Set<Long> reportedTokens = new TreeSet<>();
     candidates
-        .said()
+        .reportedEvents()
         .values()
-        .forEach(said -> candidates.spells(said).forEach(spell -> led.add(spell.token())));
-    List<HistoryEvent> ofNodes =
+        .forEach(
+            events ->
+                candidates
+                    .leaderships(events)
+                    .forEach(leadership -> reportedTokens.add(leadership.token())));
+    List<HistoryEvent> nodeEvents =
         HistoryFile.read(nodes).stream()
             .filter(e -> e instanceof HistoryEvent.Silent || e instanceof HistoryEvent.RaftTerm)
             .toList();
-    return CandidateGroupCheck.of(candidates, awaitGrants(led), ofNodes);
+    return CandidateGroupCheck.of(candidates, awaitGrants(reportedTokens), nodeEvents);
   }
 
   /** The observer's stream may lag behind the processes' pipes. */
-  private List<HistoryEvent> awaitGrants(Set<Long> led) throws InterruptedException {
-    long begun = System.nanoTime();
+  private List<HistoryEvent> awaitGrants(Set<Long> reportedTokens) throws InterruptedException {
+    long startNanos = System.nanoTime();
     while (true) {
       List<HistoryEvent> observed = HistoryFile.read(file);
-      if (CandidateGroupCheck.granted(observed).containsAll(led)
-          || System.nanoTime() - begun > PATIENCE.toNanos()) {
+      if (CandidateGroupCheck.granted(observed).containsAll(reportedTokens)
+          || System.nanoTime() - startNanos > TIMEOUT.toNanos()) {
         return observed;
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
   }
 

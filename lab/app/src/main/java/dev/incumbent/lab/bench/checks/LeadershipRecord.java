@@ -8,21 +8,21 @@ import java.util.Locale;
 import java.util.Optional;
 
 /**
- * One leadership, as its candidate's process told it.
+ * One leadership, as reported by its candidate's process.
  *
- * @param endNanos when its work was about to return, or its process was killed or stopped; empty if
- *     neither
+ * @param endNanos when its work was about to return, or its process was killed or paused; empty if
+ *     it has not ended
  */
 public record LeadershipRecord(
     String process, long token, long electedNanos, Optional<Long> endNanos) {
   /**
-   * All leaderships of which a process told, in order.
+   * All leaderships that a process reported, in order.
    *
-   * @param killedNanos when it was killed: that ends the one that has no other end
+   * @param killedNanos when the process was killed, which ends a leadership that has no other end
    */
   static List<LeadershipRecord> of(CandidateProcess candidate, Optional<Long> killedNanos) {
     return candidate.lines().stream()
-        .filter(CandidateProcess.word("elected"))
+        .filter(CandidateProcess.event("elected"))
         .map(
             line ->
                 new LeadershipRecord(
@@ -30,14 +30,14 @@ public record LeadershipRecord(
                     line.token(),
                     line.nanos(),
                     candidate
-                        .find(CandidateProcess.word("stop", line.token()))
+                        .find(CandidateProcess.event("stop", line.token()))
                         .map(CandidateProcess.Line::nanos)
                         .or(() -> killedNanos)))
         .toList();
   }
 
-  /** The same, ended then at the latest, if that is known. */
-  LeadershipRecord endedBy(Optional<Long> nanos) {
+  /** Returns a copy that ends no later than {@code nanos}, if that is present. */
+  LeadershipRecord endedNoLaterThan(Optional<Long> nanos) {
     Optional<Long> end =
         endNanos.isPresent() && nanos.isPresent()
             ? Optional.of(Math.min(endNanos.get(), nanos.get()))
@@ -46,22 +46,24 @@ public record LeadershipRecord(
   }
 
   /**
-   * What is wrong with leaderships of one election, a line each: in the order of time, each has a
-   * larger token than the one before, and begins when that one has ended.
+   * Checks the leaderships of one election, and returns one line per violation. In order of time,
+   * each must have a larger token than the previous one, and start after it has ended.
    */
-  public static List<String> violations(List<LeadershipRecord> spells) {
+  public static List<String> violations(List<LeadershipRecord> leaderships) {
     List<LeadershipRecord> ordered =
-        spells.stream().sorted(Comparator.comparingLong(LeadershipRecord::electedNanos)).toList();
+        leaderships.stream()
+            .sorted(Comparator.comparingLong(LeadershipRecord::electedNanos))
+            .toList();
     List<String> violations = new ArrayList<>();
     for (int i = 1; i < ordered.size(); i++) {
-      LeadershipRecord before = ordered.get(i - 1);
+      LeadershipRecord previous = ordered.get(i - 1);
       LeadershipRecord next = ordered.get(i);
-      if (next.token() <= before.token()) {
-        violations.add(next + " followed " + before + ": tokens only grow");
+      if (next.token() <= previous.token()) {
+        violations.add(next + " followed " + previous + ": tokens only grow");
       }
-      if (before.endNanos().map(end -> end > next.electedNanos()).orElse(true)) {
+      if (previous.endNanos().map(end -> end > next.electedNanos()).orElse(true)) {
         violations.add(
-            next + " began before the end of " + before + ": leaderships do not overlap");
+            next + " began before the end of " + previous + ": leaderships do not overlap");
       }
     }
     return violations;

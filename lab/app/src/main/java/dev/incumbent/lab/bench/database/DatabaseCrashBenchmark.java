@@ -6,7 +6,7 @@ import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.checks.LeadershipRecord;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
@@ -17,14 +17,15 @@ import java.util.List;
 import java.util.concurrent.ThreadLocalRandom;
 
 /**
- * Crashes of a leader that is elected in the user's database. Each turn works in a schema of its
- * own, and drops it afterwards.
+ * Crashes a leader that is elected in the user's database. Each round creates its own schema, and
+ * drops it afterwards.
  */
 public final class DatabaseCrashBenchmark implements BenchmarkProcedure {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
   /**
-   * Until a new standby has joined and warmed up. Up to one renewal interval is added at random.
+   * Long enough for a new standby to join and warm up. Up to one renewal interval is added at
+   * random.
    */
   private static final long SETTLE_MILLIS = 2_000;
 
@@ -37,42 +38,42 @@ public final class DatabaseCrashBenchmark implements BenchmarkProcedure {
   }
 
   /**
-   * {@code crash} in that database.
+   * Returns the variant of {@code crash} for that database.
    *
-   * @throws CommandFailedException if it has no fast failover, as bad input
+   * @throws CommandFailedException as bad input, if the database has no fast failover
    */
   public static Benchmark at(Benchmark crash, String url) {
     BenchSchema.requireSupported(url, "crash");
     return new Benchmark(
-        crash.word(),
+        crash.name(),
         "kill -9 of the leader's process, to the start of its successor's work, in a database",
         MeasuredUnit.MILLIS,
         // Every successor is a new process, so there is nothing to warm up.
-        new Benchmark.Runs(10, crash.runs().most(), 0),
+        new Benchmark.Runs(10, crash.runs().max(), 0),
         new DatabaseCrashBenchmark(url),
         Benchmark.PeerSettings.NONE);
   }
 
   @Override
-  public List<ComparedSystem> sides() {
+  public List<ComparedSystem> systems() {
     return Arrays.stream(DatabaseSystem.values())
         .<ComparedSystem>map(it -> new DatabaseSystem.Compared(it, BenchSchema.isMysql(url)))
         .toList();
   }
 
   @Override
-  public List<String> take(BenchmarkRun benchmarkRun) throws InterruptedException {
+  public List<String> measureRound(BenchmarkRun benchmarkRun) throws InterruptedException {
     BenchSchema schema = new BenchSchema(url, BenchSchema.randomName());
     schema.create();
-    ChildProcesses children = new ChildProcesses(benchmarkRun.folder());
+    ChildProcesses children = new ChildProcesses(benchmarkRun.directory());
     Runnable cleanUp =
         () -> {
           children.close();
           schema.drop();
         };
-    benchmarkRun.opened().accept(cleanUp);
+    benchmarkRun.registerCleanup().accept(cleanUp);
     try {
-      DatabaseSystem system = ((DatabaseSystem.Compared) benchmarkRun.side()).system();
+      DatabaseSystem system = ((DatabaseSystem.Compared) benchmarkRun.system()).system();
       Candidates candidates = new Candidates();
       candidates.add(start(children, system, schema, 1));
       Candidates.Leader leader = candidates.awaitLeader(0);
@@ -87,7 +88,7 @@ public final class DatabaseCrashBenchmark implements BenchmarkProcedure {
         leader = candidates.awaitLeader(leader.token());
         benchmarkRun.figure().addNanos(leader.electedNanos() - killedNanos);
       }
-      return LeadershipRecord.violations(candidates.spells());
+      return LeadershipRecord.violations(candidates.leaderships());
     } finally {
       cleanUp.run();
     }
@@ -98,15 +99,17 @@ public final class DatabaseCrashBenchmark implements BenchmarkProcedure {
       throws InterruptedException {
     String name = "c" + number;
     CandidateProcess candidate = new CandidateProcess(name);
-    List<String> call =
+    List<String> mainAndArgs =
         List.of(
             DatabaseCandidate.class.getName(),
             system.name(),
             schema.name(),
             Integer.toString(number));
-    candidate.started(children.java(name, OurSystem.CANDIDATE_VM, call, candidate::said));
+    candidate.started(
+        children.java(
+            name, IncumbentSystem.CANDIDATE_JVM_OPTIONS, mainAndArgs, candidate::addLine));
     candidate.child().say(url);
-    if (candidate.await(CandidateProcess.word("started"), PATIENCE).isEmpty()) {
+    if (candidate.await(CandidateProcess.event("started"), TIMEOUT).isEmpty()) {
       throw new IllegalStateException("a candidate did not start: " + children.lastWords(name));
     }
     return candidate;

@@ -4,7 +4,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 import java.nio.file.Path;
 import java.util.SortedMap;
@@ -30,14 +30,15 @@ enum DatabaseSystem {
     @Override
     public SortedMap<String, String> settings() {
       SortedMap<String, String> settings = new TreeMap<>();
-      settings.put("candidates", "2 JVMs, " + String.join(" ", OurSystem.CANDIDATE_VM));
+      settings.put(
+          "candidates", "2 JVMs, " + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS));
       if (system == ADVISORY_LOCK) {
         String function = isMysql ? "GET_LOCK" : "pg_try_advisory_lock";
         settings.put("session", function + " every " + DatabaseCandidate.LOCK_POLL_MILLIS + " ms");
         settings.put("fence", "none, and no token");
       } else {
         String fast = system == FAST_FAILOVER ? ", fast failover" : "";
-        settings.put("session", OurSystem.session(Revocation.ON_SUSPICION) + fast);
+        settings.put("session", IncumbentSystem.session(Revocation.ON_SUSPICION) + fast);
         settings.put("fence", "the JDBC fence, claimed before the work starts");
       }
       return settings;

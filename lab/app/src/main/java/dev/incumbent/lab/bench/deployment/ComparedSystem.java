@@ -4,24 +4,24 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import java.nio.file.Path;
 import java.util.SortedMap;
 
-/** One of those that are compared: a coordinator with the client that its users would use. */
+/** A system under comparison: a coordinator, with the client that its users would choose. */
 public interface ComparedSystem {
   String name();
 
-  /** What it runs with: everything that a reader must know to judge its figures. */
+  /** Every setting that a reader needs to interpret the figures. */
   SortedMap<String, String> settings();
 
   /**
-   * Starts its servers and candidates and returns when one leads.
+   * Starts the servers and candidates, and returns when one candidate leads.
    *
-   * @param directory an empty one, for its data and logs
+   * @param directory an empty directory for data and logs
    */
   Deployment open(Path directory) throws InterruptedException;
 
   /**
-   * Its servers, without candidates; none is started yet.
+   * Returns the servers alone, not yet started.
    *
-   * @param directory as for {@link #open}
+   * @param directory an empty directory for data and logs
    */
   SystemServers servers(ChildProcesses children, Path directory);
 }

@@ -8,77 +8,71 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The processes of one side while it is measured: three servers and three candidates.
+ * The running processes of one system: three servers and three candidates.
  *
- * <p>Threads: for use by one, but for {@link #close}.
+ * <p>Not thread-safe, except for {@link #close}.
  */
 public interface Deployment extends AutoCloseable {
-  Candidates electorate();
+  Candidates candidates();
 
-  /** Where clients reach its servers, as its client takes it. */
+  /** The servers' addresses, in the format that the system's client accepts. */
   String endpoints();
 
-  /**
-   * Asks the leader to stop and to give the election to another, which may have led when this
-   * returns.
-   */
+  /** Asks the leader to hand over. A successor may already lead when this returns. */
   void handOver(Candidates.Leader leader) throws InterruptedException;
 
   /**
-   * Kills the leader's process, as by {@code kill -9}; a time at which it still lived. Its seat is
-   * empty until {@link #revive}.
+   * Sends SIGKILL to the leader's process, and returns a time at which it was still alive. Its slot
+   * is empty until {@link #replaceCandidate}.
    */
   long kill(Candidates.Leader leader) throws InterruptedException;
 
-  /** Starts a new process in the seat of one that was killed, once another leads. */
-  void revive(int seat);
+  /** Starts a new process in the slot of a killed one. Call it after a successor leads. */
+  void replaceCandidate(int slot);
 
-  /**
-   * Stops the leader's process, as by {@code kill -STOP}; a time at which it still ran. It stands
-   * still until {@link #resume}.
-   */
+  /** Sends SIGSTOP to the leader's process, and returns a time at which it was still running. */
   long pause(Candidates.Leader leader);
 
-  /** Lets a process that was stopped go on; a time at which it did not yet. */
+  /** Sends SIGCONT to a paused process, and returns a time at which it was still paused. */
   long resume(Candidates.Leader leader) throws InterruptedException;
 
   /**
-   * Its processes beside the candidates; {@link #endAndJudge} ends them, and tells what they
-   * report.
+   * The additional processes of a benchmark. {@link #stopAndCheck} stops them, and includes their
+   * violations.
    */
   WorkerProcesses workers();
 
   /**
-   * Records what the coordinator tells of these elections from now on; empty if it tells nobody.
+   * Starts recording the coordinator's events for these elections. Empty if the system has no such
+   * events.
    */
   default Optional<CoordinatorRecorder> watch(List<ElectionName> elections) {
     return Optional.empty();
   }
 
-  /** The process of a server. */
   ChildProcess server(int server);
 
-  /** Waits until one of the servers is the coordinator's own leader; which, from 0. */
+  /** Waits until a server is the coordinator's own leader, and returns its zero-based index. */
   int awaitLeadingServer() throws InterruptedException;
 
-  /** Kills a server. */
+  /** Sends SIGKILL to a server. */
   ServerCrash crashServer(int server) throws InterruptedException;
 
-  /** Starts a server again that was killed, on its data; returns when it has caught up. */
+  /** Restarts a killed server on its existing data, and returns when it has caught up. */
   void restartServer(int server) throws InterruptedException;
 
   /**
-   * Ends a server in good order and starts it again on the data that it had; how long it took from
-   * the start of its process until it served.
+   * Stops a server gracefully and restarts it on its existing data. Returns the time from the start
+   * of its process until it is ready.
    *
-   * @throws UnsupportedOperationException if servers are no processes of their own
+   * @throws UnsupportedOperationException if the servers are not separate processes
    */
-  long restartNanos(int server) throws InterruptedException;
+  long timeRestartNanos(int server) throws InterruptedException;
 
-  /** Ends the candidates in good order, and judges what was seen of all leaderships. */
-  List<String> endAndJudge() throws InterruptedException;
+  /** Stops the candidates gracefully, checks all leaderships, and returns the violations. */
+  List<String> stopAndCheck() throws InterruptedException;
 
-  /** Ends whatever still runs. Idempotent; by any thread. */
+  /** Stops every remaining process. Idempotent and thread-safe. */
   @Override
   void close();
 }

@@ -8,8 +8,8 @@ import dev.incumbent.lab.bench.candidate.BenchReplica;
 import java.nio.file.Path;
 import java.util.List;
 
-/** Candidates of ours that carry the coordinator's nodes: server n is the process in seat n. */
-final class EmbeddedDeployment extends JudgedDeployment {
+/** Incumbent candidates with embedded nodes: server n is the process in slot n. */
+final class EmbeddedDeployment extends RecordingDeployment {
   private final Path directory;
   private final List<String> addresses;
   private final List<Integer> raftPorts;
@@ -22,10 +22,10 @@ final class EmbeddedDeployment extends JudgedDeployment {
   }
 
   static EmbeddedDeployment open(Path directory) throws InterruptedException {
-    List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
+    List<Integer> ports = Ports.free(2 * IncumbentSystem.SERVERS);
     List<String> addresses =
-        ports.stream().limit(OurSystem.SERVERS).map(port -> "127.0.0.1:" + port).toList();
-    List<Integer> raftPorts = ports.subList(OurSystem.SERVERS, ports.size());
+        ports.stream().limit(IncumbentSystem.SERVERS).map(port -> "127.0.0.1:" + port).toList();
+    List<Integer> raftPorts = ports.subList(IncumbentSystem.SERVERS, ports.size());
     EmbeddedDeployment deployment = new EmbeddedDeployment(directory, addresses, raftPorts);
     try {
       deployment.start();
@@ -36,44 +36,47 @@ final class EmbeddedDeployment extends JudgedDeployment {
     }
   }
 
-  /** They come with the candidates. */
+  /** The nodes start with the candidates. */
   @Override
   void startServers() {}
 
   @Override
-  ChildProcess startCandidate(int seat, String name, CandidateProcess candidate) {
-    List<String> call =
+  ChildProcess startCandidate(int slot, String name, CandidateProcess candidate) {
+    List<String> mainAndArgs =
         List.of(
             BenchReplica.class.getName(),
             name,
-            addresses.get(seat),
-            raftPorts.get(seat).toString(),
+            addresses.get(slot),
+            raftPorts.get(slot).toString(),
             directory.resolve(name).toString(),
             String.join(",", addresses));
-    return children().java(name, EmbeddedSystem.VM, call, candidate::said);
+    return children().java(name, EmbeddedSystem.JVM_OPTIONS, mainAndArgs, candidate::addLine);
   }
 
   @Override
   public ChildProcess server(int server) {
-    return electorate().seated().get(server).child();
+    return candidates().active().get(server).child();
   }
 
   @Override
   public ServerCrash crashServer(int server) throws InterruptedException {
-    unwatchNodes();
-    return killSeat(server);
+    pauseNodeMonitor();
+    return killSlot(server);
   }
 
-  /** The observer had lost its node, too, and may hear of the end after the next has begun. */
+  /**
+   * The observer lost its node too, and may see the old leadership end after the next has started.
+   * The kill's window therefore lasts until the node has caught up.
+   */
   @Override
   public void restartServer(int server) throws InterruptedException {
-    startAgain(server);
+    restart(server);
     awaitCaughtUp(server);
-    killSeen(server);
+    recordKillWindow(server);
   }
 
   @Override
-  public long restartNanos(int server) {
+  public long timeRestartNanos(int server) {
     throw new UnsupportedOperationException("a node ends with its candidate's process");
   }
 }

@@ -8,10 +8,11 @@ import java.util.SortedMap;
 import java.util.TreeMap;
 import java.util.stream.Stream;
 
-/** Three processes with a node of the coordinator and a fenced candidate each. */
+/** Three processes, each with an embedded node and a fenced candidate. */
 public record EmbeddedSystem() implements ComparedSystem {
-  static final List<String> VM =
-      Stream.concat(OurSystem.SERVER_VM.stream(), Stream.of(OurSystem.QUIET)).toList();
+  static final List<String> JVM_OPTIONS =
+      Stream.concat(IncumbentSystem.SERVER_JVM_OPTIONS.stream(), Stream.of(IncumbentSystem.QUIET))
+          .toList();
 
   @Override
   public String name() {
@@ -23,12 +24,12 @@ public record EmbeddedSystem() implements ComparedSystem {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put(
         "replicas",
-        OurSystem.CANDIDATES
+        IncumbentSystem.CANDIDATES
             + " JVMs, "
-            + String.join(" ", VM)
+            + String.join(" ", JVM_OPTIONS)
             + ", a node and a candidate in each");
-    settings.put("session", OurSystem.session(Revocation.ON_SUSPICION));
-    settings.put("fence", OurSystem.FENCE);
+    settings.put("session", IncumbentSystem.session(Revocation.ON_SUSPICION));
+    settings.put("fence", IncumbentSystem.FENCE);
     return settings;
   }
 

@@ -25,7 +25,7 @@ public record LabCredentials(Path node, Path admin) {
     return Files.writeString(directory.resolve(permission + ".pem"), text);
   }
 
-  /** What a client appends to the cluster's URI. */
+  /** The query string that a client appends to the cluster's URI. */
   public String query() {
     return "?credential=" + admin.toUri().getRawPath();
   }

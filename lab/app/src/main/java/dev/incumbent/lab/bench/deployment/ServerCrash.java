@@ -1,10 +1,10 @@
 package dev.incumbent.lab.bench.deployment;
 
 /**
- * A server that was killed, as by {@code kill -9}.
+ * A server that was killed with SIGKILL.
  *
- * @param server which, from 0
- * @param beforeNanos a time at which it still lived
- * @param afterNanos a time after the kill: whatever begins later is none of its doing
+ * @param server its zero-based index
+ * @param beforeNanos a time at which it was still alive
+ * @param afterNanos a time after the kill: it cannot have handled a request that started later
  */
 public record ServerCrash(int server, long beforeNanos, long afterNanos) {}

@@ -12,50 +12,50 @@ import java.util.function.BooleanSupplier;
 import java.util.function.IntPredicate;
 import java.util.stream.IntStream;
 
-/** Waiting for servers that were started. */
+/** Waits for server processes to start, stop or elect a leader. */
 public final class ServerStart {
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** Between two looks: a start is told no more exactly than that. */
-  private static final long LOOK_MILLIS = 10;
+  /** The polling interval, which limits the precision of a measured start. */
+  private static final long POLL_MILLIS = 10;
 
   private ServerStart() {}
 
   /**
-   * Until it serves.
+   * Waits until the server is ready.
    *
-   * @throws CommandFailedException if it ended, or does not serve within a minute
+   * @throws CommandFailedException if it exits, or is not ready within a minute
    */
-  public static void await(ChildProcesses children, ChildProcess server, BooleanSupplier serves)
+  public static void await(ChildProcesses children, ChildProcess server, BooleanSupplier isReady)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (!serves.getAsBoolean()) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (!isReady.getAsBoolean()) {
       if (!server.isAlive() || System.nanoTime() > deadline) {
-        String words = server.name() + " does not serve: " + children.lastWords(server.name());
+        String message = server.name() + " does not serve: " + children.lastWords(server.name());
         throw new CommandFailedException(
-            ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, words));
+            ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
   }
 
-  /** Ends it in good order. */
-  public static void end(ChildProcess server) throws InterruptedException {
+  /** Stops the server gracefully. */
+  public static void stop(ChildProcess server) throws InterruptedException {
     server.signal("TERM");
-    if (!server.awaitEnd(PATIENCE)) {
+    if (!server.awaitEnd(TIMEOUT)) {
       throw new IllegalStateException(server.name() + " did not end");
     }
   }
 
   /**
-   * Until one of so many is the leader; which, from 0.
+   * Waits until one of the servers is the leader, and returns its zero-based index.
    *
    * @throws CommandFailedException if none is within a minute
    */
-  public static int awaitLeader(int servers, IntPredicate leads) throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+  public static int awaitLeader(int servers, IntPredicate isLeader) throws InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (System.nanoTime() < deadline) {
-      OptionalInt leader = IntStream.range(0, servers).filter(leads).findFirst();
+      OptionalInt leader = IntStream.range(0, servers).filter(isLeader).findFirst();
       if (leader.isPresent()) {
         return leader.getAsInt();
       }

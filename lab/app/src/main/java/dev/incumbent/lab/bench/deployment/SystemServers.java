@@ -1,17 +1,17 @@
 package dev.incumbent.lab.bench.deployment;
 
-/** The servers of a side. */
+/** The servers of a compared system. */
 public interface SystemServers {
-  /** Starts them, and returns when each serves. */
+  /** Starts the servers, and returns when all are ready. */
   void start() throws InterruptedException;
 
   /**
-   * Ends one in good order and starts it again on the data that it had.
+   * Stops a server gracefully and restarts it on its existing data.
    *
-   * @return how long it took from the start of its process until it served
+   * @return the time from the start of its process until it is ready
    */
-  long restartNanos(int server) throws InterruptedException;
+  long timeRestartNanos(int server) throws InterruptedException;
 
-  /** Where clients reach them, as the candidate's program takes it. */
+  /** The servers' addresses, in the format that the candidate's program accepts. */
   String endpoints();
 }

@@ -9,22 +9,23 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * One side's processes beside its candidates, one a name at a time.
+ * The processes that a benchmark runs in addition to the candidates, at most one per name at a
+ * time.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 public final class WorkerProcesses {
-  /** One that leads much has much to give back. */
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  /** A process that leads many elections takes long to release them. */
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   private final Starter starter;
   private final TreeMap<String, CandidateProcess> byName = new TreeMap<>();
   private final TreeMap<String, Integer> incarnations = new TreeMap<>();
   private final List<String> violations = new ArrayList<>();
 
-  /** Starts a process. */
+  /** Starts a worker process. */
   public interface Starter {
-    /** Starts one; {@code lines} is handed what it says. */
+    /** {@code lines} receives each line of its stdout. */
     ChildProcess start(WorkerProgram program, String name, Consumer<String> lines);
   }
 
@@ -32,46 +33,46 @@ public final class WorkerProcesses {
     this.starter = starter;
   }
 
-  /** The process of that name, started if none lives. */
+  /** Returns the process with that name, and starts it if it is not running. */
   public CandidateProcess get(WorkerProgram program, String name) {
-    CandidateProcess before = byName.get(name);
-    if (before != null && before.child().isAlive() && !before.child().isEndExpected()) {
-      return before;
+    CandidateProcess existing = byName.get(name);
+    if (existing != null && existing.child().isAlive() && !existing.child().isEndExpected()) {
+      return existing;
     }
     CandidateProcess candidate =
         new CandidateProcess(name + "." + incarnations.merge(name, 1, Integer::sum));
-    candidate.started(starter.start(program, name, candidate::said));
+    candidate.started(starter.start(program, name, candidate::addLine));
     byName.put(name, candidate);
     return candidate;
   }
 
-  /** What was found wrong before the end, a line each: {@link #end} tells it, too. */
-  public void report(List<String> wrong) {
-    violations.addAll(wrong);
+  /** Adds violations, one line each, to those that {@link #stop} returns. */
+  public void report(List<String> found) {
+    violations.addAll(found);
   }
 
   /**
-   * Ends all in good order. What was wrong, a line each: what was reported, what a process said
-   * itself, and which of them did not end.
+   * Stops all processes gracefully. Returns the violations: those passed to {@link #report}, those
+   * that a process printed, and any process that did not exit.
    */
-  public List<String> end() throws InterruptedException {
-    List<CandidateProcess> living =
+  public List<String> stop() throws InterruptedException {
+    List<CandidateProcess> alive =
         byName.values().stream().filter(candidate -> candidate.child().isAlive()).toList();
-    living.forEach(candidate -> candidate.child().expectEnd());
-    living.forEach(candidate -> candidate.child().say("end"));
-    for (CandidateProcess candidate : living) {
-      if (!candidate.child().awaitEnd(PATIENCE)) {
+    alive.forEach(candidate -> candidate.child().expectEnd());
+    alive.forEach(candidate -> candidate.child().say("end"));
+    for (CandidateProcess candidate : alive) {
+      if (!candidate.child().awaitEnd(TIMEOUT)) {
         violations.add(candidate.process() + " did not end");
       }
     }
-    byName.values().forEach(this::addSaid);
+    byName.values().forEach(this::addReportedViolations);
     return List.copyOf(violations);
   }
 
-  /** A session that ended because its process was late to renew it is no violation. */
-  private void addSaid(CandidateProcess candidate) {
+  /** A session that expired because its process renewed too late is not a violation. */
+  private void addReportedViolations(CandidateProcess candidate) {
     candidate.lines().stream()
-        .filter(CandidateProcess.word("violated"))
+        .filter(CandidateProcess.event("violated"))
         .forEach(line -> violations.add(candidate.process() + ": " + line.text()));
   }
 }

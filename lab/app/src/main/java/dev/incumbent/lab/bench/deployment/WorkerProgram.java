@@ -4,32 +4,32 @@ import dev.incumbent.lab.bench.candidate.ManyElectionsCandidate;
 import dev.incumbent.lab.bench.wire.HeldElections;
 import dev.incumbent.lab.bench.wire.RenewingSessions;
 
-/** What a process beside the candidates does; each side has a program for it. */
+/** The role of a worker process. Each system has a program for it. */
 public enum WorkerProgram {
-  /** Stands in many elections at once. */
+  /** Campaigns in many elections. */
   MASS(ManyElectionsCandidate.class, "Mass"),
 
-  /** Renews many sessions, each as soon as its last renewal was acknowledged. */
+  /** Renews many sessions, each as soon as its previous renewal is acknowledged. */
   RENEWALS(RenewingSessions.class, "Renewals"),
 
-  /** Holds many elections, and does nothing else. */
+  /** Holds many elections, and is otherwise idle. */
   HOLDER(HeldElections.class, "Mass");
 
-  private final Class<?> ours;
-  private final String peers;
+  private final Class<?> mainClass;
+  private final String peerSuffix;
 
-  WorkerProgram(Class<?> ours, String peers) {
-    this.ours = ours;
-    this.peers = peers;
+  WorkerProgram(Class<?> mainClass, String peerSuffix) {
+    this.mainClass = mainClass;
+    this.peerSuffix = peerSuffix;
   }
 
-  /** The name of our program. */
-  String ours() {
-    return ours.getName();
+  /** The main class of Incumbent's program. */
+  String mainClass() {
+    return mainClass.getName();
   }
 
-  /** The last part of the name of a peer's program. */
-  public String peers() {
-    return peers;
+  /** The suffix of the main class of a peer's program. */
+  public String peerSuffix() {
+    return peerSuffix;
   }
 }

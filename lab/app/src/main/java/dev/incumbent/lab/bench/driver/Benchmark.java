@@ -3,48 +3,48 @@ package dev.incumbent.lab.bench.driver;
 import dev.incumbent.cli.CommandFailedException;
 
 /**
- * What can be measured.
+ * The definition of a benchmark.
  *
- * @param word the name that people and programs know it by
- * @param what is measured, from when to when
+ * @param name the name on the command line and in JSON
+ * @param description what is measured, from which event to which
  */
 public record Benchmark(
-    String word,
-    String what,
+    String name,
+    String description,
     MeasuredUnit unit,
     Runs runs,
-    BenchmarkProcedure workload,
+    BenchmarkProcedure procedure,
     PeerSettings peerSettings) {
   /**
-   * How often it is done.
+   * The numbers of runs.
    *
-   * @param usual unless it is said
-   * @param most that can be asked for
-   * @param uncounted before those that are counted, in each round; a {@link RateWorkload} has its
+   * @param byDefault the number without {@code --runs}
+   * @param max the largest number that {@code --runs} accepts
+   * @param warmUpRuns the discarded runs at the start of each round; a {@link RateWorkload} has its
    *     own rule
    */
-  public record Runs(int usual, int most, int uncounted) {}
+  public record Runs(int byDefault, int max, int warmUpRuns) {}
 
-  /** At which settings peers are measured: what is noticed by silence depends on them. */
+  /** The settings at which peers are measured. Failure detection times depend on them. */
   public enum PeerSettings {
-    /** At none: ours is compared with itself, or they have nothing that could be measured so. */
+    /** No peers: Incumbent is compared with itself, or the peers have no equivalent. */
     NONE,
-    /** Of etcd at its defaults: ZooKeeper's clients cannot be asked for it. */
-    ETCD_ALONE,
+    /** Only etcd, at its defaults: ZooKeeper's clients do not expose the operation. */
+    ETCD_ONLY,
     DEFAULT,
     DEFAULT_AND_BEST
   }
 
   /**
-   * That many runs.
+   * Returns the requested number of runs.
    *
-   * @throws CommandFailedException if they are out of range, as bad input
+   * @throws CommandFailedException as bad input, if it is out of range
    */
-  public int requireRuns(int asked) {
-    if (asked < 1 || asked > runs.most()) {
+  public int requireRuns(int requested) {
+    if (requested < 1 || requested > runs.max()) {
       throw CommandFailedException.badInput(
-          "--runs '" + asked + "' is refused: allowed 1 to " + runs.most());
+          "--runs '" + requested + "' is refused: allowed 1 to " + runs.max());
     }
-    return asked;
+    return requested;
   }
 }

@@ -5,23 +5,23 @@ import com.google.gson.JsonObject;
 import dev.incumbent.cli.output.Output;
 import dev.incumbent.lab.Figure;
 
-/** A comparison's result as the one object that {@code --json} ends with. */
+/** Formats a result as the JSON object that {@code --json} prints last. */
 public final class BenchmarkJson {
   private BenchmarkJson() {}
 
   public static JsonObject of(BenchmarkResult result) {
     JsonObject object = new JsonObject();
-    object.addProperty("name", result.benchmark().word());
-    object.addProperty("unit", result.benchmark().unit().word());
+    object.addProperty("name", result.benchmark().name());
+    object.addProperty("unit", result.benchmark().unit().label());
     object.addProperty("better", Output.word(result.benchmark().unit().better()));
-    object.add("ours", side(result.ours()));
+    object.add("ours", system(result.incumbent()));
     JsonArray peers = new JsonArray();
     for (BenchmarkResult.Measured peer : result.peers()) {
-      JsonObject one = side(peer);
+      JsonObject entry = system(peer);
       result
           .ratio(peer)
-          .ifPresent(ratio -> one.addProperty("ratio", Math.round(ratio * 100) / 100.0));
-      peers.add(one);
+          .ifPresent(ratio -> entry.addProperty("ratio", Math.round(ratio * 100) / 100.0));
+      peers.add(entry);
     }
     object.add("peers", peers);
     object.add("machine", result.machine().toJson());
@@ -29,9 +29,9 @@ public final class BenchmarkJson {
     return object;
   }
 
-  private static JsonObject side(BenchmarkResult.Measured measured) {
+  private static JsonObject system(BenchmarkResult.Measured measured) {
     JsonObject object = new JsonObject();
-    object.addProperty("name", measured.side().name());
+    object.addProperty("name", measured.system().name());
     measured.figure().addTo(object);
     object.add("values", values(measured.figure()));
     measured
@@ -44,7 +44,7 @@ public final class BenchmarkJson {
                     .getAsJsonObject(name)
                     .add("values", values(figure)));
     JsonObject settings = new JsonObject();
-    measured.side().settings().forEach(settings::addProperty);
+    measured.system().settings().forEach(settings::addProperty);
     object.add("settings", settings);
     JsonArray violations = new JsonArray();
     measured.violations().forEach(violations::add);
@@ -52,7 +52,7 @@ public final class BenchmarkJson {
     return object;
   }
 
-  /** Every measurement, the least first: for whoever wants to draw them. */
+  /** Every measurement in ascending order, for plotting. */
   private static JsonArray values(Figure figure) {
     JsonArray values = new JsonArray();
     figure.sorted().stream().filter(Double::isFinite).forEach(values::add);

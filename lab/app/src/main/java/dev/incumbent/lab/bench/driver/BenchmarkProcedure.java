@@ -1,34 +1,34 @@
 package dev.incumbent.lab.bench.driver;
 
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.util.List;
 
-/** What happens when a side's turn comes. */
+/** The steps that measure one system for one round. */
 public interface BenchmarkProcedure {
-  /** The side that is ours. */
-  default ComparedSystem ours() {
-    return new OurSystem();
+  /** The configuration of Incumbent that is measured. */
+  default ComparedSystem incumbent() {
+    return new IncumbentSystem();
   }
 
-  /** The sides that are always measured, ours first. */
-  default List<ComparedSystem> sides() {
-    return List.of(ours());
+  /** The systems that are always measured, Incumbent first. */
+  default List<ComparedSystem> systems() {
+    return List.of(incumbent());
   }
 
-  /** The options of servers that are JVMs, a peer's, too. */
-  default List<String> serverVm() {
-    return OurSystem.SERVER_VM;
+  /** The JVM options of the servers, including those of a peer that runs on the JVM. */
+  default List<String> serverJvmOptions() {
+    return IncumbentSystem.SERVER_JVM_OPTIONS;
   }
 
-  /** How often each side's turn comes, if there are as many runs. */
+  /** The number of rounds per system, if there are at least that many runs. */
   default int rounds() {
     return Comparison.ROUNDS;
   }
 
   /**
-   * Takes the turn's measurements; returns what was wrong meanwhile, a line each. Nothing that it
-   * started runs any more when it returns.
+   * Takes one round's measurements, and returns the violations, one line each. Stops every process
+   * that it started before it returns.
    */
-  List<String> take(BenchmarkRun run) throws InterruptedException;
+  List<String> measureRound(BenchmarkRun run) throws InterruptedException;
 }

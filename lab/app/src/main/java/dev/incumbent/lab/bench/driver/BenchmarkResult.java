@@ -6,20 +6,20 @@ import java.util.List;
 import java.util.OptionalDouble;
 
 /**
- * What a comparison came to.
+ * The result of a comparison.
  *
- * @param measured each side's; ours is the first
+ * @param measured one entry per system, Incumbent first
  */
 public record BenchmarkResult(
     Benchmark benchmark, MachineDescription machine, List<Measured> measured) {
   /**
-   * One side's part.
+   * One system's result.
    *
-   * @param violations what was wrong with its leaderships, a line each
+   * @param violations the guarantees that it violated, one line each
    */
-  public record Measured(ComparedSystem side, Figure figure, List<String> violations) {}
+  public record Measured(ComparedSystem system, Figure figure, List<String> violations) {}
 
-  public Measured ours() {
+  public Measured incumbent() {
     return measured.get(0);
   }
 
@@ -28,16 +28,16 @@ public record BenchmarkResult(
   }
 
   /**
-   * How many times as good ours is as that peer's, by the medians of this run; empty if one of them
-   * never happened.
+   * The factor by which Incumbent's median is better than that peer's in this run. Empty if either
+   * median is a timeout.
    */
   OptionalDouble ratio(Measured peer) {
-    double ratio = benchmark.unit().ratio(ours().figure(), peer.figure());
+    double ratio = benchmark.unit().ratio(incumbent().figure(), peer.figure());
     return Double.isFinite(ratio) ? OptionalDouble.of(ratio) : OptionalDouble.empty();
   }
 
-  /** Whether every guarantee of ours held. A peer's broken one is shown, and is not ours. */
+  /** Whether Incumbent violated no guarantee. A peer's violations are only reported. */
   public boolean clean() {
-    return ours().violations().isEmpty();
+    return incumbent().violations().isEmpty();
   }
 }

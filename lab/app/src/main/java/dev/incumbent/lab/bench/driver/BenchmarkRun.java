@@ -6,17 +6,18 @@ import java.nio.file.Path;
 import java.util.function.Consumer;
 
 /**
- * One side's turn.
+ * The parameters of one round of one system.
  *
- * @param folder an empty one, for its data and logs
- * @param uncounted how often it is done before the runs that count
- * @param figure is added a measurement for each run that counts
- * @param opened is told how to end what the turn has started, should this program be stopped
+ * @param directory an empty directory for data and logs
+ * @param warmUpRuns the number of discarded runs before the measured ones
+ * @param figure receives one measurement per measured run
+ * @param registerCleanup receives the action that stops the round's processes if this JVM is
+ *     stopped
  */
 public record BenchmarkRun(
-    ComparedSystem side,
-    Path folder,
-    int uncounted,
+    ComparedSystem system,
+    Path directory,
+    int warmUpRuns,
     int runs,
     Figure figure,
-    Consumer<Runnable> opened) {}
+    Consumer<Runnable> registerCleanup) {}

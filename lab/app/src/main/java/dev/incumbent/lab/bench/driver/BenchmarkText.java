@@ -5,44 +5,50 @@ import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import java.util.Locale;
 import java.util.OptionalDouble;
 
-/** A comparison's result as a table for people. */
+/** Formats a result as a table. */
 public final class BenchmarkText {
   private BenchmarkText() {}
 
   public static String table(BenchmarkResult result) {
     StringBuilder text = new StringBuilder();
-    text.append(result.benchmark().word()).append(": ").append(result.benchmark().what());
-    text.append("\nin ").append(result.benchmark().unit().word());
+    text.append(result.benchmark().name()).append(": ").append(result.benchmark().description());
+    text.append("\nin ").append(result.benchmark().unit().label());
     text.append("; on ").append(result.machine()).append("\n\n");
     text.append(row("", "median", "p99", "min", "max", "n", "ratio"));
-    appendRows(text, result.ours(), "");
+    appendRows(text, result.incumbent(), "");
     result.peers().forEach(peer -> appendRows(text, peer, ratio(result.ratio(peer))));
-    appendJudgement(text, result);
-    result.measured().forEach(one -> appendNever(text, one));
-    result.measured().forEach(one -> appendSettings(text, one.side()));
-    result.measured().forEach(one -> appendViolations(text, one));
+    appendRatios(text, result);
+    result.measured().forEach(measured -> appendTimeouts(text, measured));
+    result.measured().forEach(measured -> appendSettings(text, measured.system()));
+    result.measured().forEach(measured -> appendViolations(text, measured));
     return text.append("\nverdict: ").append(result.clean() ? "clean" : "VIOLATED").toString();
   }
 
-  /** A figure says something only beside a peer's of the same run. */
-  private static void appendJudgement(StringBuilder text, BenchmarkResult result) {
+  /** A figure is meaningful only relative to a peer's from the same run. */
+  private static void appendRatios(StringBuilder text, BenchmarkResult result) {
     text.append('\n');
     if (result.peers().isEmpty()) {
       text.append("no ratio: no peer was measured beside ours (--against)\n");
     }
     for (BenchmarkResult.Measured peer : result.peers()) {
       OptionalDouble ratio = result.ratio(peer);
-      String judged =
+      String comparison =
           ratio.isEmpty()
               ? "no ratio"
               : ratio(ratio) + " times as good" + (ratio.getAsDouble() < 1 ? ", BEHIND" : "");
-      text.append("beside ").append(peer.side().name()).append(": ").append(judged).append('\n');
+      text.append("beside ")
+          .append(peer.system().name())
+          .append(": ")
+          .append(comparison)
+          .append('\n');
     }
   }
 
-  private static void appendRows(StringBuilder text, BenchmarkResult.Measured one, String ratio) {
-    text.append(row(one.side().name(), one.figure(), ratio));
-    one.figure()
+  private static void appendRows(
+      StringBuilder text, BenchmarkResult.Measured measured, String ratio) {
+    text.append(row(measured.system().name(), measured.figure(), ratio));
+    measured
+        .figure()
         .beside()
         .forEach(
             (name, figure) -> text.append(row("  " + name + ", " + figure.unit(), figure, "")));
@@ -69,7 +75,7 @@ public final class BenchmarkText {
     return ratio.isPresent() ? String.format(Locale.ROOT, "%.2f", ratio.getAsDouble()) : "";
   }
 
-  /** Three digits that count, and no more precision than there is; of what never happened, so. */
+  /** Formats a value with about three significant digits, or a timeout as "never". */
   static String number(double value) {
     if (Double.isInfinite(value)) {
       return "never";
@@ -78,10 +84,13 @@ public final class BenchmarkText {
     return String.format(Locale.ROOT, format, value);
   }
 
-  private static void appendNever(StringBuilder text, BenchmarkResult.Measured one) {
-    if (one.figure().never() > 0) {
-      text.append(one.side().name()).append(": ").append(one.figure().never()).append(" of ");
-      text.append(one.figure().count()).append(" not within the time limit\n");
+  private static void appendTimeouts(StringBuilder text, BenchmarkResult.Measured measured) {
+    if (measured.figure().never() > 0) {
+      text.append(measured.system().name())
+          .append(": ")
+          .append(measured.figure().never())
+          .append(" of ");
+      text.append(measured.figure().count()).append(" not within the time limit\n");
     }
   }
 
@@ -92,8 +101,10 @@ public final class BenchmarkText {
         .forEach((name, value) -> text.append(String.format("  %-12s %s%n", name, value)));
   }
 
-  private static void appendViolations(StringBuilder text, BenchmarkResult.Measured one) {
-    one.violations()
-        .forEach(what -> text.append(one.side().name()).append(": ").append(what).append('\n'));
+  private static void appendViolations(StringBuilder text, BenchmarkResult.Measured measured) {
+    measured
+        .violations()
+        .forEach(
+            what -> text.append(measured.system().name()).append(": ").append(what).append('\n'));
   }
 }

@@ -17,99 +17,109 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Measures sides in turn, A B A B, each on processes of its own that are gone when the next side's
- * turn comes: what else the machine does meets all of them alike.
+ * Measures the systems in alternating rounds (A B A B), so that other load on the machine affects
+ * them alike. Each round has its own processes, which stop before the next round.
  *
- * <p>Threads: for use by one, but for {@link #close}.
+ * <p>Not thread-safe, except for {@link #close}.
  */
 public final class Comparison implements AutoCloseable {
-  /** How often each side's turn comes, unless it is to last. */
+  /**
+   * The default number of rounds per system. A benchmark that needs long-lived processes has one.
+   */
   static final int ROUNDS = 2;
 
-  private final TemporaryDirectory folder = new TemporaryDirectory("incumbent-bench-");
-  private final Consumer<String> told;
-  private volatile Optional<Runnable> open = Optional.empty();
+  private final TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-");
+  private final Consumer<String> progress;
+  private volatile Optional<Runnable> roundCleanup = Optional.empty();
 
-  /** Tells {@code told} of its progress. */
-  public Comparison(Consumer<String> told) {
-    this.told = told;
+  public Comparison(Consumer<String> progress) {
+    this.progress = progress;
   }
 
-  /** Measures the benchmark {@code runs} times on each side, the first of which is ours. */
-  public BenchmarkResult run(Benchmark benchmark, List<ComparedSystem> sides, int runs)
+  /** Measures each system {@code runs} times. The first system is Incumbent. */
+  public BenchmarkResult run(Benchmark benchmark, List<ComparedSystem> systems, int runs)
       throws InterruptedException {
-    MachineDescription before = MachineDescription.now(folder.path());
+    MachineDescription machine = MachineDescription.now(directory.path());
     List<BenchmarkResult.Measured> measured = new ArrayList<>();
-    for (ComparedSystem system : sides) {
+    for (ComparedSystem system : systems) {
       measured.add(
           new BenchmarkResult.Measured(
-              system, Figure.in(benchmark.unit().word()), new ArrayList<>()));
+              system, Figure.in(benchmark.unit().label()), new ArrayList<>()));
     }
-    int rounds = Math.min(benchmark.workload().rounds(), runs);
+    int rounds = Math.min(benchmark.procedure().rounds(), runs);
     for (int round = 0; round < rounds; round++) {
       int share = share(runs, rounds, round);
-      for (BenchmarkResult.Measured one : measured) {
-        told.accept(
+      for (BenchmarkResult.Measured result : measured) {
+        progress.accept(
             "round "
                 + (round + 1)
                 + " of "
                 + rounds
                 + ": "
-                + one.side().name()
+                + result.system().name()
                 + ", "
                 + share
                 + " runs");
-        measure(benchmark, one, share);
+        measure(benchmark, result, share);
       }
     }
-    return new BenchmarkResult(benchmark, before, measured);
+    return new BenchmarkResult(benchmark, machine, measured);
   }
 
-  /** How many of the runs fall into that round. */
+  /** The number of runs in that round. */
   static int share(int runs, int rounds, int round) {
     return runs / rounds + (round < runs % rounds ? 1 : 0);
   }
 
-  private void measure(Benchmark benchmark, BenchmarkResult.Measured one, int runs)
+  private void measure(Benchmark benchmark, BenchmarkResult.Measured result, int runs)
       throws InterruptedException {
-    int uncounted = benchmark.runs().uncounted();
+    int warmUpRuns = benchmark.runs().warmUpRuns();
     BenchmarkRun run =
-        new BenchmarkRun(one.side(), newFolder(), uncounted, runs, one.figure(), this::opened);
+        new BenchmarkRun(
+            result.system(),
+            newRoundDirectory(),
+            warmUpRuns,
+            runs,
+            result.figure(),
+            this::registerCleanup);
     try {
-      one.violations().addAll(benchmark.workload().take(run));
+      result.violations().addAll(benchmark.procedure().measureRound(run));
     } catch (IllegalStateException e) {
-      throw unfinished(one.side(), e);
+      throw unfinished(result.system(), e);
     } finally {
-      open = Optional.empty();
+      roundCleanup = Optional.empty();
     }
   }
 
-  /** What a benchmark waits for may fail to happen: its leader is replaced when it starves, say. */
+  /**
+   * The error for an awaited event that did not happen, for example because a leader was starved of
+   * CPU and replaced.
+   */
   public static CommandFailedException unfinished(
-      ComparedSystem system, IllegalStateException why) {
+      ComparedSystem system, IllegalStateException cause) {
     String message =
         "%s could not be measured: %s. If the machine had other work, try again without it"
-            .formatted(system.name(), why.getMessage());
+            .formatted(system.name(), cause.getMessage());
     return new CommandFailedException(
         ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
   }
 
-  private void opened(Runnable closing) {
-    open = Optional.of(closing);
+  private void registerCleanup(Runnable cleanup) {
+    roundCleanup = Optional.of(cleanup);
   }
 
-  private Path newFolder() {
+  private Path newRoundDirectory() {
     try {
-      return Files.createTempDirectory(folder.path(), "side-");
+      return Files.createTempDirectory(directory.path(), "side-");
     } catch (IOException e) {
-      throw new UncheckedIOException("cannot make a folder in " + folder.path(), e);
+      throw new UncheckedIOException("cannot make a folder in " + directory.path(), e);
     }
   }
 
-  /** Ends every process that it started, and deletes what they wrote. Idempotent; by any thread. */
+  /** Stops every process that it started, and deletes their files. Idempotent and thread-safe. */
   @Override
   public void close() {
-    open.ifPresent(Runnable::run);
-    folder.close();
+    roundCleanup.ifPresent(Runnable::run);
+    directory.close();
   }
 }

@@ -9,14 +9,13 @@ import java.nio.file.Path;
 import java.util.Locale;
 
 /**
- * Where, and beside what else, something was measured.
+ * The machine on which a benchmark ran.
  *
- * @param load the system's load average over the last minute, before the first process was started;
- *     negative if unknown
+ * @param load the one-minute load average before the first process was started; negative if unknown
  */
 public record MachineDescription(
     int processors, String java, String os, String fileSystem, double load) {
-  /** This machine now; {@code directory} is where the servers' data will be. */
+  /** Describes this machine now. The servers' data will be in {@code directory}. */
   public static MachineDescription now(Path directory) {
     try {
       return new MachineDescription(

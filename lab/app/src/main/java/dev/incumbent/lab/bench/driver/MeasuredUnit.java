@@ -3,27 +3,29 @@ package dev.incumbent.lab.bench.driver;
 import dev.incumbent.lab.Figure;
 
 /**
- * What a benchmark's figures are in.
+ * The unit of a benchmark's figures.
  *
- * @param word as people read it, {@code ms} for instance
+ * @param label the printed form, such as {@code ms}
  */
-public record MeasuredUnit(String word, Better better) {
-  /** Which of two figures is the better one. */
+public record MeasuredUnit(String label, Better better) {
+  /** The direction in which a figure is better. */
   public enum Better {
     LOWER,
     HIGHER
   }
 
   public static final MeasuredUnit MILLIS = new MeasuredUnit("ms", Better.LOWER);
-  public static final MeasuredUnit A_SECOND = new MeasuredUnit("a second", Better.HIGHER);
+  public static final MeasuredUnit PER_SECOND = new MeasuredUnit("a second", Better.HIGHER);
   public static final MeasuredUnit MEBIBYTES = new MeasuredUnit("MiB", Better.LOWER);
   public static final MeasuredUnit PERCENT = new MeasuredUnit("percent", Better.LOWER);
 
   /**
-   * How many times as good ours is as the peer's, by the medians: more than 1 is ahead. It is no
-   * finite number where one of them never happened.
+   * The factor by which Incumbent's median is better than the peer's: above 1, Incumbent is ahead.
+   * A median that is a timeout gives no meaningful factor.
    */
-  double ratio(Figure ours, Figure peers) {
-    return better == Better.LOWER ? peers.median() / ours.median() : ours.median() / peers.median();
+  double ratio(Figure incumbent, Figure peer) {
+    return better == Better.LOWER
+        ? peer.median() / incumbent.median()
+        : incumbent.median() / peer.median();
   }
 }

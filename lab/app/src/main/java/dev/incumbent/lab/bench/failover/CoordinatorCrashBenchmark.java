@@ -10,86 +10,91 @@ import java.time.Duration;
 import java.util.Optional;
 
 /**
- * Crashes of the coordinator's own leader while the election's leader writes: from {@code kill -9}
- * to the next acknowledged write that began after it. Beside it, the leaderships lost meanwhile.
+ * Crashes the coordinator's own leader while the election's leader writes. Measures from {@code
+ * kill -9} to the acknowledgement of the first write that started after it, and counts the
+ * leaderships that are lost meanwhile.
  */
 public final class CoordinatorCrashBenchmark implements Workload {
   private static final String LOST = "leaderships lost";
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
-  /** For so long it writes before, and the next coordinator leads before the dead one returns. */
+  /**
+   * How long the leader writes before the crash, and how long the new coordinator leader serves
+   * before the old one restarts.
+   */
   private static final long WRITES_MILLIS = 1_000;
 
-  /** After the server has caught up. */
+  /** The wait after the restarted server has caught up. */
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     Figure lost = measured.beside(LOST, "leaderships");
     for (int i = 0; i < times; i++) {
-      Candidates.Leader leader = deployment.electorate().awaitLeader(0);
-      long began = System.nanoTime();
-      begin(leader, began);
-      if (findFirst(deployment.electorate(), leader, began).isEmpty()) {
+      Candidates.Leader leader = deployment.candidates().awaitLeader(0);
+      long startNanos = System.nanoTime();
+      startWriting(leader, startNanos);
+      if (awaitFirstWrite(deployment.candidates(), leader, startNanos).isEmpty()) {
         throw new IllegalStateException(
-            "no write was acknowledged for " + PATIENCE.toSeconds() + " s, and nothing was killed");
+            "no write was acknowledged for " + TIMEOUT.toSeconds() + " s, and nothing was killed");
       }
       Thread.sleep(WRITES_MILLIS);
       int server = deployment.awaitLeadingServer();
       ServerCrash crash = deployment.crashServer(server);
       leader.candidate().child().say("first " + crash.afterNanos());
-      Optional<Long> first = findFirst(deployment.electorate(), leader, crash.afterNanos());
+      Optional<Long> first = awaitFirstWrite(deployment.candidates(), leader, crash.afterNanos());
       first.ifPresentOrElse(at -> measured.addNanos(at - crash.beforeNanos()), measured::addNever);
       long until = first.orElseGet(System::nanoTime);
-      lost.add(lostBy(leader, deployment.electorate(), until) ? 1 : 0);
+      lost.add(wasLostBy(leader, deployment.candidates(), until) ? 1 : 0);
       Thread.sleep(WRITES_MILLIS);
-      deployment.electorate().seated().forEach(c -> c.child().say("rest"));
+      deployment.candidates().active().forEach(c -> c.child().say("rest"));
       deployment.restartServer(server);
       Thread.sleep(SETTLE_MILLIS);
     }
   }
 
-  private static void begin(Candidates.Leader leader, long afterNanos) {
+  private static void startWriting(Candidates.Leader leader, long afterNanos) {
     leader.candidate().child().say("begin");
     leader.candidate().child().say("first " + afterNanos);
   }
 
   /**
-   * When the first write was acknowledged that began after that; empty if none was in time. Whoever
-   * leads meanwhile is told to write, too.
+   * Returns when the first write that started after {@code afterNanos} was acknowledged, or empty
+   * on a timeout. A candidate that is elected meanwhile is told to write too.
    */
-  private static Optional<Long> findFirst(
+  private static Optional<Long> awaitFirstWrite(
       Candidates candidates, Candidates.Leader leader, long afterNanos)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     Candidates.Leader newest = leader;
     while (System.nanoTime() < deadline) {
-      Optional<Long> first = findFirst(candidates, afterNanos);
+      Optional<Long> first = findFirstWrite(candidates, afterNanos);
       if (first.isPresent()) {
         return first;
       }
       Optional<Candidates.Leader> next = candidates.findLeader(newest.token());
-      next.ifPresent(it -> begin(it, afterNanos));
+      next.ifPresent(it -> startWriting(it, afterNanos));
       newest = next.orElse(newest);
       Thread.sleep(1);
     }
     return Optional.empty();
   }
 
-  private static Optional<Long> findFirst(Candidates candidates, long afterNanos) {
-    return candidates.seated().stream()
+  private static Optional<Long> findFirstWrite(Candidates candidates, long afterNanos) {
+    return candidates.active().stream()
         .flatMap(c -> c.lines().stream())
-        .filter(CandidateProcess.word("first").and(line -> line.token() >= afterNanos))
+        .filter(CandidateProcess.event("first").and(line -> line.token() >= afterNanos))
         .map(CandidateProcess.Line::nanos)
         .min(Long::compare);
   }
 
-  /** Whether that leadership ended, or another began, until then. */
-  private static boolean lostBy(Candidates.Leader leader, Candidates candidates, long untilNanos) {
+  /** Whether that leadership ended, or another started, by {@code untilNanos}. */
+  private static boolean wasLostBy(
+      Candidates.Leader leader, Candidates candidates, long untilNanos) {
     boolean stopped =
         leader
             .candidate()
-            .find(CandidateProcess.word("stop", leader.token()))
+            .find(CandidateProcess.event("stop", leader.token()))
             .filter(line -> line.nanos() <= untilNanos)
             .isPresent();
     return stopped

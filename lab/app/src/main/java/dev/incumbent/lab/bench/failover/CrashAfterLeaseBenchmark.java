@@ -5,36 +5,35 @@ import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.lab.Figure;
-import dev.incumbent.lab.RepeatedRequest;
+import dev.incumbent.lab.RetriedRequest;
 import dev.incumbent.lab.bench.candidate.BenchCandidate;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import java.util.Optional;
 
 /**
- * Crashes of a leader that keeps the election for its whole lease: from the lease's end to the new
- * leader's work.
+ * Crashes a leader that keeps the election for its whole lease. Measures from the lease's expiry to
+ * the start of the successor's work.
  *
- * <p>When the lease ends is asked after the crash, again and again, of the coordinator's leader,
- * which counts it. Each answer allows for a range of times; it ends at the latest of their
- * beginnings, or later by less than a question took and a millisecond. So what is measured is too
- * long by at most that, and never too short.
+ * <p>After the crash, the benchmark polls the coordinator's leader, which times the lease, for the
+ * remaining time. Each response gives a lower bound for the expiry, and the largest is used. It is
+ * early by less than one request's duration plus a millisecond, so the result is too long by at
+ * most that, and never too short.
  */
 public final class CrashAfterLeaseBenchmark implements Workload {
-  /** Until the process that takes the dead one's seat stands, and everything is quiet again. */
+  /** Long enough for the replacement process to campaign, and for the machine to be idle again. */
   private static final long SETTLE_MILLIS = 3_000;
 
-  /** Between two questions. */
-  private static final long PERIOD_MILLIS = 250;
+  private static final long POLL_MILLIS = 250;
 
   @Override
-  public ComparedSystem ours() {
-    return new OurSystem(Revocation.AFTER_LEASE);
+  public ComparedSystem incumbent() {
+    return new IncumbentSystem(Revocation.AFTER_LEASE);
   }
 
   @Override
@@ -42,33 +41,36 @@ public final class CrashAfterLeaseBenchmark implements Workload {
     try (Coordinator coordinator =
         Coordinators.connect(deployment.endpoints(), ClientConfig.of("bench-lease"))) {
       for (int i = 0; i < times; i++) {
-        Candidates.Leader old = deployment.electorate().awaitLeader(0);
+        Candidates.Leader old = deployment.candidates().awaitLeader(0);
         var unused = deployment.kill(old);
-        long end = awaitLeaseEnd(coordinator.elections(), deployment.electorate(), old.token());
-        measured.addNanos(deployment.electorate().awaitLeader(old.token()).electedNanos() - end);
-        deployment.revive(old.seat());
+        long end = awaitLeaseEnd(coordinator.elections(), deployment.candidates(), old.token());
+        measured.addNanos(deployment.candidates().awaitLeader(old.token()).electedNanos() - end);
+        deployment.replaceCandidate(old.slot());
         Thread.sleep(SETTLE_MILLIS);
       }
     }
   }
 
-  /** Asks until another leads; the earliest time at which the lease can have ended. */
+  /**
+   * Polls until a successor leads, and returns the earliest time at which the lease can have
+   * expired.
+   */
   private static long awaitLeaseEnd(Elections elections, Candidates candidates, long token)
       throws InterruptedException {
     Optional<Long> end = Optional.empty();
     while (candidates.findLeader(token).isEmpty()) {
-      long asked = System.nanoTime();
-      Optional<Long> left =
-          RepeatedRequest.await(
+      long sentNanos = System.nanoTime();
+      Optional<Long> remainingMillis =
+          RetriedRequest.await(
                   () -> elections.find(BenchCandidate.ELECTION, Freshness.LINEARIZABLE))
               .value()
               .filter(listed -> isHeldWith(token, listed))
               .map(Elections.Listed::leaseLeftMillis);
-      if (left.isPresent()) {
-        long earliest = asked + left.get() * 1_000_000;
+      if (remainingMillis.isPresent()) {
+        long earliest = sentNanos + remainingMillis.get() * 1_000_000;
         end = Optional.of(end.map(known -> Math.max(known, earliest)).orElse(earliest));
       }
-      Thread.sleep(PERIOD_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
     return end.orElseThrow(
         () ->

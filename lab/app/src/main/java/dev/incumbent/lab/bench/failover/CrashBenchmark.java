@@ -5,18 +5,20 @@ import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.Workload;
 
-/** Crashes of the leader's process: from {@code kill -9} to the new leader's work. */
+/**
+ * Crashes the leader's process. Measures from {@code kill -9} to the start of the successor's work.
+ */
 public final class CrashBenchmark implements Workload {
-  /** Until the process that takes the dead one's seat stands, and everything is quiet again. */
+  /** Long enough for the replacement process to campaign, and for the machine to be idle again. */
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = deployment.electorate().awaitLeader(0);
+      Candidates.Leader old = deployment.candidates().awaitLeader(0);
       long killed = deployment.kill(old);
-      measured.addNanos(deployment.electorate().awaitLeader(old.token()).electedNanos() - killed);
-      deployment.revive(old.seat());
+      measured.addNanos(deployment.candidates().awaitLeader(old.token()).electedNanos() - killed);
+      deployment.replaceCandidate(old.slot());
       Thread.sleep(SETTLE_MILLIS);
     }
   }

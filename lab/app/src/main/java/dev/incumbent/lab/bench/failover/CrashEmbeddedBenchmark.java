@@ -11,45 +11,45 @@ import dev.incumbent.lab.bench.driver.Workload;
 import java.util.concurrent.CompletionException;
 
 /**
- * Crashes of the process that is both the election's leader and the coordinator's: from {@code kill
- * -9} to the new leader's work.
+ * Crashes the process that is both the election's leader and the Raft leader. Measures from {@code
+ * kill -9} to the start of the successor's work.
  */
 public final class CrashEmbeddedBenchmark implements Workload {
-  /** Until everything is quiet again. */
+  /** Long enough for the machine to be idle again. */
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
-  public ComparedSystem ours() {
+  public ComparedSystem incumbent() {
     return new EmbeddedSystem();
   }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = leadWhereTheCoordinatorLeads(deployment);
-      ServerCrash crash = deployment.crashServer(old.seat());
-      long elected = deployment.electorate().awaitLeader(old.token()).electedNanos();
+      Candidates.Leader old = colocateWithRaftLeader(deployment);
+      ServerCrash crash = deployment.crashServer(old.slot());
+      long elected = deployment.candidates().awaitLeader(old.token()).electedNanos();
       measured.addNanos(elected - crash.beforeNanos());
-      deployment.restartServer(old.seat());
+      deployment.restartServer(old.slot());
       Thread.sleep(SETTLE_MILLIS);
     }
   }
 
-  /** Hands the election on until both are led from one process. */
-  private static Candidates.Leader leadWhereTheCoordinatorLeads(Deployment deployment)
+  /** Hands the election over until its leader is in the Raft leader's process. */
+  private static Candidates.Leader colocateWithRaftLeader(Deployment deployment)
       throws InterruptedException {
-    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
-    while (leader.seat() != deployment.awaitLeadingServer()) {
-      handOn(deployment, leader);
-      var unused = deployment.electorate().awaitLeader(leader.token());
+    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
+    while (leader.slot() != deployment.awaitLeadingServer()) {
+      tryHandOver(deployment, leader);
+      var unused = deployment.candidates().awaitLeader(leader.token());
       Thread.sleep(SETTLE_MILLIS);
-      leader = deployment.electorate().awaitLeader(0);
+      leader = deployment.candidates().awaitLeader(0);
     }
     return leader;
   }
 
-  /** A refusal says that it has moved meanwhile. */
-  private static void handOn(Deployment deployment, Candidates.Leader leader)
+  /** Ignores a rejection, which means that the leadership has already moved. */
+  private static void tryHandOver(Deployment deployment, Candidates.Leader leader)
       throws InterruptedException {
     try {
       deployment.handOver(leader);

@@ -6,19 +6,21 @@ import dev.incumbent.lab.bench.deployment.Deployment;
 import dev.incumbent.lab.bench.driver.Workload;
 
 /**
- * Planned hand-overs between processes: from the return of the old leader's work, which is when it
- * releases, to the new leader's work, which has claimed its fences by then if it has any.
+ * Planned hand-overs between processes. Measures from the return of the old leader's work, which is
+ * when it releases, to the start of the successor's work, which is after it has claimed any fences.
  */
 public final class HandoverBenchmark implements Workload {
-  /** Between two hand-overs: the old leader stands again before it could be due. */
+  /**
+   * The wait between hand-overs, which lets the old leader rejoin the election before it is needed.
+   */
   private static final long PAUSE_MILLIS = 50;
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = deployment.electorate().awaitLeader(0);
+      Candidates.Leader old = deployment.candidates().awaitLeader(0);
       deployment.handOver(old);
-      long elected = deployment.electorate().awaitLeader(old.token()).electedNanos();
+      long elected = deployment.candidates().awaitLeader(old.token()).electedNanos();
       measured.addNanos(elected - Candidates.awaitStop(old));
       Thread.sleep(PAUSE_MILLIS);
     }

@@ -9,33 +9,40 @@ import dev.incumbent.lab.bench.driver.Workload;
 import java.time.Duration;
 
 /**
- * Pauses of the leader's process: from SIGSTOP to the new leader's work. Beside it, for how long
- * after SIGCONT the old one believes that it leads, and how many writes of it are accepted then.
+ * Pauses the leader's process. Measures from SIGSTOP to the start of the successor's work. It also
+ * measures how long after SIGCONT the old leader believes that it leads, and how many of its writes
+ * are accepted.
  */
 public final class PauseBenchmark implements Workload {
-  private static final String BELIEVES = "old one believes after SIGCONT";
+  private static final String STALE_BELIEF = "old one believes after SIGCONT";
   private static final String ACCEPTED = "its writes accepted";
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  /** Until another's start is over: the old one goes on on a quiet machine. */
+  /**
+   * Long enough for the successor to finish starting, so that the old leader resumes on an idle
+   * machine.
+   */
   private static final long PAUSE_MILLIS = 1_500;
 
-  /** Until the old one stands again, and the next one has renewed often enough to be missed. */
+  /**
+   * Long enough for the old leader to rejoin, and for the failure detector to learn the successor's
+   * renewals.
+   */
   private static final long SETTLE_MILLIS = 5_000;
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
-    Figure believes = measured.beside(BELIEVES, "ms");
+    Figure staleBelief = measured.beside(STALE_BELIEF, "ms");
     Figure accepted = measured.beside(ACCEPTED, "writes");
     for (int i = 0; i < times; i++) {
-      Candidates.Leader old = deployment.electorate().awaitLeader(0);
+      Candidates.Leader old = deployment.candidates().awaitLeader(0);
       long paused = deployment.pause(old);
-      measured.addNanos(deployment.electorate().awaitLeader(old.token()).electedNanos() - paused);
+      measured.addNanos(deployment.candidates().awaitLeader(old.token()).electedNanos() - paused);
       Thread.sleep(PAUSE_MILLIS);
-      // It finds the order before it can have heard anything.
+      // Sent before SIGCONT, so that it reads the command before any message from the coordinator.
       old.candidate().child().say("try");
       long resumed = deployment.resume(old);
-      believes.addNanos(Math.max(0, Candidates.awaitStop(old) - resumed));
+      staleBelief.addNanos(Math.max(0, Candidates.awaitStop(old) - resumed));
       accepted.add(acceptedWrites(old));
       Thread.sleep(SETTLE_MILLIS);
     }
@@ -44,7 +51,7 @@ public final class PauseBenchmark implements Workload {
   private static int acceptedWrites(Candidates.Leader old) throws InterruptedException {
     CandidateProcess.Line late =
         old.candidate()
-            .await(PausedLeaderWrite.decided(old.token()), PATIENCE)
+            .await(PausedLeaderWrite.isFinalOutcome(old.token()), TIMEOUT)
             .orElseThrow(
                 () ->
                     new IllegalStateException(

@@ -18,7 +18,7 @@ import java.util.List;
 
 /** A PostgreSQL or MariaDB server on the loopback address that counts its statements. */
 public final class BenchDatabase {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final String NAME = "postgres";
 
   private static final String MARIADB =
@@ -68,7 +68,7 @@ public final class BenchDatabase {
 
   private ChildProcess start() throws InterruptedException {
     ChildProcess started = children.start(command, NAME, line -> {});
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     while (started.isAlive() && System.nanoTime() - deadline < 0) {
       try {
         DriverManager.getConnection(url(NAME)).close();
@@ -83,7 +83,7 @@ public final class BenchDatabase {
   /** As {@code pg_ctl restart} does by default: open transactions are rolled back. */
   void restart() throws InterruptedException {
     server.signal("INT");
-    if (!server.awaitEnd(PATIENCE)) {
+    if (!server.awaitEnd(TIMEOUT)) {
       throw new IllegalStateException("PostgreSQL did not stop: " + children.lastWords(NAME));
     }
     server = start();
@@ -93,8 +93,8 @@ public final class BenchDatabase {
   public static void requireInstalled() {
     Postgres.missing()
         .ifPresent(
-            why -> {
-              throw CommandFailedException.badInput(why);
+            reason -> {
+              throw CommandFailedException.badInput(reason);
             });
   }
 

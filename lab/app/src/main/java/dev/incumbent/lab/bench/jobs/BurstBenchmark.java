@@ -29,12 +29,12 @@ public final class BurstBenchmark implements AutoCloseable {
   public static final String NAME = "jobs-burst";
 
   private static final String PEER_MAIN = "dev.incumbent.lab.peers.DbSchedulerBurstReplica";
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
 
-  /** Counting starts this long before the instant, so that it includes campaigns ahead. */
+  /** Counting starts this long before the due time, so that it includes early campaigns. */
   private static final Duration BEFORE = Duration.ofSeconds(5);
 
-  /** And it ends this long after the last run, so that it includes the resignations. */
+  /** Counting ends this long after the last run, so that it includes the resignations. */
   private static final Duration AFTER = Duration.ofMillis(1_500);
 
   /** The first estimate of how long the replicas take to schedule their jobs. */
@@ -43,7 +43,7 @@ public final class BurstBenchmark implements AutoCloseable {
   private static final Duration SETUP_PER_JOB = Duration.ofMillis(5);
   private static final int SETUP_FACTOR = 3;
 
-  /** The first round finds the JVMs cold, and the last one warm. */
+  /** The JVMs are cold in the first round, and warm in the last. */
   private static final int ROUNDS = 5;
 
   /** {@link JobWorkload#TABLE}, and the function that the jobs call, in seconds. */
@@ -52,17 +52,17 @@ public final class BurstBenchmark implements AutoCloseable {
           + " clock_timestamp() RETURNS double NO SQL RETURN unix_timestamp(sysdate(6))";
 
   /**
-   * A scheduler.
+   * A compared scheduler.
    *
-   * @param classes come first on its replicas' class path
+   * @param classes the first entry of its replicas' class path
    */
-  private record BurstSide(String label, ComparedScheduler scheduler, Path classes) {}
+  private record BurstSystem(String label, ComparedScheduler scheduler, Path classes) {}
 
   /**
-   * One case.
+   * One test case.
    *
    * @param latency added to each round trip to the database
-   * @param spread whether one job is due per second instead
+   * @param spread whether one job is due per second, instead of all together
    */
   public record Burst(int count, Duration latency, boolean spread) {
     @Override
@@ -72,7 +72,7 @@ public final class BurstBenchmark implements AutoCloseable {
     }
   }
 
-  private final List<BurstSide> sides = new ArrayList<>();
+  private final List<BurstSystem> systems = new ArrayList<>();
   private final Duration limit;
   private final boolean mariadb;
   private final Consumer<String> progress;
@@ -97,13 +97,14 @@ public final class BurstBenchmark implements AutoCloseable {
     ComparedScheduler peer = ComparedScheduler.DB_SCHEDULER;
     for (String name : against.isEmpty() && !mariadb ? List.of(peer.label) : against) {
       if (name.endsWith(".jar") && Files.isRegularFile(Path.of(name))) {
-        sides.add(new BurstSide(name, ComparedScheduler.INCUMBENT, Path.of(name).toAbsolutePath()));
+        systems.add(
+            new BurstSystem(name, ComparedScheduler.INCUMBENT, Path.of(name).toAbsolutePath()));
       } else if (name.equals(peer.label) && !mariadb) {
         if (!Files.isRegularFile(peers)) {
           throw CommandFailedException.badInput(
               "db-scheduler is not built. Run ./incumbent bench jobs-burst in a checkout, or add --against none");
         }
-        sides.add(new BurstSide(name, peer, peers));
+        systems.add(new BurstSystem(name, peer, peers));
       } else if (!name.equals("none")) {
         throw CommandFailedException.badInput(
             "--against '%s' is unknown: allowed %snone, or the jar of another version"
@@ -119,8 +120,9 @@ public final class BurstBenchmark implements AutoCloseable {
     this.directory = new TemporaryDirectory("incumbent-bench-burst");
     this.replicaProcesses = new ChildProcesses(directory.path());
     this.serverProcesses = new ChildProcesses(directory.path());
-    // With an entry first, this version cannot use the launcher's class archive either.
-    sides.add(0, new BurstSide("incumbent", ComparedScheduler.INCUMBENT, directory.path()));
+    // A first entry also stops this version from using the launcher's class archive, like the
+    // others.
+    systems.add(0, new BurstSystem("incumbent", ComparedScheduler.INCUMBENT, directory.path()));
   }
 
   /** The directory with the database and the logs, until this is closed. */
@@ -132,22 +134,23 @@ public final class BurstBenchmark implements AutoCloseable {
     BenchDatabase server = new BenchDatabase(serverProcesses, directory().resolve("data"), mariadb);
     List<BurstResult> results = new ArrayList<>();
     for (Burst burst : bursts) {
-      for (BurstSide side : sides) {
-        progress.accept("measuring " + side.label() + " with " + burst);
-        results.addAll(measure(server, side, burst));
+      for (BurstSystem system : systems) {
+        progress.accept("measuring " + system.label() + " with " + burst);
+        results.addAll(measure(server, system, burst));
       }
     }
     return new BurstReport(server.dialect(), results);
   }
 
   /**
-   * The instant is part of each job's definition, so a slow setup starts again with a later one.
+   * The due time is part of each job's definition, so a setup that is too slow restarts with a
+   * later one.
    */
-  private List<BurstResult> measure(BenchDatabase server, BurstSide side, Burst burst)
+  private List<BurstResult> measure(BenchDatabase server, BurstSystem system, Burst burst)
       throws InterruptedException {
     Duration setup = SETUP.plus(SETUP_PER_JOB.multipliedBy(burst.count()));
     while (true) {
-      Trial trial = new Trial(server, side, burst);
+      Trial trial = new Trial(server, system, burst);
       try (LatencyProxy proxy = new LatencyProxy(server.port())) {
         List<BurstResult> rounds = trial.run(proxy, setup);
         if (rounds.size() == ROUNDS) {
@@ -158,8 +161,9 @@ public final class BurstBenchmark implements AutoCloseable {
       } finally {
         trial.kill();
       }
-      String late = side.label() + " did not schedule its jobs within " + setup.toSeconds() + " s";
-      if (setup.compareTo(PATIENCE) > 0) {
+      String late =
+          system.label() + " did not schedule its jobs within " + setup.toSeconds() + " s";
+      if (setup.compareTo(TIMEOUT) > 0) {
         throw new IllegalStateException(late);
       }
       progress.accept(late + "; starting again with more time");
@@ -170,7 +174,7 @@ public final class BurstBenchmark implements AutoCloseable {
   /** One scheduler's replicas in one database. */
   private final class Trial {
     private final BenchDatabase server;
-    private final BurstSide side;
+    private final BurstSystem system;
     private final Burst burst;
     private final String database = "burst_" + databases++;
     private final List<ChildProcess> replicas = new ArrayList<>();
@@ -178,18 +182,18 @@ public final class BurstBenchmark implements AutoCloseable {
     private final Set<String> ready = ConcurrentHashMap.newKeySet();
     private final Set<String> ended = ConcurrentHashMap.newKeySet();
 
-    Trial(BenchDatabase server, BurstSide side, Burst burst) {
+    Trial(BenchDatabase server, BurstSystem system, Burst burst) {
       this.server = server;
-      this.side = side;
+      this.system = system;
       this.burst = burst;
     }
 
     /** Ends early if the replicas took longer than {@code setup} to schedule the jobs. */
     List<BurstResult> run(LatencyProxy proxy, Duration setup)
         throws InterruptedException, SQLException {
-      String tables = JobWorkload.TABLE + "; " + side.scheduler().tables;
+      String tables = JobWorkload.TABLE + "; " + system.scheduler().tables;
       server.create(database, mariadb ? MARIADB_TABLES : tables);
-      if (side.scheduler() == ComparedScheduler.INCUMBENT) {
+      if (system.scheduler() == ComparedScheduler.INCUMBENT) {
         BurstHistory.fill(server, database, burst.count());
       }
       start(server.url(database, burst.latency().isZero() ? server.port() : proxy.port()));
@@ -231,7 +235,7 @@ public final class BurstBenchmark implements AutoCloseable {
       server.numbers(database, query).forEach(lateness::add);
       double runs = Math.max(1, lateness.count());
       return new BurstResult(
-          side.label(),
+          system.label(),
           burst,
           round,
           lateness,
@@ -246,20 +250,21 @@ public final class BurstBenchmark implements AutoCloseable {
 
     private void start(String url) throws InterruptedException {
       for (int i = 0; i < SchedulerReplicas.COUNT; i++) {
-        String name = side.scheduler().label + "-" + i;
-        boolean isOurs = side.scheduler() == ComparedScheduler.INCUMBENT;
-        String rest = isOurs ? File.pathSeparator + System.getProperty("java.class.path") : "";
-        List<String> call = List.of(isOurs ? BurstReplica.class.getName() : PEER_MAIN, url, "" + i);
+        String name = system.scheduler().label + "-" + i;
+        boolean isIncumbent = system.scheduler() == ComparedScheduler.INCUMBENT;
+        String rest = isIncumbent ? File.pathSeparator + System.getProperty("java.class.path") : "";
+        List<String> mainAndArgs =
+            List.of(isIncumbent ? BurstReplica.class.getName() : PEER_MAIN, url, "" + i);
         replicas.add(
             replicaProcesses.javaOn(
-                Path.of(side.classes() + rest),
+                Path.of(system.classes() + rest),
                 name,
-                SchedulerReplicas.VM,
-                call,
+                SchedulerReplicas.JVM_OPTIONS,
+                mainAndArgs,
                 line -> printed(name, line)));
       }
-      if (!await(Instant.now().plus(PATIENCE), () -> started.size() == replicas.size())) {
-        throw new IllegalStateException("the replicas of " + side.label() + " did not start");
+      if (!await(Instant.now().plus(TIMEOUT), () -> started.size() == replicas.size())) {
+        throw new IllegalStateException("the replicas of " + system.label() + " did not start");
       }
     }
 
@@ -292,13 +297,13 @@ public final class BurstBenchmark implements AutoCloseable {
     void kill() throws InterruptedException {
       for (ChildProcess replica : replicas) {
         replica.crash();
-        boolean unused = replica.awaitEnd(PATIENCE);
+        boolean unused = replica.awaitEnd(TIMEOUT);
       }
       replicas.clear();
     }
   }
 
-  /** Ends every process, and deletes their data. Idempotent. */
+  /** Stops every process, and deletes their data. Idempotent. */
   @Override
   public synchronized void close() {
     replicaProcesses.close();

@@ -10,7 +10,9 @@ import dev.incumbent.jobs.JobStore;
 import dev.incumbent.lab.harness.BurstWorkload;
 import java.sql.SQLException;
 
-/** Gives Incumbent's tables the size that they have after many runs, because that costs more. */
+/**
+ * Fills Incumbent's tables to the size that they have after many runs, at which a run costs more.
+ */
 final class BurstHistory {
   /** As many as an election's record keeps. */
   private static final int LEADERSHIPS = 20;

@@ -32,7 +32,7 @@ public final class BurstReport {
       return (long) burst.count() - lateness.count();
     }
 
-    boolean isOurs() {
+    boolean isIncumbent() {
       return scheduler.equals(ComparedScheduler.INCUMBENT.label);
     }
   }
@@ -45,10 +45,10 @@ public final class BurstReport {
     this.results = List.copyOf(results);
   }
 
-  /** What Incumbent did wrong. Other schedulers and versions are only reported. */
+  /** Incumbent's violations. Other schedulers and versions are only reported. */
   public List<String> violations() {
     return results.stream()
-        .filter(it -> it.isOurs() && it.missed() + it.doubled() > 0)
+        .filter(it -> it.isIncumbent() && it.missed() + it.doubled() > 0)
         .map(it -> "%s: %d missed, %d doubled".formatted(it.burst(), it.missed(), it.doubled()))
         .toList();
   }
@@ -61,7 +61,7 @@ public final class BurstReport {
         "Round 1 is cold and the last is warm. Database: " + database + ", with a full history.");
     lines.add(machine);
     for (BurstResult result : results) {
-      if (result.isOurs() && result.round() == 1) {
+      if (result.isIncumbent() && result.round() == 1) {
         lines.add("\n" + result.burst());
         lines.add(
             ROW.formatted(

@@ -41,11 +41,11 @@ enum ComparedScheduler {
   final String mainClass;
   final String variant;
 
-  ComparedScheduler(String label, String settings, String tables, List<String> call) {
+  ComparedScheduler(String label, String settings, String tables, List<String> mainAndArgs) {
     this.label = label;
     this.settings = settings;
     this.tables = tables;
-    this.mainClass = call.get(0);
-    this.variant = call.size() > 1 ? call.get(1) : "default";
+    this.mainClass = mainAndArgs.get(0);
+    this.variant = mainAndArgs.size() > 1 ? mainAndArgs.get(1) : "default";
   }
 }

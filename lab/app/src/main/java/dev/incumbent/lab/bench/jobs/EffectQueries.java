@@ -5,7 +5,7 @@ import dev.incumbent.lab.harness.JobWorkload;
 import java.time.Instant;
 
 /**
- * Judges one scheduler by what is committed in its database, for the instants from {@code from} up
+ * Checks one scheduler by the rows committed in its database, for the instants from {@code from} up
  * to but excluding {@code to}.
  */
 record EffectQueries(BenchDatabase server, String database, Instant from, Instant to) {
@@ -51,7 +51,7 @@ record EffectQueries(BenchDatabase server, String database, Instant from, Instan
     return figure;
   }
 
-  /** The control's writes that follow a write with a larger token. */
+  /** The number of the control job's writes that follow a write with a larger token. */
   long staleSteps(boolean fenced) {
     return count(
         ("SELECT count(*) FROM (SELECT token, max(token) OVER (ORDER BY id) AS newest FROM step"

@@ -133,26 +133,26 @@ public final class JobsBenchmark implements AutoCloseable {
 
   private JobsReport measure() throws InterruptedException {
     BenchDatabase server = new BenchDatabase(serverProcesses, directory.path().resolve("postgres"));
-    Map<ComparedScheduler, SchedulerReplicas> sides = start(server, false);
+    Map<ComparedScheduler, SchedulerReplicas> replicaSets = start(server, false);
     Instant from = Instant.now().truncatedTo(ChronoUnit.SECONDS).plusSeconds(1);
     Instant to = from.plus(duration);
-    EffectQueries ours =
+    EffectQueries incumbentEffects =
         new EffectQueries(server, database(ComparedScheduler.INCUMBENT, false), from, to);
     progress.accept("injecting faults for " + JobSchedule.text(duration));
-    injectFaults(server, sides);
+    injectFaults(server, replicaSets);
     long drainNanos = System.nanoTime();
     do {
       Thread.sleep(1_000);
-      for (SchedulerReplicas replicas : sides.values()) {
+      for (SchedulerReplicas replicas : replicaSets.values()) {
         replicas.superviseUntil(System.nanoTime());
       }
     } while (System.nanoTime() - drainNanos
-        < (ours.missed() > 0 ? MAX_DRAIN : MIN_DRAIN).toNanos());
-    for (SchedulerReplicas replicas : sides.values()) {
+        < (incumbentEffects.missed() > 0 ? MAX_DRAIN : MIN_DRAIN).toNanos());
+    for (SchedulerReplicas replicas : replicaSets.values()) {
       replicas.kill();
     }
     Map<ComparedScheduler, FaultResult> results = new EnumMap<>(ComparedScheduler.class);
-    sides.forEach(
+    replicaSets.forEach(
         (scheduler, replicas) ->
             results.put(
                 scheduler,
@@ -163,43 +163,45 @@ public final class JobsBenchmark implements AutoCloseable {
         (int) duration.dividedBy(CYCLE),
         results,
         measureIdle(server),
-        ours.staleSteps(true),
-        ours.staleSteps(false));
+        incumbentEffects.staleSteps(true),
+        incumbentEffects.staleSteps(false));
   }
 
   private Map<ComparedScheduler, SchedulerReplicas> start(BenchDatabase server, boolean idle)
       throws InterruptedException {
     progress.accept("starting the replicas with " + (idle ? "idle" : "busy") + " jobs");
-    Map<ComparedScheduler, SchedulerReplicas> sides = new EnumMap<>(ComparedScheduler.class);
+    Map<ComparedScheduler, SchedulerReplicas> replicaSets = new EnumMap<>(ComparedScheduler.class);
     for (ComparedScheduler scheduler : schedulers) {
       String database = database(scheduler, idle);
       server.create(
           database, JobWorkload.TABLE + "; CREATE INDEX ON effect (id); " + scheduler.tables);
       JobWorkload workload = new JobWorkload(server.url(database), idle);
-      sides.put(scheduler, new SchedulerReplicas(replicaProcesses, scheduler, workload, peers));
+      replicaSets.put(
+          scheduler, new SchedulerReplicas(replicaProcesses, scheduler, workload, peers));
     }
-    for (SchedulerReplicas replicas : sides.values()) {
+    for (SchedulerReplicas replicas : replicaSets.values()) {
       replicas.awaitReady();
     }
-    return sides;
+    return replicaSets;
   }
 
   private static String database(ComparedScheduler scheduler, boolean idle) {
     return scheduler.name().toLowerCase(Locale.ROOT) + (idle ? "_idle" : "");
   }
 
-  private void injectFaults(BenchDatabase server, Map<ComparedScheduler, SchedulerReplicas> sides)
+  private void injectFaults(
+      BenchDatabase server, Map<ComparedScheduler, SchedulerReplicas> replicaSets)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     List<Future<Boolean>> running = new ArrayList<>();
-    for (SchedulerReplicas replicas : sides.values()) {
+    for (SchedulerReplicas replicas : replicaSets.values()) {
       running.add(injectors.submit(() -> injectFaults(replicas, startNanos)));
     }
     TimeUnit.SECONDS.sleep(LAST_FAULT_SECOND);
     server.restart();
     try {
-      for (Future<Boolean> side : running) {
-        boolean unused = side.get();
+      for (Future<Boolean> injection : running) {
+        boolean unused = injection.get();
       }
     } catch (ExecutionException e) {
       throw new IllegalStateException("a fault could not be injected: " + e.getCause(), e);
@@ -228,7 +230,7 @@ public final class JobsBenchmark implements AutoCloseable {
   /** Per second, of all three replicas together. */
   private Map<ComparedScheduler, StatementCount> measureIdle(BenchDatabase server)
       throws InterruptedException {
-    Map<ComparedScheduler, SchedulerReplicas> sides = start(server, true);
+    Map<ComparedScheduler, SchedulerReplicas> replicaSets = start(server, true);
     Thread.sleep(IDLE_SETTLE.toMillis());
     Map<ComparedScheduler, StatementCount> counts = new EnumMap<>(ComparedScheduler.class);
     schedulers.forEach(it -> counts.put(it, server.count(database(it, true))));
@@ -241,13 +243,13 @@ public final class JobsBenchmark implements AutoCloseable {
               (after.statements() - before.statements()) / seconds,
               (after.writes() - before.writes()) / seconds);
         });
-    for (SchedulerReplicas replicas : sides.values()) {
+    for (SchedulerReplicas replicas : replicaSets.values()) {
       replicas.kill();
     }
     return counts;
   }
 
-  /** Ends every process, and deletes their data. Idempotent. */
+  /** Stops every process, and deletes their data. Idempotent. */
   @Override
   public synchronized void close() {
     injectors.shutdownNow();

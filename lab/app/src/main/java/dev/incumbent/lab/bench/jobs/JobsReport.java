@@ -65,13 +65,13 @@ public final class JobsReport {
     this.staleUnfenced = staleUnfenced;
   }
 
-  /** What Incumbent did wrong. Other schedulers are only reported. */
+  /** Incumbent's violations. Other schedulers are only reported. */
   public List<String> violations() {
-    FaultResult ours = result(ComparedScheduler.INCUMBENT);
+    FaultResult incumbent = result(ComparedScheduler.INCUMBENT);
     List<String> found = new ArrayList<>();
-    addIfAny(found, ours.doubled(), "doubled effects");
-    addIfAny(found, ours.missed(), "missed runs");
-    addIfAny(found, ours.stale(), "stale commits");
+    addIfAny(found, incumbent.doubled(), "doubled effects");
+    addIfAny(found, incumbent.missed(), "missed runs");
+    addIfAny(found, incumbent.stale(), "stale commits");
     addIfAny(found, staleFenced, "stale writes through the fence");
     return found;
   }

@@ -17,7 +17,7 @@ import java.util.concurrent.locks.LockSupport;
 
 /**
  * Forwards loopback connections, and adds latency as a distant network does: pipelined data is
- * delayed once. A connection ends with either of its ends.
+ * delayed once. A connection closes when either end closes it.
  */
 final class LatencyProxy implements AutoCloseable {
   private static final int BACKLOG = 256;
@@ -44,7 +44,7 @@ final class LatencyProxy implements AutoCloseable {
     oneWayNanos = roundTrip.toNanos() / 2;
   }
 
-  /** How often a client has sent something after an answer of the server. */
+  /** The number of times that a client has sent data after a response from the server. */
   long roundTrips() {
     return roundTrips.sum();
   }
@@ -75,17 +75,17 @@ final class LatencyProxy implements AutoCloseable {
           n = from.getInputStream().read(buffer)) {
         onData.run();
         byte[] data = Arrays.copyOf(buffer, n);
-        later(writer, () -> to.getOutputStream().write(data));
+        runAfterDelay(writer, () -> to.getOutputStream().write(data));
       }
     } catch (IOException e) {
       // A reset ends the connection as a close does.
     }
-    later(writer, to);
+    runAfterDelay(writer, to);
     writer.shutdown();
   }
 
   /** Keeps the order, also if the delay has just been lowered. */
-  private void later(ExecutorService writer, Closeable action) {
+  private void runAfterDelay(ExecutorService writer, Closeable action) {
     long dueNanos = System.nanoTime() + oneWayNanos;
     var unused =
         writer.submit(

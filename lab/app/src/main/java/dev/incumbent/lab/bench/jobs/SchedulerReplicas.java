@@ -16,18 +16,18 @@ import java.util.Set;
 import java.util.concurrent.TimeUnit;
 
 /**
- * One scheduler's three replicas, and the faults that hit them. A replica that has ended is started
- * again, as an orchestrator would do.
+ * One scheduler's three replicas, and the faults that are injected into them. A replica that has
+ * exited is restarted, as an orchestrator would do.
  *
- * <p>One thread at a time injects faults. The replicas' lines arrive on threads of their own.
+ * <p>One thread at a time injects faults. The replicas' output arrives on other threads.
  */
 final class SchedulerReplicas {
-  /** Longer than every side's lease, except that of db-scheduler at its defaults. */
+  /** Longer than every scheduler's lease, except that of db-scheduler at its defaults. */
   static final Duration PAUSE = Duration.ofSeconds(25);
 
   static final int COUNT = 3;
-  static final List<String> VM = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1");
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
+  static final List<String> JVM_OPTIONS = List.of("-Xmx128m", "-XX:TieredStopAtLevel=1");
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
   private static final Duration INTO_RUN = Duration.ofMillis(500);
 
   /** Keeps the start of a JVM out of the first seconds after a crash. */
@@ -42,7 +42,7 @@ final class SchedulerReplicas {
   private static final class ReplicaState {
     final Set<String> running = new HashSet<>();
     boolean ready;
-    long startNanos = System.nanoTime() - PATIENCE.toNanos();
+    long startNanos = System.nanoTime() - TIMEOUT.toNanos();
     long stepNanos = startNanos;
   }
 
@@ -74,7 +74,7 @@ final class SchedulerReplicas {
   private Replica start(int number) {
     ReplicaState state = new ReplicaState();
     String name = scheduler.label + "-" + number;
-    List<String> call =
+    List<String> mainAndArgs =
         List.of(
             scheduler.mainClass,
             workload.url(),
@@ -82,8 +82,8 @@ final class SchedulerReplicas {
             scheduler.variant);
     return new Replica(
         scheduler == ComparedScheduler.INCUMBENT
-            ? children.java(name, VM, call, line -> printed(state, line))
-            : children.javaOn(peers, name, VM, call, line -> printed(state, line)),
+            ? children.java(name, JVM_OPTIONS, mainAndArgs, line -> printed(state, line))
+            : children.javaOn(peers, name, JVM_OPTIONS, mainAndArgs, line -> printed(state, line)),
         state);
   }
 
@@ -105,7 +105,7 @@ final class SchedulerReplicas {
   }
 
   synchronized void awaitReady() throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
     for (Replica replica : replicas) {
       while (!replica.state().ready) {
         String name = replica.process().name();
@@ -117,7 +117,7 @@ final class SchedulerReplicas {
     }
   }
 
-  /** Waits until {@code System.nanoTime} has reached the value, and restarts ended replicas. */
+  /** Restarts exited replicas until {@code System.nanoTime} has reached the value. */
   void superviseUntil(long nanos) throws InterruptedException {
     do {
       for (int i = 0; i < COUNT; i++) {
@@ -141,7 +141,7 @@ final class SchedulerReplicas {
     Thread.sleep(RESTART_DELAY.toMillis());
   }
 
-  /** SIGSTOP in the middle of a run, and of the control's if there is one. */
+  /** SIGSTOP in the middle of a run, and of the control job's run if there is one. */
   void pause() throws InterruptedException {
     ChildProcess victim = awaitVictim(scheduler == ComparedScheduler.INCUMBENT).process();
     victim.signal("STOP");
@@ -154,7 +154,10 @@ final class SchedulerReplicas {
     awaitVictim(false).process().signal("TERM");
   }
 
-  /** The next replica that starts a run, a little later; in the end, any that is running. */
+  /**
+   * Returns the next replica that starts a run, shortly after that start. If none does in time,
+   * returns any running replica.
+   */
   private Replica awaitVictim(boolean withControl) throws InterruptedException {
     long since = System.nanoTime();
     Optional<Replica> victim = Optional.empty();
@@ -163,7 +166,7 @@ final class SchedulerReplicas {
         wait(100);
         long now = System.nanoTime();
         boolean isLate = now - since > VICTIM_WAIT.toNanos();
-        if (now - since > PATIENCE.toNanos()) {
+        if (now - since > TIMEOUT.toNanos()) {
           throw new IllegalStateException("no replica of " + scheduler.label + " is running");
         }
         victim =
@@ -201,7 +204,7 @@ final class SchedulerReplicas {
   void kill() throws InterruptedException {
     replicas.forEach(it -> it.process().crash());
     for (Replica replica : replicas) {
-      boolean unused = replica.process().awaitEnd(PATIENCE);
+      boolean unused = replica.process().awaitEnd(TIMEOUT);
     }
   }
 }

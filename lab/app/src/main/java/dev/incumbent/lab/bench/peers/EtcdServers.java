@@ -6,7 +6,7 @@ import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Host;
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.ServerStart;
 import java.io.IOException;
 import java.io.InputStream;
@@ -22,7 +22,7 @@ import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 
-/** Three etcd processes on loopback, or each on a host of a reachable lab. */
+/** Three etcd processes, on loopback or on the hosts of a network lab. */
 public final class EtcdServers implements PeerServers {
   private static final int TIMEOUT_MILLIS = 2_000;
 
@@ -30,7 +30,7 @@ public final class EtcdServers implements PeerServers {
   private final Path directory;
   private final List<String> options;
   private final List<Host> hosts;
-  private final List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
+  private final List<Integer> ports = Ports.free(2 * IncumbentSystem.SERVERS);
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   EtcdServers(ChildProcesses children, Path directory, List<String> options) {
@@ -47,22 +47,22 @@ public final class EtcdServers implements PeerServers {
 
   @Override
   public void start() throws InterruptedException {
-    for (int i = 0; i < OurSystem.SERVERS; i++) {
+    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
       start(i);
     }
-    for (int i = 0; i < OurSystem.SERVERS; i++) {
+    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
       int server = i;
       ServerStart.await(children, process(i), () -> isHealthy(server));
     }
   }
 
   @Override
-  public long restartNanos(int server) throws InterruptedException {
-    ServerStart.end(process(server));
-    long begin = System.nanoTime();
+  public long timeRestartNanos(int server) throws InterruptedException {
+    ServerStart.stop(process(server));
+    long startNanos = System.nanoTime();
     start(server);
     ServerStart.await(children, process(server), () -> isHealthy(server));
-    return System.nanoTime() - begin;
+    return System.nanoTime() - startNanos;
   }
 
   private void start(int server) {
@@ -80,19 +80,20 @@ public final class EtcdServers implements PeerServers {
 
   @Override
   public int awaitLeader() throws InterruptedException {
-    return ServerStart.awaitLeader(OurSystem.SERVERS, this::leads);
+    return ServerStart.awaitLeader(IncumbentSystem.SERVERS, this::isLeader);
   }
 
   @Override
   public void restart(int server) throws InterruptedException {
-    long index = index(awaitLeader(), "raftIndex");
+    long index = statusNumber(awaitLeader(), "raftIndex");
     start(server);
-    ServerStart.await(children, process(server), () -> index(server, "raftAppliedIndex") >= index);
+    ServerStart.await(
+        children, process(server), () -> statusNumber(server, "raftAppliedIndex") >= index);
   }
 
   private List<String> command(int server) {
     String cluster =
-        IntStream.range(0, OurSystem.SERVERS)
+        IntStream.range(0, IncumbentSystem.SERVERS)
             .mapToObj(i -> name(i) + "=" + peerUrl(i))
             .collect(Collectors.joining(","));
     List<String> command = new ArrayList<>(List.of("etcd"));
@@ -112,7 +113,7 @@ public final class EtcdServers implements PeerServers {
 
   @Override
   public String endpoints() {
-    return IntStream.range(0, OurSystem.SERVERS)
+    return IntStream.range(0, IncumbentSystem.SERVERS)
         .mapToObj(this::clientUrl)
         .collect(Collectors.joining(","));
   }
@@ -126,29 +127,31 @@ public final class EtcdServers implements PeerServers {
   }
 
   private String peerUrl(int server) {
-    return url(server) + ports.get(OurSystem.SERVERS + server);
+    return url(server) + ports.get(IncumbentSystem.SERVERS + server);
   }
 
   private String url(int server) {
     return "http://" + (hosts.isEmpty() ? "127.0.0.1" : hosts.get(server).address()) + ":";
   }
 
-  /** Asks the leader to hand over, and returns when that server leads. */
+  /** Transfers etcd's leadership to that server, and returns when it leads. */
   public void moveLeader(int server) throws InterruptedException {
     int leader = awaitLeader();
     var unused =
         status(server)
             .map(it -> "{\"targetID\":" + it.getAsJsonObject("header").get("member_id") + "}")
-            .flatMap(target -> ask(leader, "/v3/maintenance/transfer-leadership", target));
-    ServerStart.await(children, process(server), () -> leads(server));
+            .flatMap(target -> request(leader, "/v3/maintenance/transfer-leadership", target));
+    ServerStart.await(children, process(server), () -> isLeader(server));
   }
 
-  /** It answers so only while it sees a leader. */
+  /** A server reports itself healthy only while it sees a leader. */
   private boolean isHealthy(int server) {
-    return ask(server, "/health", "").map(answer -> answer.contains("\"true\"")).orElse(false);
+    return request(server, "/health", "")
+        .map(response -> response.contains("\"true\""))
+        .orElse(false);
   }
 
-  private boolean leads(int server) {
+  private boolean isLeader(int server) {
     return status(server)
         .filter(status -> status.has("leader"))
         .map(
@@ -157,33 +160,33 @@ public final class EtcdServers implements PeerServers {
         .orElse(false);
   }
 
-  /** A number in a server's status; −1 if it does not answer. */
-  public long index(int server, String name) {
+  /** A numeric field of a server's status, or −1 if the server does not respond. */
+  public long statusNumber(int server, String name) {
     return status(server)
         .filter(status -> status.has(name))
         .map(status -> status.get(name).getAsLong())
         .orElse(-1L);
   }
 
-  /** What a server says of itself and of who leads. */
+  /** A server's status, which includes its own id and the leader's. */
   private Optional<JsonObject> status(int server) {
-    return ask(server, "/v3/maintenance/status", "{}")
-        .map(answer -> JsonParser.parseString(answer).getAsJsonObject());
+    return request(server, "/v3/maintenance/status", "{}")
+        .map(response -> JsonParser.parseString(response).getAsJsonObject());
   }
 
-  /** What it answers, if it does; asked by POST if there is anything to post. */
-  private Optional<String> ask(int server, String path, String posted) {
+  /** Sends a GET, or a POST if there is a body. Empty if the server does not respond. */
+  private Optional<String> request(int server, String path, String body) {
     try {
-      URLConnection asked =
+      URLConnection connection =
           URI.create(clientUrl(server) + path).toURL().openConnection(Proxy.NO_PROXY);
-      asked.setConnectTimeout(TIMEOUT_MILLIS);
-      asked.setReadTimeout(TIMEOUT_MILLIS);
-      if (!posted.isEmpty()) {
-        asked.setDoOutput(true);
-        asked.getOutputStream().write(posted.getBytes(StandardCharsets.UTF_8));
+      connection.setConnectTimeout(TIMEOUT_MILLIS);
+      connection.setReadTimeout(TIMEOUT_MILLIS);
+      if (!body.isEmpty()) {
+        connection.setDoOutput(true);
+        connection.getOutputStream().write(body.getBytes(StandardCharsets.UTF_8));
       }
-      try (InputStream answer = asked.getInputStream()) {
-        return Optional.of(new String(answer.readAllBytes(), StandardCharsets.UTF_8));
+      try (InputStream response = connection.getInputStream()) {
+        return Optional.of(new String(response.readAllBytes(), StandardCharsets.UTF_8));
       }
     } catch (IOException e) {
       return Optional.empty();

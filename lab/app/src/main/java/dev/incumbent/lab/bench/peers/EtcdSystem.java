@@ -3,30 +3,34 @@ package dev.incumbent.lab.bench.peers;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
 /**
- * etcd with its own election, through jetcd.
+ * etcd with its own election API, through jetcd.
  *
- * @param leaseSeconds how long a silent candidate keeps the election
- * @param serverOptions in place of the servers' defaults
+ * @param leaseSeconds how long an unresponsive candidate keeps the election
+ * @param serverOptions the options that override the servers' defaults
  */
 public record EtcdSystem(Path jar, String name, int leaseSeconds, List<String> serverOptions)
     implements ComparedSystem {
-  private static final String FAMILY = "dev.incumbent.lab.peers.Etcd";
+  private static final String MAIN_CLASS_PREFIX = "dev.incumbent.lab.peers.Etcd";
 
   @Override
   public SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();
     String options = serverOptions.isEmpty() ? "its defaults" : String.join(" ", serverOptions);
-    settings.put("servers", OurSystem.SERVERS + " processes of this machine's etcd, " + options);
+    settings.put(
+        "servers", IncumbentSystem.SERVERS + " processes of this machine's etcd, " + options);
     settings.put(
         "candidates",
-        OurSystem.CANDIDATES + " JVMs, " + String.join(" ", OurSystem.CANDIDATE_VM) + ", jetcd");
+        IncumbentSystem.CANDIDATES
+            + " JVMs, "
+            + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS)
+            + ", jetcd");
     settings.put("session", "lease of " + leaseSeconds + " s, kept alive");
     settings.put("fence", "none");
     return settings;
@@ -37,7 +41,7 @@ public record EtcdSystem(Path jar, String name, int leaseSeconds, List<String> s
     return PeerDeployment.open(
         directory,
         children -> servers(children, directory),
-        new PeerDeployment.Program(jar, FAMILY, Integer.toString(leaseSeconds)));
+        new PeerDeployment.Program(jar, MAIN_CLASS_PREFIX, Integer.toString(leaseSeconds)));
   }
 
   @Override

@@ -6,7 +6,7 @@ import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.checks.LeadershipRecord;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.ServerCrash;
 import dev.incumbent.lab.bench.deployment.WorkerProcesses;
 import dev.incumbent.lab.bench.deployment.WorkerProgram;
@@ -19,16 +19,16 @@ import java.util.function.Function;
 
 /** A peer's servers, and candidates that use its client. */
 final class PeerDeployment implements Deployment {
-  private static final Duration PATIENCE = Duration.ofSeconds(30);
+  private static final Duration TIMEOUT = Duration.ofSeconds(30);
 
   /**
-   * The programs of a peer.
+   * A peer's client programs.
    *
-   * @param jar all that is on its class path
-   * @param family the beginning of its programs' names: what follows is what each does
-   * @param lease the argument that says how long a silent candidate is waited for
+   * @param jar their whole class path
+   * @param mainClassPrefix the start of their main classes' names; the suffix names the role
+   * @param lease the argument that sets how long an unresponsive candidate keeps the election
    */
-  record Program(Path jar, String family, String lease) {}
+  record Program(Path jar, String mainClassPrefix, String lease) {}
 
   private final Candidates candidates = new Candidates();
   private final ChildProcesses children;
@@ -42,7 +42,7 @@ final class PeerDeployment implements Deployment {
     this.program = program;
   }
 
-  /** Starts the servers, and candidates when they serve. */
+  /** Starts the servers and, when they are ready, the candidates. */
   static Deployment open(
       Path directory, Function<ChildProcesses, PeerServers> servers, Program program)
       throws InterruptedException {
@@ -59,32 +59,38 @@ final class PeerDeployment implements Deployment {
 
   private void start() throws InterruptedException {
     servers.start();
-    for (int seat = 0; seat < OurSystem.CANDIDATES; seat++) {
-      candidates.add(startCandidate(seat, 1));
+    for (int slot = 0; slot < IncumbentSystem.CANDIDATES; slot++) {
+      candidates.add(startCandidate(slot, 1));
     }
     var unused = candidates.awaitLeader(0);
   }
 
-  private CandidateProcess startCandidate(int seat, int incarnation) {
-    String name = "c" + (seat + 1);
+  private CandidateProcess startCandidate(int slot, int incarnation) {
+    String name = "c" + (slot + 1);
     CandidateProcess candidate = new CandidateProcess(name + "." + incarnation);
-    List<String> call = call("Candidate", name);
+    List<String> mainAndArgs = mainAndArgs("Candidate", name);
     candidate.started(
-        children.javaOn(program.jar(), name, OurSystem.CANDIDATE_VM, call, candidate::said));
+        children.javaOn(
+            program.jar(),
+            name,
+            IncumbentSystem.CANDIDATE_JVM_OPTIONS,
+            mainAndArgs,
+            candidate::addLine));
     return candidate;
   }
 
   private ChildProcess startWorker(WorkerProgram role, String name, Consumer<String> lines) {
-    List<String> call = call(role.peers(), name);
-    return children.javaOn(program.jar(), name, OurSystem.WORKER_VM, call, lines);
+    List<String> mainAndArgs = mainAndArgs(role.peerSuffix(), name);
+    return children.javaOn(
+        program.jar(), name, IncumbentSystem.WORKER_JVM_OPTIONS, mainAndArgs, lines);
   }
 
-  private List<String> call(String does, String name) {
-    return List.of(program.family() + does, servers.endpoints(), name, program.lease());
+  private List<String> mainAndArgs(String suffix, String name) {
+    return List.of(program.mainClassPrefix() + suffix, servers.endpoints(), name, program.lease());
   }
 
   @Override
-  public Candidates electorate() {
+  public Candidates candidates() {
     return candidates;
   }
 
@@ -110,7 +116,7 @@ final class PeerDeployment implements Deployment {
 
   @Override
   public long kill(Candidates.Leader leader) throws InterruptedException {
-    ServerCrash crash = crash(leader.seat(), leader.candidate().child());
+    ServerCrash crash = crash(leader.slot(), leader.candidate().child());
     candidates.killed(leader.candidate(), crash.beforeNanos());
     return crash.beforeNanos();
   }
@@ -118,20 +124,20 @@ final class PeerDeployment implements Deployment {
   private static ServerCrash crash(int number, ChildProcess victim) throws InterruptedException {
     long before = victim.crash();
     long after = System.nanoTime();
-    if (!victim.awaitEnd(PATIENCE)) {
+    if (!victim.awaitEnd(TIMEOUT)) {
       throw new IllegalStateException(victim.name() + " survived kill -9");
     }
     return new ServerCrash(number, before, after);
   }
 
   @Override
-  public void revive(int seat) {
-    candidates.replace(seat, startCandidate(seat, candidates.incarnations(seat) + 1));
+  public void replaceCandidate(int slot) {
+    candidates.replace(slot, startCandidate(slot, candidates.incarnations(slot) + 1));
   }
 
   @Override
-  public long restartNanos(int server) throws InterruptedException {
-    return servers.restartNanos(server);
+  public long timeRestartNanos(int server) throws InterruptedException {
+    return servers.timeRestartNanos(server);
   }
 
   @Override
@@ -164,26 +170,26 @@ final class PeerDeployment implements Deployment {
     servers.restart(server);
   }
 
-  /** Those that wait end first: nobody is elected while it ends. */
+  /** Stops the standbys first, so that none is elected during the shutdown. */
   @Override
-  public List<String> endAndJudge() throws InterruptedException {
+  public List<String> stopAndCheck() throws InterruptedException {
     CandidateProcess leader = candidates.awaitLeader(0).candidate();
     List<CandidateProcess> waiting =
-        candidates.seated().stream().filter(candidate -> candidate != leader).toList();
-    List<String> violations = new ArrayList<>(workers.end());
+        candidates.active().stream().filter(candidate -> candidate != leader).toList();
+    List<String> violations = new ArrayList<>(workers.stop());
     for (CandidateProcess candidate : waiting) {
-      end(candidate, violations);
+      stop(candidate, violations);
     }
-    end(leader, violations);
-    violations.addAll(LeadershipRecord.violations(candidates.spells()));
+    stop(leader, violations);
+    violations.addAll(LeadershipRecord.violations(candidates.leaderships()));
     return violations;
   }
 
-  private static void end(CandidateProcess candidate, List<String> violations)
+  private static void stop(CandidateProcess candidate, List<String> violations)
       throws InterruptedException {
     candidate.child().expectEnd();
     candidate.child().say("end");
-    if (!candidate.child().awaitEnd(PATIENCE)) {
+    if (!candidate.child().awaitEnd(TIMEOUT)) {
       violations.add(candidate.process() + " did not end");
     }
   }

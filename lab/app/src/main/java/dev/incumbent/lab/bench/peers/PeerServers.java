@@ -3,14 +3,14 @@ package dev.incumbent.lab.bench.peers;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 
-/** The servers of a peer, one of which leads them. */
+/** The servers of a peer, one of which is their leader. */
 interface PeerServers extends SystemServers {
-  /** Waits until one of them leads them; which, from 0. */
+  /** Waits until a server is the leader, and returns its zero-based index. */
   int awaitLeader() throws InterruptedException;
 
-  /** The process of one, which may have ended. */
+  /** A server's process, which may have exited. */
   ChildProcess process(int server);
 
-  /** Starts one again, on its data; returns when it has caught up with the leader. */
+  /** Restarts a server on its existing data, and returns when it has caught up with the leader. */
   void restart(int server) throws InterruptedException;
 }

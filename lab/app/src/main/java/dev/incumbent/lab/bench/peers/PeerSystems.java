@@ -11,69 +11,72 @@ import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 
-/** Those that ours can be measured against: in a checkout, and where their servers are. */
+/**
+ * Creates the peers that {@code --against} names. They require a source checkout and installed
+ * servers.
+ */
 public final class PeerSystems {
-  /** Where the launcher says that the jar with the peers' clients is. */
+  /** The system property in which the launcher passes the jar with the peers' clients. */
   private static final String JAR_PROPERTY = "incumbent.peers";
 
   private static final String ETCD = "etcd";
   private static final String ZOOKEEPER = "zookeeper";
   private static final List<String> NAMES = List.of(ETCD, ZOOKEEPER);
 
-  /** The servers' own sample configuration. */
-  private static final List<String> SAMPLE =
+  /** ZooKeeper's own sample configuration. */
+  private static final List<String> SAMPLE_CONFIG =
       List.of("tickTime=2000", "initLimit=10", "syncLimit=5");
 
-  /** As soon as silence can be noticed: sessions last two ticks at least. */
+  /** ZooKeeper's fastest failure detection: a session lasts at least two ticks. */
   private static final List<String> SHORT_TICKS =
       List.of("tickTime=200", "initLimit=50", "syncLimit=25");
 
-  /** As soon as silence can be noticed: leases last one and a half election timeouts at least. */
+  /** etcd's fastest failure detection: a lease lasts at least 1.5 election timeouts. */
   private static final List<String> SHORT_TIMEOUTS =
       List.of("--heartbeat-interval=50", "--election-timeout=500");
 
-  /** The suffix that selects only the settings that detect silence soonest. */
+  /** The suffix that selects only the settings with the fastest failure detection. */
   private static final String BEST = "-best";
 
   private PeerSystems() {}
 
-  /** Where the jar with the peers' clients is, if this program was started in a checkout. */
+  /** The jar with the peers' clients. It exists only if this program was started in a checkout. */
   public static Path jar() {
     return Path.of(System.getProperty(JAR_PROPERTY, ""));
   }
 
   /**
-   * The sides of these names, each once, in the order asked for; twice if the benchmark wants their
-   * best settings, too.
+   * Returns the named peers, without duplicates and in the given order. If the benchmark depends on
+   * failure detection, each is followed by its tuned variant.
    *
-   * @param jar with their candidates and clients; a file that need not be there
-   * @throws CommandFailedException as bad input, if one is unknown or cannot be had here
+   * @param jar the jar with their candidates and clients, which may be missing
+   * @throws CommandFailedException as bad input, if a peer is unknown or unavailable
    */
   public static List<ComparedSystem> require(
       Benchmark benchmark, List<String> names, Map<String, String> environment, Path jar) {
-    List<String> systems = names.stream().map(name -> name.replaceFirst(BEST + "$", "")).toList();
-    systems.forEach(name -> requireAllowed(benchmark, name));
+    List<String> baseNames = names.stream().map(name -> name.replaceFirst(BEST + "$", "")).toList();
+    baseNames.forEach(name -> requireAllowed(benchmark, name));
     if (names.isEmpty()) {
       return List.of();
     }
     requireJar(names, jar);
-    if (systems.contains(ETCD)) {
+    if (baseNames.contains(ETCD)) {
       requireEtcd(environment.getOrDefault("PATH", ""));
     }
-    List<String> vm = benchmark.workload().serverVm();
-    List<ComparedSystem> sides = new ArrayList<>();
+    List<String> jvmOptions = benchmark.procedure().serverJvmOptions();
+    List<ComparedSystem> systems = new ArrayList<>();
     for (String name : new LinkedHashSet<>(names)) {
       if (name.endsWith(BEST)) {
-        sides.add(best(systems.get(names.indexOf(name)), jar, vm));
+        systems.add(tuned(baseNames.get(names.indexOf(name)), jar, jvmOptions));
         continue;
       }
-      sides.add(usual(name, jar, vm));
+      systems.add(withDefaults(name, jar, jvmOptions));
       if (benchmark.peerSettings() == Benchmark.PeerSettings.DEFAULT_AND_BEST
           && !names.contains(name + BEST)) {
-        sides.add(best(name, jar, vm));
+        systems.add(tuned(name, jar, jvmOptions));
       }
     }
-    return sides;
+    return systems;
   }
 
   private static void requireAllowed(Benchmark benchmark, String name) {
@@ -86,31 +89,34 @@ public final class PeerSystems {
           "--against '"
               + name
               + "' is refused: "
-              + benchmark.word()
+              + benchmark.name()
               + " is measured of ours alone");
     }
-    if (benchmark.peerSettings() == Benchmark.PeerSettings.ETCD_ALONE && !name.equals(ETCD)) {
+    if (benchmark.peerSettings() == Benchmark.PeerSettings.ETCD_ONLY && !name.equals(ETCD)) {
       throw CommandFailedException.badInput(
           "--against '"
               + name
               + "' is refused: nobody can ask its clients for "
-              + benchmark.word()
+              + benchmark.name()
               + "; allowed "
               + ETCD);
     }
   }
 
-  /** etcd has no default lease: that is the one of its own command line; Curator has a default. */
-  private static ComparedSystem usual(String name, Path jar, List<String> vm) {
+  /**
+   * etcd has no default lease, so this uses that of its command line. Curator has a default session
+   * timeout.
+   */
+  private static ComparedSystem withDefaults(String name, Path jar, List<String> jvmOptions) {
     return name.equals(ETCD)
         ? new EtcdSystem(jar, name, 60, List.of())
-        : new ZooKeeperSystem(jar, name, 60_000, SAMPLE, vm);
+        : new ZooKeeperSystem(jar, name, 60_000, SAMPLE_CONFIG, jvmOptions);
   }
 
-  private static ComparedSystem best(String name, Path jar, List<String> vm) {
+  private static ComparedSystem tuned(String name, Path jar, List<String> jvmOptions) {
     return name.equals(ETCD)
         ? new EtcdSystem(jar, name + BEST, 1, SHORT_TIMEOUTS)
-        : new ZooKeeperSystem(jar, name + BEST, 400, SHORT_TICKS, vm);
+        : new ZooKeeperSystem(jar, name + BEST, 400, SHORT_TICKS, jvmOptions);
   }
 
   private static void requireJar(List<String> names, Path jar) {
@@ -124,8 +130,8 @@ public final class PeerSystems {
   }
 
   private static void requireEtcd(String path) {
-    for (String folder : path.split(File.pathSeparator, -1)) {
-      if (Files.isExecutable(Path.of(folder, "etcd"))) {
+    for (String directory : path.split(File.pathSeparator, -1)) {
+      if (Files.isExecutable(Path.of(directory, "etcd"))) {
         return;
       }
     }

@@ -3,7 +3,7 @@ package dev.incumbent.lab.bench.peers;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.hosts.Ports;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.ServerStart;
 import java.io.IOException;
 import java.io.UncheckedIOException;
@@ -30,43 +30,47 @@ final class ZooKeeperServers implements PeerServers {
   private final Path directory;
   private final Path jar;
   private final List<String> settings;
-  private final List<String> vm;
-  private final List<Integer> ports = Ports.free(3 * OurSystem.SERVERS);
+  private final List<String> jvmOptions;
+  private final List<Integer> ports = Ports.free(3 * IncumbentSystem.SERVERS);
   private final TreeMap<Integer, ChildProcess> running = new TreeMap<>();
 
   ZooKeeperServers(
-      ChildProcesses children, Path directory, Path jar, List<String> settings, List<String> vm) {
+      ChildProcesses children,
+      Path directory,
+      Path jar,
+      List<String> settings,
+      List<String> jvmOptions) {
     this.settings = settings;
     this.children = children;
     this.directory = directory;
     this.jar = jar;
-    this.vm = vm;
+    this.jvmOptions = jvmOptions;
   }
 
   @Override
   public void start() throws InterruptedException {
-    for (int i = 0; i < OurSystem.SERVERS; i++) {
+    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
       configure(i);
       start(i);
     }
-    for (int i = 0; i < OurSystem.SERVERS; i++) {
+    for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
       int server = i;
-      ServerStart.await(children, process(i), () -> serves(server));
+      ServerStart.await(children, process(i), () -> isReady(server));
     }
   }
 
   @Override
-  public long restartNanos(int server) throws InterruptedException {
-    ServerStart.end(process(server));
-    long begin = System.nanoTime();
+  public long timeRestartNanos(int server) throws InterruptedException {
+    ServerStart.stop(process(server));
+    long startNanos = System.nanoTime();
     start(server);
-    ServerStart.await(children, process(server), () -> serves(server));
-    return System.nanoTime() - begin;
+    ServerStart.await(children, process(server), () -> isReady(server));
+    return System.nanoTime() - startNanos;
   }
 
   private void start(int server) {
-    List<String> call = List.of(MAIN, file(server).toString());
-    running.put(server, children.javaOn(jar, name(server), vm, call, line -> {}));
+    List<String> mainAndArgs = List.of(MAIN, file(server).toString());
+    running.put(server, children.javaOn(jar, name(server), jvmOptions, mainAndArgs, line -> {}));
   }
 
   @Override
@@ -81,15 +85,14 @@ final class ZooKeeperServers implements PeerServers {
   @Override
   public int awaitLeader() throws InterruptedException {
     return ServerStart.awaitLeader(
-        OurSystem.SERVERS, server -> tells(server, MODE).equals(Optional.of("leader")));
+        IncumbentSystem.SERVERS, server -> statusField(server, MODE).equals(Optional.of("leader")));
   }
 
   @Override
   public void restart(int server) throws InterruptedException {
-    long transaction = transaction(awaitLeader());
+    long zxid = lastZxid(awaitLeader());
     start(server);
-    ServerStart.await(
-        children, process(server), () -> serves(server) && transaction(server) >= transaction);
+    ServerStart.await(children, process(server), () -> isReady(server) && lastZxid(server) >= zxid);
   }
 
   private void configure(int server) {
@@ -101,9 +104,9 @@ final class ZooKeeperServers implements PeerServers {
       lines.add("clientPort=" + ports.get(server));
       lines.add("clientPortAddress=127.0.0.1");
       lines.add("admin.enableServer=false");
-      for (int i = 0; i < OurSystem.SERVERS; i++) {
-        int quorum = ports.get(OurSystem.SERVERS + i);
-        int election = ports.get(2 * OurSystem.SERVERS + i);
+      for (int i = 0; i < IncumbentSystem.SERVERS; i++) {
+        int quorum = ports.get(IncumbentSystem.SERVERS + i);
+        int election = ports.get(2 * IncumbentSystem.SERVERS + i);
         lines.add("server." + (i + 1) + "=127.0.0.1:" + quorum + ":" + election);
       }
       Files.write(file(server), lines);
@@ -114,7 +117,7 @@ final class ZooKeeperServers implements PeerServers {
 
   @Override
   public String endpoints() {
-    return IntStream.range(0, OurSystem.SERVERS)
+    return IntStream.range(0, IncumbentSystem.SERVERS)
         .mapToObj(i -> "127.0.0.1:" + ports.get(i))
         .collect(Collectors.joining(","));
   }
@@ -127,29 +130,29 @@ final class ZooKeeperServers implements PeerServers {
     return "zookeeper-" + (server + 1);
   }
 
-  /** The last transaction of which a server knows; −1 if it does not answer. */
-  private long transaction(int server) {
-    return tells(server, "Zxid: 0x").map(hex -> Long.parseUnsignedLong(hex, 16)).orElse(-1L);
+  /** The id of a server's last transaction, or −1 if the server does not respond. */
+  private long lastZxid(int server) {
+    return statusField(server, "Zxid: 0x").map(hex -> Long.parseUnsignedLong(hex, 16)).orElse(-1L);
   }
 
-  /** It tells its mode only when it has one. */
-  private boolean serves(int server) {
-    return tells(server, MODE).isPresent();
+  /** A server reports its mode only when it is serving. */
+  private boolean isReady(int server) {
+    return statusField(server, MODE).isPresent();
   }
 
-  /** What a server says behind that word. */
-  private Optional<String> tells(int server, String word) {
+  /** The value after that prefix in the server's response to {@code srvr}. */
+  private Optional<String> statusField(int server, String prefix) {
     try (Socket socket = new Socket()) {
       socket.setSoTimeout(TIMEOUT_MILLIS);
       socket.connect(
           new InetSocketAddress(InetAddress.getLoopbackAddress(), ports.get(server)),
           TIMEOUT_MILLIS);
       socket.getOutputStream().write("srvr".getBytes(StandardCharsets.US_ASCII));
-      byte[] answer = socket.getInputStream().readAllBytes();
-      return new String(answer, StandardCharsets.US_ASCII)
+      byte[] response = socket.getInputStream().readAllBytes();
+      return new String(response, StandardCharsets.US_ASCII)
           .lines()
-          .filter(line -> line.startsWith(word))
-          .map(line -> line.substring(word.length()))
+          .filter(line -> line.startsWith(prefix))
+          .map(line -> line.substring(prefix.length()))
           .findFirst();
     } catch (IOException e) {
       return Optional.empty();

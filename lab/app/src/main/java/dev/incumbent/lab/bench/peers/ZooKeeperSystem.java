@@ -3,7 +3,7 @@ package dev.incumbent.lab.bench.peers;
 import dev.incumbent.cli.dev.ChildProcesses;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.SortedMap;
@@ -12,31 +12,34 @@ import java.util.TreeMap;
 /**
  * ZooKeeper, through Curator's LeaderLatch.
  *
- * @param sessionMillis how long a silent candidate keeps the election, unless the servers allow
- *     less
+ * @param sessionMillis how long an unresponsive candidate keeps the election, unless the servers
+ *     limit it
  * @param serverSettings lines of the servers' configuration
- * @param serverVm the options of the servers' JVMs
  */
 record ZooKeeperSystem(
-    Path jar, String name, int sessionMillis, List<String> serverSettings, List<String> serverVm)
+    Path jar,
+    String name,
+    int sessionMillis,
+    List<String> serverSettings,
+    List<String> serverJvmOptions)
     implements ComparedSystem {
-  private static final String FAMILY = "dev.incumbent.lab.peers.ZooKeeper";
+  private static final String MAIN_CLASS_PREFIX = "dev.incumbent.lab.peers.ZooKeeper";
 
   @Override
   public SortedMap<String, String> settings() {
     SortedMap<String, String> settings = new TreeMap<>();
     settings.put(
         "servers",
-        OurSystem.SERVERS
+        IncumbentSystem.SERVERS
             + " JVMs, "
-            + String.join(" ", serverVm)
+            + String.join(" ", serverJvmOptions)
             + ", "
             + String.join(" ", serverSettings));
     settings.put(
         "candidates",
-        OurSystem.CANDIDATES
+        IncumbentSystem.CANDIDATES
             + " JVMs, "
-            + String.join(" ", OurSystem.CANDIDATE_VM)
+            + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS)
             + ", Curator's LeaderLatch");
     settings.put("session", sessionMillis + " ms asked for");
     settings.put("fence", "none");
@@ -48,11 +51,11 @@ record ZooKeeperSystem(
     return PeerDeployment.open(
         directory,
         children -> servers(children, directory),
-        new PeerDeployment.Program(jar, FAMILY, Integer.toString(sessionMillis)));
+        new PeerDeployment.Program(jar, MAIN_CLASS_PREFIX, Integer.toString(sessionMillis)));
   }
 
   @Override
   public PeerServers servers(ChildProcesses children, Path directory) {
-    return new ZooKeeperServers(children, directory, jar, serverSettings, serverVm);
+    return new ZooKeeperServers(children, directory, jar, serverSettings, serverJvmOptions);
   }
 }

@@ -12,7 +12,7 @@ import dev.incumbent.lab.bench.candidate.BenchCandidate;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.checks.LeadershipRecord;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.BenchmarkResult;
 import dev.incumbent.lab.bench.peers.EtcdServers;
 import dev.incumbent.lab.bench.peers.EtcdSystem;
@@ -29,22 +29,25 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * One system in {@link RegionsBenchmark}: a server in each region, the candidates of one election
- * in the first two, and in the third the leader of another, which is far from the Raft leader.
+ * One system in {@link RegionsBenchmark}. Each region has a server. The first two have the
+ * candidates of one election, and the third has the leader of another, far from the Raft leader.
  *
- * <p>Threads: one at a time.
+ * <p>Not thread-safe.
  */
 abstract class RegionalSystem {
-  private static final Duration PATIENCE = Duration.ofMinutes(1);
+  private static final Duration TIMEOUT = Duration.ofMinutes(1);
   private static final long SAMPLE_MILLIS = 500;
 
-  /** Until a new candidate campaigns, and the failure detector knows every session. */
+  /**
+   * Long enough for a new candidate to campaign, and for the failure detector to know every
+   * session.
+   */
   private static final long SETTLE_MILLIS = 6_000;
 
-  /** Shorter than a preferred node waits, which it can do only once in five minutes. */
+  /** Shorter than the wait of a preferred node, which can take over only once in five minutes. */
   private static final long RETURN_MILLIS = 12_000;
 
-  private final ComparedSystem side;
+  private final ComparedSystem system;
   private final ChildProcesses children;
   private final List<Host> hosts;
   private final Candidates candidates = new Candidates();
@@ -52,8 +55,8 @@ abstract class RegionalSystem {
   private final Figure writes = Figure.millis();
   private long writingToken;
 
-  private RegionalSystem(ComparedSystem side, ChildProcesses children, List<Host> hosts) {
-    this.side = side;
+  private RegionalSystem(ComparedSystem system, ChildProcesses children, List<Host> hosts) {
+    this.system = system;
     this.children = children;
     this.hosts = hosts;
   }
@@ -85,50 +88,52 @@ abstract class RegionalSystem {
 
   private CandidateProcess startCandidate(int region, String election) {
     Host host = hosts.get(region);
-    String name = side.name() + "-" + host.name();
+    String name = system.name() + "-" + host.name();
     CandidateProcess process = new CandidateProcess(name);
     process.started(
-        children.start(host.inside(candidate(region, name, election)), name, process::said));
+        children.start(host.inside(candidate(region, name, election)), name, process::addLine));
     return process;
   }
 
-  /** Samples the leader's consecutive writes, and counts the changes, all of which are needless. */
+  /**
+   * Samples the leader's consecutive writes, and counts leader changes, all of which are needless.
+   */
   void observe(Duration duration) throws InterruptedException {
     long term = term();
-    int elected = elected();
+    int elected = leadershipCount();
     long end = System.nanoTime() + duration.toNanos();
     while (System.nanoTime() - end < 0) {
       nextWrite(candidates.awaitLeader(0), Duration.ofSeconds(10))
           .ifPresentOrElse(it -> writes.addNanos(it.nanos() - it.token()), writes::addNever);
       Thread.sleep(SAMPLE_MILLIS);
     }
-    writes.beside("needless changes", "leaders").add(elected() - elected);
+    writes.beside("needless changes", "leaders").add(leadershipCount() - elected);
     writes.beside("needless Raft terms", "terms").add((double) (term() - term));
   }
 
   /** The line {@code first BEGAN RETURNED} of the next write that is acknowledged. */
-  private Optional<CandidateProcess.Line> nextWrite(Candidates.Leader leader, Duration patience)
+  private Optional<CandidateProcess.Line> nextWrite(Candidates.Leader leader, Duration timeout)
       throws InterruptedException {
     long now = System.nanoTime();
     if (writingToken != leader.token()) {
       writingToken = leader.token();
-      candidates.seated().forEach(it -> it.child().say("rest"));
+      candidates.active().forEach(it -> it.child().say("rest"));
       leader.candidate().child().say("begin");
     }
     leader.candidate().child().say("first " + now);
     return leader
         .candidate()
-        .await(it -> it.word().equals("first") && it.token() - now >= 0, patience);
+        .await(it -> it.event().equals("first") && it.token() - now >= 0, timeout);
   }
 
-  private int elected() {
-    return Stream.of(candidates, distant).mapToInt(it -> it.spells().size()).sum();
+  private int leadershipCount() {
+    return Stream.of(candidates, distant).mapToInt(it -> it.leaderships().size()).sum();
   }
 
   void leadFromPrimary() throws InterruptedException {
     moveRaftLeaderToPrimary();
     Candidates.Leader leader = candidates.awaitLeader(0);
-    if (leader.seat() != 0) {
+    if (leader.slot() != 0) {
       leader.candidate().child().say("end");
       var unused = candidates.awaitLeader(leader.token());
       candidates.replace(1, startCandidate(1, "bench"));
@@ -138,48 +143,54 @@ abstract class RegionalSystem {
 
   void failOver(long cutNanos) throws InterruptedException {
     Candidates.Leader old = candidates.awaitLeader(0);
-    int before = distant.spells().size();
-    if (old.seat() != 0) {
+    int before = distant.leaderships().size();
+    if (old.slot() != 0) {
       return; // An overloaded machine has just cost the primary its leadership.
     }
     candidates.paused(old, cutNanos);
     Figure first = writes.beside("secondary's first write", "ms");
     boolean elected =
         candidates
-            .seated()
+            .active()
             .get(1)
-            .await(it -> it.word().equals("elected") && it.token() > old.token(), PATIENCE)
+            .await(it -> it.event().equals("elected") && it.token() > old.token(), TIMEOUT)
             .isPresent();
     (elected
-            ? nextWrite(candidates.awaitLeader(old.token()), PATIENCE)
+            ? nextWrite(candidates.awaitLeader(old.token()), TIMEOUT)
             : Optional.<CandidateProcess.Line>empty())
         .ifPresentOrElse(it -> first.addNanos(it.nanos() - cutNanos), first::addNever);
     Thread.sleep(SETTLE_MILLIS);
-    writes.beside("third region's changes", "leaders").add(distant.spells().size() - before);
+    writes.beside("third region's changes", "leaders").add(distant.leaderships().size() - before);
   }
 
-  /** Counts what the returning region disturbs. The last time, waits until it leads in Raft. */
+  /**
+   * Counts the changes that the returning region causes. In the last run, also waits until it has
+   * the Raft leader again.
+   */
   void awaitReturn(boolean last) throws InterruptedException {
-    long begin = System.nanoTime();
+    long startNanos = System.nanoTime();
     long term = term();
-    int elected = elected();
+    int elected = leadershipCount();
     Thread.sleep(RETURN_MILLIS);
     writes.beside("return: Raft terms", "terms").add((double) (term() - term));
-    while (last && raftLeader() != 0 && System.nanoTime() - begin < PATIENCE.toNanos()) {
+    while (last && raftLeader() != 0 && System.nanoTime() - startNanos < TIMEOUT.toNanos()) {
       Thread.sleep(SAMPLE_MILLIS);
     }
     if (last) {
       writes
           .beside("return: Raft leader back", "ms")
-          .add(raftLeader() == 0 ? (System.nanoTime() - begin) / 1e6 : Double.POSITIVE_INFINITY);
+          .add(
+              raftLeader() == 0
+                  ? (System.nanoTime() - startNanos) / 1e6
+                  : Double.POSITIVE_INFINITY);
       Thread.sleep(SETTLE_MILLIS);
     }
-    writes.beside("return: changes", "leaders").add(elected() - elected);
+    writes.beside("return: changes", "leaders").add(leadershipCount() - elected);
   }
 
   BenchmarkResult.Measured result() {
     return new BenchmarkResult.Measured(
-        side, writes, LeadershipRecord.violations(candidates.spells()));
+        system, writes, LeadershipRecord.violations(candidates.leaderships()));
   }
 
   /** The built-in cluster, whose node in the primary region is preferred. */
@@ -189,7 +200,7 @@ abstract class RegionalSystem {
     private final Coordinator observer;
 
     BuiltIn(ChildProcesses children, List<Host> hosts, Path directory) {
-      super(new OurSystem(), children, hosts);
+      super(new IncumbentSystem(), children, hosts);
       this.directory = directory;
       this.cluster = LocalCluster.onHosts(children, hosts, 7480, 7580, directory);
       this.observer = Coordinators.connect(cluster.uri(), ClientConfig.of("observer"));
@@ -211,7 +222,7 @@ abstract class RegionalSystem {
     List<String> candidate(int region, String name, String election) {
       return ChildProcesses.javaCommand(
           System.getProperty("java.class.path"),
-          OurSystem.CANDIDATE_VM,
+          IncumbentSystem.CANDIDATE_JVM_OPTIONS,
           List.of(
               "-Dbench.election=" + election,
               BenchCandidate.class.getName(),
@@ -266,7 +277,7 @@ abstract class RegionalSystem {
     List<String> candidate(int region, String name, String election) {
       return ChildProcesses.javaCommand(
           PeerSystems.jar().toString(),
-          OurSystem.CANDIDATE_VM,
+          IncumbentSystem.CANDIDATE_JVM_OPTIONS,
           List.of(
               "dev.incumbent.lab.peers.EtcdCandidate",
               servers.clientUrl(region),
@@ -287,7 +298,7 @@ abstract class RegionalSystem {
 
     @Override
     long term() {
-      return servers.index(1, "raftTerm");
+      return servers.statusNumber(1, "raftTerm");
     }
   }
 }

@@ -44,7 +44,7 @@ public final class RegionsBenchmark {
           MeasuredUnit.MILLIS,
           new Benchmark.Runs(3, 20, 0),
           run -> List.of(),
-          Benchmark.PeerSettings.ETCD_ALONE);
+          Benchmark.PeerSettings.ETCD_ONLY);
 
   private static final int[][] ROUND_TRIP_MILLIS = {{0, 70, 110}, {70, 0, 150}, {110, 150, 0}};
   private static final Duration JITTER = Duration.ofMillis(5);
@@ -56,13 +56,13 @@ public final class RegionsBenchmark {
   private final List<RegionalSystem> systems = new ArrayList<>();
 
   private interface Step {
-    void take(RegionalSystem system) throws Exception;
+    void run(RegionalSystem system) throws Exception;
   }
 
   public RegionsBenchmark(
       Optional<Duration> duration, Optional<Integer> runs, Consumer<String> progress) {
     this.duration = duration.orElse(Duration.ofMinutes(10));
-    this.runs = BENCHMARK.requireRuns(runs.orElse(BENCHMARK.runs().usual()));
+    this.runs = BENCHMARK.requireRuns(runs.orElse(BENCHMARK.runs().byDefault()));
     this.progress = progress;
     if (this.duration.toMinutes() < 1 || this.duration.toSeconds() > 3_600) {
       throw CommandFailedException.badInput("--duration is out of range: expected 1m to 1h");
@@ -108,16 +108,16 @@ public final class RegionsBenchmark {
   }
 
   private void measure(List<Host> hosts) throws InterruptedException {
-    both("starting", RegionalSystem::start);
-    both("writing for " + duration.toSeconds() + " s", it -> it.observe(duration));
+    runOnBoth("starting", RegionalSystem::start);
+    runOnBoth("writing for " + duration.toSeconds() + " s", it -> it.observe(duration));
     for (int run = 1; run <= runs; run++) {
       boolean last = run == runs;
-      both("preparing loss " + run + " of " + runs, RegionalSystem::leadFromPrimary);
+      runOnBoth("preparing loss " + run + " of " + runs, RegionalSystem::leadFromPrimary);
       long cutNanos = System.nanoTime();
       cutPrimary(hosts, true);
-      both("the primary region is cut off", it -> it.failOver(cutNanos));
+      runOnBoth("the primary region is cut off", it -> it.failOver(cutNanos));
       cutPrimary(hosts, false);
-      both("the primary region returns", it -> it.awaitReturn(last));
+      runOnBoth("the primary region returns", it -> it.awaitReturn(last));
     }
   }
 
@@ -128,14 +128,14 @@ public final class RegionsBenchmark {
     }
   }
 
-  private void both(String what, Step step) throws InterruptedException {
-    progress.accept(what);
+  private void runOnBoth(String description, Step step) throws InterruptedException {
+    progress.accept(description);
     ExecutorService threads = Executors.newFixedThreadPool(systems.size());
     List<Future<Boolean>> results = new ArrayList<>();
     for (RegionalSystem system : systems) {
       Callable<Boolean> task =
           () -> {
-            step.take(system);
+            step.run(system);
             return true;
           };
       results.add(threads.submit(task));
@@ -146,7 +146,7 @@ public final class RegionsBenchmark {
           var unused = results.get(i).get();
         } catch (ExecutionException e) {
           throw Comparison.unfinished(
-              systems.get(i).result().side(), new IllegalStateException(e.getMessage(), e));
+              systems.get(i).result().system(), new IllegalStateException(e.getMessage(), e));
         }
       }
     } finally {

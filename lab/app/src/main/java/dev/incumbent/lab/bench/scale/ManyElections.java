@@ -13,15 +13,15 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 
 /**
- * Many elections that one process after another leads, all of one prefix that is new.
+ * A set of elections with a new common prefix, which one process after another leads.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class ManyElections implements AutoCloseable {
-  /** How long anything is waited for. */
+  /** The timeout of every wait. */
   static final Duration LIMIT = Duration.ofSeconds(150);
 
-  private static final long LOOK_MILLIS = 5;
+  private static final long POLL_MILLIS = 5;
 
   private final int elections;
   private final String prefix;
@@ -39,49 +39,52 @@ final class ManyElections implements AutoCloseable {
             IntStream.range(0, elections).mapToObj(i -> new ElectionName(prefix + i)).toList());
   }
 
-  /** So many elections, which nobody stands in yet and whose events are watched. */
+  /** Creates that many elections, without candidates, and starts recording their events. */
   static ManyElections of(Deployment deployment, int elections) {
     String prefix = "m" + Long.toString(System.nanoTime(), Character.MAX_RADIX) + "-";
     return new ManyElections(elections, prefix, deployment);
   }
 
-  /** Tells a process to stand in all. */
+  /** Tells a process to campaign in all elections. */
   void campaign(CandidateProcess candidate) {
     candidates.add(candidate);
     candidate.child().say("campaign " + elections + " " + prefix);
   }
 
-  /** Waits for a process to say that of all; when it was so; empty if not within the limit. */
-  Optional<Long> await(CandidateProcess candidate, String word) throws InterruptedException {
-    long begun = System.nanoTime();
-    Predicate<CandidateProcess.Line> wanted =
-        line -> line.word().equals(word) && line.rest().get(2).equals(prefix);
-    Optional<CandidateProcess.Line> line = candidate.find(wanted);
-    while (line.isEmpty() && System.nanoTime() - begun < LIMIT.toNanos()) {
+  /**
+   * Waits until a process prints that event for the whole set, and returns its time. Empty on a
+   * timeout.
+   */
+  Optional<Long> await(CandidateProcess candidate, String event) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    Predicate<CandidateProcess.Line> matches =
+        line -> line.event().equals(event) && line.arguments().get(2).equals(prefix);
+    Optional<CandidateProcess.Line> line = candidate.find(matches);
+    while (line.isEmpty() && System.nanoTime() - startNanos < LIMIT.toNanos()) {
       if (!candidate.child().isAlive()) {
-        throw new IllegalStateException(candidate.process() + " ended before it said " + word);
+        throw new IllegalStateException(candidate.process() + " ended before it said " + event);
       }
-      Thread.sleep(LOOK_MILLIS);
-      line = candidate.find(wanted);
+      Thread.sleep(POLL_MILLIS);
+      line = candidate.find(matches);
     }
     return line.map(CandidateProcess.Line::nanos);
   }
 
-  /** As {@link #await}, of what has no reason to take that long. */
-  long require(CandidateProcess candidate, String word) throws InterruptedException {
-    return await(candidate, word)
+  /** Like {@link #await}, for an event that must not time out. */
+  long require(CandidateProcess candidate, String event) throws InterruptedException {
+    return await(candidate, event)
         .orElseThrow(
             () ->
                 new IllegalStateException(
                     candidate.process()
                         + " did not say "
-                        + word
+                        + event
                         + " within "
                         + LIMIT.toSeconds()
                         + " s"));
   }
 
-  /** Kills a process; a time at which it still lived. */
+  /** Kills a process, and returns a time at which it was still alive. */
   static long kill(CandidateProcess candidate) throws InterruptedException {
     long killed = candidate.child().crash();
     if (!candidate.child().awaitEnd(LIMIT)) {
@@ -90,12 +93,12 @@ final class ManyElections implements AutoCloseable {
     return killed;
   }
 
-  /** What a process led that was killed then has ended by now. */
+  /** Records the kill of a process whose leaderships have ended by now. */
   void killed(CandidateProcess candidateProcess, String candidate, long atNanos) {
     candidates.killed(candidateProcess, candidate, atNanos);
   }
 
-  /** Tells a process to leave all; it has when this returns. */
+  /** Tells a process to leave all elections, and waits until it has. */
   void leave(CandidateProcess candidate) throws InterruptedException {
     long from = System.nanoTime();
     candidate.child().say("leave");
@@ -103,12 +106,12 @@ final class ManyElections implements AutoCloseable {
     candidates.left(from);
   }
 
-  /** Judges all that happened in them: of peers what was said is all there is. */
-  void judge() throws InterruptedException {
+  /** Checks the elections' history. For a peer, only the processes' own reports are available. */
+  void check() throws InterruptedException {
     workers.report(
         recorder.isPresent()
-            ? recorder.get().judge(candidates)
-            : CandidateGroupCheck.bySaid(candidates));
+            ? recorder.get().check(candidates)
+            : CandidateGroupCheck.ofReports(candidates));
   }
 
   @Override

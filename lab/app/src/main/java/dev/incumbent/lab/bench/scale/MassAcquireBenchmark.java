@@ -8,9 +8,9 @@ import dev.incumbent.lab.bench.driver.Workload;
 import java.util.Optional;
 
 /**
- * One process acquires many elections: from its first campaign until it leads the last.
+ * Measures from one process's first campaign until it leads the last of many elections.
  *
- * @param elections that nobody else stands in
+ * @param elections the number of elections, which have no other candidate
  */
 public record MassAcquireBenchmark(int elections) implements Workload {
   private static final String NAME = "crowd";
@@ -21,16 +21,16 @@ public record MassAcquireBenchmark(int elections) implements Workload {
       CandidateProcess candidate = deployment.workers().get(WorkerProgram.MASS, NAME);
       try (ManyElections manyElections = ManyElections.of(deployment, elections)) {
         manyElections.campaign(candidate);
-        long begun = manyElections.require(candidate, "begun");
-        Optional<Long> all = manyElections.await(candidate, "all");
-        if (all.isPresent()) {
-          measured.addNanos(all.get() - begun);
+        long startNanos = manyElections.require(candidate, "begun");
+        Optional<Long> allLedNanos = manyElections.await(candidate, "all");
+        if (allLedNanos.isPresent()) {
+          measured.addNanos(allLedNanos.get() - startNanos);
           manyElections.leave(candidate);
         } else {
           measured.addNever();
           manyElections.killed(candidate, NAME, ManyElections.kill(candidate));
         }
-        manyElections.judge();
+        manyElections.check();
       }
     }
   }

@@ -8,16 +8,16 @@ import dev.incumbent.lab.bench.driver.Workload;
 import java.util.Optional;
 
 /**
- * One process leads many elections and is killed: from {@code kill -9} until another, which waited
- * in all of them, leads the last.
+ * Kills a process that leads many elections. Measures from {@code kill -9} until a standby, which
+ * waited in all of them, leads the last.
  *
- * @param elections that both stand in
+ * @param elections the number of elections in which both campaign
  */
 public record MassFailoverBenchmark(int elections) implements Workload {
   private static final String HOLDER = "holder";
   private static final String STANDBY = "standby";
 
-  /** Until both stand, and everything is quiet again. */
+  /** Long enough for the machine to be idle again after both have campaigned. */
   private static final long SETTLE_MILLIS = 3_000;
 
   @Override
@@ -26,24 +26,26 @@ public record MassFailoverBenchmark(int elections) implements Workload {
       CandidateProcess holder = deployment.workers().get(WorkerProgram.MASS, HOLDER);
       CandidateProcess standby = deployment.workers().get(WorkerProgram.MASS, STANDBY);
       try (ManyElections manyElections = ManyElections.of(deployment, elections)) {
-        boolean stand = stand(manyElections, holder, standby);
+        boolean ready = prepare(manyElections, holder, standby);
         long killed = ManyElections.kill(holder);
-        Optional<Long> all = stand ? manyElections.await(standby, "all") : Optional.empty();
-        if (all.isPresent()) {
-          measured.addNanos(all.get() - killed);
+        Optional<Long> allLedNanos = ready ? manyElections.await(standby, "all") : Optional.empty();
+        if (allLedNanos.isPresent()) {
+          measured.addNanos(allLedNanos.get() - killed);
           manyElections.leave(standby);
         } else {
           measured.addNever();
           manyElections.killed(standby, STANDBY, ManyElections.kill(standby));
         }
         manyElections.killed(holder, HOLDER, killed);
-        manyElections.judge();
+        manyElections.check();
       }
     }
   }
 
-  /** Lets one lead all and the other wait in all; whether both did within the limit. */
-  private static boolean stand(
+  /**
+   * Makes the holder lead all elections and the standby wait in all. Returns false on a timeout.
+   */
+  private static boolean prepare(
       ManyElections elections, CandidateProcess holder, CandidateProcess standby)
       throws InterruptedException {
     elections.campaign(holder);
@@ -52,8 +54,8 @@ public record MassFailoverBenchmark(int elections) implements Workload {
     }
     elections.campaign(standby);
     standby.child().say("await");
-    boolean stand = elections.await(standby, "standing").isPresent();
+    boolean ready = elections.await(standby, "standing").isPresent();
     Thread.sleep(SETTLE_MILLIS);
-    return stand;
+    return ready;
   }
 }

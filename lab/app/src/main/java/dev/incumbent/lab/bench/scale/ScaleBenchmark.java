@@ -5,7 +5,7 @@ import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.WorkerProgram;
 import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.lab.bench.servers.ServerFootprint;
@@ -18,66 +18,69 @@ import java.util.Optional;
 import java.util.function.Predicate;
 
 /**
- * Ever more elections held on one cluster: the memory of the server that needs most for them, and
- * how fast one more is acquired and released meanwhile.
+ * Holds a growing number of elections on one cluster. At each step, measures the largest server's
+ * memory, and the rate at which one more election is acquired and released.
  *
- * @param elections held by one process in the end
+ * @param elections the number that one process holds at the last step
  */
 public record ScaleBenchmark(int elections) implements Workload {
-  /** What the limit is for. */
-  private static final int A_LIMIT = 100_000;
+  /** {@link #LIMIT} is allowed for each this many elections. */
+  private static final int ELECTIONS_PER_LIMIT = 100_000;
 
   private static final Duration LIMIT = Duration.ofSeconds(150);
   private static final int FIRST_STEP = 1_000;
-  private static final int STEP = 10;
+  private static final int STEP_FACTOR = 10;
   private static final String HELD = "held";
   private static final String UNIT = "elections";
   private static final OperationRate CYCLE = new OperationRate("cycle", 1);
   private static final int CYCLES = 3;
 
-  /** The first look is no slower than the next for code that has not run yet. */
+  /** Warms up the code, so that the first sample is not slower than the later ones. */
   private static final int WARM_CYCLES = 5;
 
-  private static final long LOOK_MILLIS = 20;
+  private static final long POLL_MILLIS = 20;
 
   @Override
-  public ComparedSystem ours() {
-    return new OurSystem(Revocation.ON_SUSPICION, serverVm());
+  public ComparedSystem incumbent() {
+    return new IncumbentSystem(Revocation.ON_SUSPICION, serverJvmOptions());
   }
 
-  /** Not the serial collector of our other processes: it stops a server this full for a second. */
+  /**
+   * Uses G1, because the serial collector of the other processes pauses such a full server for a
+   * second.
+   */
   @Override
-  public List<String> serverVm() {
+  public List<String> serverJvmOptions() {
     return List.of("-Xmx1g", "-XX:-UseSerialGC", "-XX:+UseG1GC");
   }
 
-  /** How many are held when it is measured, in order: from none to all. */
+  /** The numbers of held elections at which it measures, from none to all. */
   List<Integer> steps() {
     List<Integer> steps = new ArrayList<>(List.of(0));
-    for (int step = FIRST_STEP; step < elections; step *= STEP) {
+    for (int step = FIRST_STEP; step < elections; step *= STEP_FACTOR) {
       steps.add(step);
     }
     steps.add(elections);
     return steps;
   }
 
-  /** The memory measured while so many were held, if it was. */
+  /** The memory with that many elections held, if it was measured. */
   Optional<Figure> memory(Figure measured, int held) {
     return held == elections
         ? Optional.of(measured)
-        : Optional.ofNullable(measured.beside().get(memoryWord(held)));
+        : Optional.ofNullable(measured.beside().get(memoryLabel(held)));
   }
 
-  /** The cycles measured while so many were held, if they were. */
+  /** The cycle rate with that many elections held, if it was measured. */
   Optional<Figure> cycles(Figure measured, int held) {
-    return Optional.ofNullable(measured.beside().get(cyclesWord(held)));
+    return Optional.ofNullable(measured.beside().get(cyclesLabel(held)));
   }
 
-  private static String memoryWord(int held) {
+  private static String memoryLabel(int held) {
     return String.format(Locale.ROOT, "memory, %,d held", held);
   }
 
-  private static String cyclesWord(int held) {
+  private static String cyclesLabel(int held) {
     return String.format(Locale.ROOT, "cycles, %,d held", held);
   }
 
@@ -88,28 +91,30 @@ public record ScaleBenchmark(int elections) implements Workload {
     }
     CYCLE.run(deployment, WARM_CYCLES, Figure.in("uncounted"));
     int held = 0;
-    double took = 0;
+    double totalSeconds = 0;
     for (int step : steps()) {
       Optional<Double> seconds = step == 0 ? Optional.of(0.0) : hold(deployment, step - held, step);
       if (seconds.isEmpty()) {
-        tell(measured, times, held);
+        recordHeld(measured, times, held);
         return;
       }
-      took += seconds.get();
+      totalSeconds += seconds.get();
       held = step;
       if (held < elections) {
-        show(deployment, held, measured.beside(memoryWord(held), measured.unit()), measured);
+        sample(deployment, held, measured.beside(memoryLabel(held), measured.unit()), measured);
       }
     }
-    measured.beside("until all are held", "s").add(took);
-    tell(measured, times, held);
+    measured.beside("until all are held", "s").add(totalSeconds);
+    recordHeld(measured, times, held);
     for (int i = 0; i < times; i++) {
-      show(deployment, held, measured, measured);
+      sample(deployment, held, measured, measured);
     }
   }
 
-  /** So many were held in the end, in each of the runs. */
-  private void tell(Figure measured, int times, int held) {
+  /**
+   * Records for each run how many elections were held in the end, and a timeout if that is not all.
+   */
+  private void recordHeld(Figure measured, int times, int held) {
     for (int i = 0; i < times; i++) {
       measured.beside(HELD, UNIT).add(held);
       if (held < elections) {
@@ -119,34 +124,36 @@ public record ScaleBenchmark(int elections) implements Workload {
   }
 
   /**
-   * Has one process acquire that many more; the seconds that it took, empty if not within the
-   * limit.
+   * Has one process acquire more elections. Returns the seconds that it took, or empty on a
+   * timeout.
    */
-  private static Optional<Double> hold(Deployment deployment, int more, int step)
+  private static Optional<Double> hold(Deployment deployment, int additional, int step)
       throws InterruptedException {
     CandidateProcess holder = deployment.workers().get(WorkerProgram.HOLDER, "holder");
     String prefix = "held-" + step + "-";
-    Predicate<CandidateProcess.Line> all =
-        line -> line.word().equals("all") && line.rest().get(2).equals(prefix);
-    long begun = System.nanoTime();
-    long limit = LIMIT.toNanos() * Math.max(1, more / A_LIMIT);
-    holder.child().say("campaign " + more + " " + prefix);
-    Optional<CandidateProcess.Line> told = Optional.empty();
-    while (told.isEmpty() && System.nanoTime() - begun < limit && holder.child().isAlive()) {
-      Thread.sleep(LOOK_MILLIS);
-      told = holder.find(all);
+    Predicate<CandidateProcess.Line> leadsAll =
+        line -> line.event().equals("all") && line.arguments().get(2).equals(prefix);
+    long startNanos = System.nanoTime();
+    long limit = LIMIT.toNanos() * Math.max(1, additional / ELECTIONS_PER_LIMIT);
+    holder.child().say("campaign " + additional + " " + prefix);
+    Optional<CandidateProcess.Line> result = Optional.empty();
+    while (result.isEmpty() && System.nanoTime() - startNanos < limit && holder.child().isAlive()) {
+      Thread.sleep(POLL_MILLIS);
+      result = holder.find(leadsAll);
     }
-    return told.map(line -> (line.nanos() - begun) / 1e9);
+    return result.map(line -> (line.nanos() - startNanos) / 1e9);
   }
 
-  private static void show(Deployment deployment, int held, Figure memory, Figure measured)
+  private static void sample(Deployment deployment, int held, Figure memory, Figure measured)
       throws InterruptedException {
     Thread.sleep(SETTLE_MILLIS);
-    CYCLE.run(deployment, CYCLES, measured.beside(cyclesWord(held), "a second"));
-    double most = 0;
-    for (int server = 0; server < OurSystem.SERVERS; server++) {
-      most = Math.max(most, ServerFootprint.residentMebibytes(deployment.server(server).pid()));
+    CYCLE.run(deployment, CYCLES, measured.beside(cyclesLabel(held), "a second"));
+    double maxMebibytes = 0;
+    for (int server = 0; server < IncumbentSystem.SERVERS; server++) {
+      maxMebibytes =
+          Math.max(
+              maxMebibytes, ServerFootprint.residentMebibytes(deployment.server(server).pid()));
     }
-    memory.add(most);
+    memory.add(maxMebibytes);
   }
 }

@@ -6,57 +6,60 @@ import java.util.List;
 import java.util.Locale;
 
 /**
- * Whether what servers take stays flat (I14): what they took at the most in the second half of the
- * time is hardly more than in the first, of which a part at its begin does not count.
+ * Checks that the servers' resource usage stays flat (I14). The peak in the second half of the
+ * samples may be only slightly above the peak in the first half, whose start is ignored as warm-up.
  *
- * <p>Threads: for use by one.
+ * <p>Not thread-safe.
  */
 final class LeakCheck {
-  /** Fewer show nothing: what a server takes in its first minutes still grows. */
-  static final int FEWEST = 60;
+  /** Fewer samples prove nothing, because a server's usage still grows in its first minutes. */
+  static final int MIN_SAMPLES = 60;
 
-  /** Of what was taken; collectors and the library's segments come and go. */
-  private static final double ALLOWED = 1.1;
+  /**
+   * A factor on the first peak. Usage fluctuates with garbage collection and with the Raft
+   * library's log segments.
+   */
+  private static final double MAX_GROWTH = 1.1;
 
-  private static final int BEGIN_PARTS = 6;
+  private static final int WARM_UP_DIVISOR = 6;
 
-  private final List<ServerFootprint> seen = new ArrayList<>();
+  private final List<ServerFootprint> samples = new ArrayList<>();
 
   void add(ServerFootprint footprint) {
-    seen.add(footprint);
+    samples.add(footprint);
   }
 
-  /** What has grown, a line each. */
-  List<String> judge() {
-    List<String> grown = new ArrayList<>();
-    if (seen.size() >= FEWEST) {
-      int half = seen.size() / 2;
-      List<ServerFootprint> first = seen.subList(seen.size() / BEGIN_PARTS, half);
-      List<ServerFootprint> second = seen.subList(half, seen.size());
-      for (ServerFootprint.Of what : ServerFootprint.Of.values()) {
-        judge(what, most(what, first), most(what, second), grown);
+  /** Returns one line for each resource that has grown. */
+  List<String> violations() {
+    List<String> violations = new ArrayList<>();
+    if (samples.size() >= MIN_SAMPLES) {
+      int half = samples.size() / 2;
+      List<ServerFootprint> first = samples.subList(samples.size() / WARM_UP_DIVISOR, half);
+      List<ServerFootprint> second = samples.subList(half, samples.size());
+      for (ServerFootprint.Resource resource : ServerFootprint.Resource.values()) {
+        checkGrowth(resource, peak(resource, first), peak(resource, second), violations);
       }
     }
-    return grown;
+    return violations;
   }
 
-  private static void judge(
-      ServerFootprint.Of what, double first, double second, List<String> grown) {
-    if (second > first * ALLOWED) {
-      grown.add(
+  private static void checkGrowth(
+      ServerFootprint.Resource resource, double first, double second, List<String> violations) {
+    if (second > first * MAX_GROWTH) {
+      violations.add(
           String.format(
               Locale.ROOT,
               "I14: the servers' %s grew: at most %.1f %s in the first half, %.1f in the second",
-              what.word(),
+              resource.label(),
               first,
-              what.unit(),
+              resource.unit(),
               second));
     }
   }
 
-  private static double most(ServerFootprint.Of what, List<ServerFootprint> of) {
-    return of.stream()
-        .map(footprint -> footprint.amount(what))
+  private static double peak(ServerFootprint.Resource resource, List<ServerFootprint> footprints) {
+    return footprints.stream()
+        .map(footprint -> footprint.amount(resource))
         .max(Comparator.naturalOrder())
         .orElse(0.0);
   }

@@ -2,13 +2,16 @@ package dev.incumbent.lab.bench.servers;
 
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.lab.bench.throughput.OperationRate;
 
-/** Servers that end in good order and are started again, in turn, on what clients have written. */
+/**
+ * Stops the servers gracefully, one at a time, and measures their restart on data that clients have
+ * written.
+ */
 public final class RestartBenchmark implements Workload {
-  /** Until the others have got used to it. */
+  /** Long enough for the other servers to settle after a restart. */
   private static final long PAUSE_MILLIS = 1_000;
 
   @Override
@@ -16,7 +19,7 @@ public final class RestartBenchmark implements Workload {
     new OperationRate("write", 64).run(deployment, 1, Figure.in("uncounted"));
     for (int i = 0; i < times; i++) {
       Thread.sleep(PAUSE_MILLIS);
-      measured.addNanos(deployment.restartNanos(i % OurSystem.SERVERS));
+      measured.addNanos(deployment.timeRestartNanos(i % IncumbentSystem.SERVERS));
     }
   }
 }

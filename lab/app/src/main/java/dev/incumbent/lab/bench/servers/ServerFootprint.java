@@ -12,32 +12,32 @@ import java.util.Map;
 import java.util.stream.Stream;
 
 /**
- * What servers take of the machine, together.
+ * The combined resource usage of some servers.
  *
- * @param amounts of each, in its unit
+ * @param amounts the usage of each resource, in its unit
  */
-public record ServerFootprint(Map<Of, Double> amounts) {
+public record ServerFootprint(Map<Resource, Double> amounts) {
   private static final double KIB_PER_MIB = 1_024;
   private static final double BYTES_PER_MIB = 1 << 20;
 
-  /** What is counted. */
-  public enum Of {
+  /** A measured resource. */
+  public enum Resource {
     MEMORY("memory", "MiB"),
     THREADS("threads", "threads"),
     DESCRIPTORS("descriptors", "descriptors"),
     LOG("log", "MiB"),
     SNAPSHOTS("snapshots", "MiB");
 
-    private final String word;
+    private final String label;
     private final String unit;
 
-    Of(String word, String unit) {
-      this.word = word;
+    Resource(String label, String unit) {
+      this.label = label;
       this.unit = unit;
     }
 
-    String word() {
-      return word;
+    String label() {
+      return label;
     }
 
     String unit() {
@@ -49,40 +49,43 @@ public record ServerFootprint(Map<Of, Double> amounts) {
     amounts = Map.copyOf(amounts);
   }
 
-  public double amount(Of what) {
-    return amounts.getOrDefault(what, 0.0);
+  public double amount(Resource resource) {
+    return amounts.getOrDefault(resource, 0.0);
   }
 
-  /** Of these processes, which have their data below that folder. Linux tells it. */
+  /**
+   * Measures these processes, whose data is below that directory. Requires Linux's {@code /proc}.
+   */
   public static ServerFootprint of(List<ChildProcess> servers, Path directory) {
-    Map<Of, Double> amounts = new EnumMap<>(Of.class);
+    Map<Resource, Double> amounts = new EnumMap<>(Resource.class);
     try {
       for (ChildProcess server : servers) {
-        amounts.merge(Of.MEMORY, residentMebibytes(server.pid()), Double::sum);
-        amounts.merge(Of.THREADS, told(server.pid(), "Threads:"), Double::sum);
-        amounts.merge(Of.DESCRIPTORS, entries(process(server.pid()).resolve("fd")), Double::sum);
+        amounts.merge(Resource.MEMORY, residentMebibytes(server.pid()), Double::sum);
+        amounts.merge(Resource.THREADS, statusField(server.pid(), "Threads:"), Double::sum);
+        amounts.merge(
+            Resource.DESCRIPTORS, entries(process(server.pid()).resolve("fd")), Double::sum);
       }
-      amounts.put(Of.LOG, bytes(directory, "log_") / BYTES_PER_MIB);
-      amounts.put(Of.SNAPSHOTS, bytes(directory, "snapshot") / BYTES_PER_MIB);
+      amounts.put(Resource.LOG, bytes(directory, "log_") / BYTES_PER_MIB);
+      amounts.put(Resource.SNAPSHOTS, bytes(directory, "snapshot") / BYTES_PER_MIB);
     } catch (IOException e) {
       throw new UncheckedIOException("cannot see what the servers take", e);
     }
     return new ServerFootprint(amounts);
   }
 
-  /** What of a process is in memory now. */
+  /** The current resident memory of a process. */
   public static double residentMebibytes(long pid) {
-    return told(pid, "VmRSS:") / KIB_PER_MIB;
+    return statusField(pid, "VmRSS:") / KIB_PER_MIB;
   }
 
-  private static double told(long pid, String what) {
+  private static double statusField(long pid, String field) {
     Path status = process(pid).resolve("status");
     try (Stream<String> lines = Files.lines(status)) {
       return lines
-          .filter(line -> line.startsWith(what))
+          .filter(line -> line.startsWith(field))
           .mapToDouble(line -> Double.parseDouble(line.replaceAll("\\D", "")))
           .findFirst()
-          .orElseThrow(() -> new IllegalStateException(status + " does not tell " + what));
+          .orElseThrow(() -> new IllegalStateException(status + " does not tell " + field));
     } catch (IOException e) {
       throw new UncheckedIOException("cannot read " + status, e);
     }
@@ -98,9 +101,9 @@ public record ServerFootprint(Map<Of, Double> amounts) {
     }
   }
 
-  /** What files take whose names begin so; one may be deleted meanwhile. */
+  /** The total size of the files with that prefix. A file may be deleted concurrently. */
   private static double bytes(Path directory, String prefix) throws IOException {
-    try (Stream<Path> all = Files.find(directory, 10, (path, is) -> isFile(path, prefix))) {
+    try (Stream<Path> all = Files.find(directory, 10, (path, attributes) -> isFile(path, prefix))) {
       double sum = 0;
       for (Path file : all.toList()) {
         sum += size(file);

@@ -4,7 +4,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
 import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.lab.bench.throughput.OperationRate;
@@ -14,10 +14,12 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Half load for long, on the same processes: what the servers take of the machine must stay flat.
+ * Keeps the same processes at half load for a long time, and checks that the servers' resource
+ * usage stays flat.
  *
- * <p>In each run 64 clients write, and acquire and release elections of their own, two seconds
- * each, and rest as long after each. What three servers take together is looked at after it.
+ * <p>In each run, 64 clients write for two seconds, and acquire and release their own elections for
+ * two seconds, with an equally long rest after each. The three servers' combined usage is sampled
+ * after the run.
  */
 public final class SoakBenchmark implements Workload {
   private static final int CLIENTS = 64;
@@ -33,44 +35,44 @@ public final class SoakBenchmark implements Workload {
     this.directory = directory;
   }
 
-  /** One: what grows is seen on processes that stay. */
+  /** One round, because a leak shows only in long-lived processes. */
   @Override
   public int rounds() {
     return 1;
   }
 
   @Override
-  public List<String> take(BenchmarkRun run) throws InterruptedException {
-    SoakBenchmark soak = new SoakBenchmark(run.folder());
-    List<String> wrong = new ArrayList<>(soak.runOn(run));
-    wrong.addAll(soak.leakCheck.judge());
-    return wrong;
+  public List<String> measureRound(BenchmarkRun run) throws InterruptedException {
+    SoakBenchmark soak = new SoakBenchmark(run.directory());
+    List<String> violations = new ArrayList<>(soak.runOn(run));
+    violations.addAll(soak.leakCheck.violations());
+    return violations;
   }
 
   private List<String> runOn(BenchmarkRun run) throws InterruptedException {
-    return Workload.super.take(run);
+    return Workload.super.measureRound(run);
   }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
+    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
     List<ChildProcess> servers =
-        IntStream.range(0, OurSystem.SERVERS).mapToObj(deployment::server).toList();
+        IntStream.range(0, IncumbentSystem.SERVERS).mapToObj(deployment::server).toList();
     for (int i = 0; i < times; i++) {
-      for (String order : List.of("write", "cycle")) {
-        var unused = OperationRate.tell(leader.candidate(), order, CLIENTS);
+      for (String command : List.of("write", "cycle")) {
+        var unused = OperationRate.runOnce(leader.candidate(), command, CLIENTS);
         Thread.sleep(OperationRate.RUN_MILLIS);
       }
-      look(ServerFootprint.of(servers, directory), measured);
+      sample(ServerFootprint.of(servers, directory), measured);
     }
   }
 
-  private void look(ServerFootprint footprint, Figure measured) {
+  private void sample(ServerFootprint footprint, Figure measured) {
     leakCheck.add(footprint);
-    measured.add(footprint.amount(ServerFootprint.Of.MEMORY));
-    for (ServerFootprint.Of what : ServerFootprint.Of.values()) {
-      if (what != ServerFootprint.Of.MEMORY) {
-        measured.beside(what.word(), what.unit()).add(footprint.amount(what));
+    measured.add(footprint.amount(ServerFootprint.Resource.MEMORY));
+    for (ServerFootprint.Resource resource : ServerFootprint.Resource.values()) {
+      if (resource != ServerFootprint.Resource.MEMORY) {
+        measured.beside(resource.label(), resource.unit()).add(footprint.amount(resource));
       }
     }
   }

@@ -8,39 +8,42 @@ import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
 import dev.incumbent.lab.bench.driver.BenchmarkRun;
 import java.util.List;
 
-/** New servers on empty folders, again and again; no candidates. */
+/** Measures how long new servers take to start on empty data directories, without candidates. */
 public final class StartupBenchmark implements BenchmarkProcedure {
-  /** Processes, and a folder that goes with them: servers take space in advance. */
-  private record Stand(TemporaryDirectory folder, ChildProcesses children)
+  /**
+   * One run's processes and their directory. It is deleted with them, because servers preallocate
+   * disk space.
+   */
+  private record Sandbox(TemporaryDirectory directory, ChildProcesses children)
       implements AutoCloseable {
-    static Stand make() {
-      TemporaryDirectory folder = new TemporaryDirectory("incumbent-bench-");
-      return new Stand(folder, new ChildProcesses(folder.path()));
+    static Sandbox create() {
+      TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-");
+      return new Sandbox(directory, new ChildProcesses(directory.path()));
     }
 
     @Override
     public void close() {
       children.close();
-      folder.close();
+      directory.close();
     }
   }
 
   @Override
-  public List<String> take(BenchmarkRun run) throws InterruptedException {
-    Figure uncounted = Figure.millis();
-    for (int i = 0; i < run.uncounted() + run.runs(); i++) {
-      start(run, i < run.uncounted() ? uncounted : run.figure());
+  public List<String> measureRound(BenchmarkRun run) throws InterruptedException {
+    Figure discarded = Figure.millis();
+    for (int i = 0; i < run.warmUpRuns() + run.runs(); i++) {
+      start(run, i < run.warmUpRuns() ? discarded : run.figure());
     }
     return List.of();
   }
 
   private static void start(BenchmarkRun run, Figure figure) throws InterruptedException {
-    try (Stand stand = Stand.make()) {
-      run.opened().accept(stand::close);
-      SystemServers servers = run.side().servers(stand.children(), stand.folder().path());
-      long begin = System.nanoTime();
+    try (Sandbox sandbox = Sandbox.create()) {
+      run.registerCleanup().accept(sandbox::close);
+      SystemServers servers = run.system().servers(sandbox.children(), sandbox.directory().path());
+      long startNanos = System.nanoTime();
       servers.start();
-      figure.addNanos(System.nanoTime() - begin);
+      figure.addNanos(System.nanoTime() - startNanos);
     }
   }
 }

@@ -28,7 +28,7 @@ import java.util.concurrent.locks.LockSupport;
 public final class ShardsBenchMember {
   static final int FENCE_POOL = 4;
 
-  /** Leaderships that ended although the member had not given them up. */
+  /** Leaderships that ended although the member had not released them. */
   private static final AtomicLong LOST = new AtomicLong();
 
   private ShardsBenchMember() {}

@@ -7,7 +7,7 @@ import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.database.BenchSchema;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.BenchmarkProcedure;
@@ -43,8 +43,8 @@ import java.util.function.Supplier;
 import java.util.stream.Stream;
 
 /**
- * Five member processes divide shards, idle, lose one by a drain, get it back, and lose one by a
- * crash.
+ * Five member processes divide shards among themselves and idle. Then one drains, rejoins and
+ * crashes.
  *
  * <p>In a database the shards have the JDBC fence. On the built-in cluster they have none.
  *
@@ -64,25 +64,25 @@ public record ShardsBenchmark(
   private static final int MEMBERS = 5;
 
   /** On two cores, the optimizing compilers of five new JVMs would take much of the time. */
-  private static final List<String> MEMBER_VM =
+  private static final List<String> MEMBER_JVM_OPTIONS =
       List.of("-Xmx256m", "-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC");
 
   private static final Duration MIN_IDLE = Duration.ofSeconds(6);
-  private static final Duration PATIENCE = Duration.ofSeconds(90);
+  private static final Duration TIMEOUT = Duration.ofSeconds(90);
   private static final String OWN_DATABASE = "shards";
 
-  /** Where the members hold their elections, and its counters. Those that it lacks are zero. */
+  /** The store of the members' elections, and its counters. Those that it lacks are zero. */
   private record Store(String uri, Supplier<DatabaseLoad> load) {}
 
-  public static Benchmark of(String word, int count, Duration limit) {
+  public static Benchmark of(String name, int count, Duration limit) {
     Duration ttl = LeaseTimings.defaults().ttl();
     return new ShardsBenchmark(count, ttl, Optional.empty(), false, false, false, limit)
-        .named(word);
+        .named(name);
   }
 
-  public Benchmark named(String word) {
+  public Benchmark named(String name) {
     return new Benchmark(
-        word,
+        name,
         "five members start together, to all know that %,d shards are balanced".formatted(count),
         MeasuredUnit.MILLIS,
         new Benchmark.Runs(3, 50, 0),
@@ -99,7 +99,7 @@ public record ShardsBenchmark(
   }
 
   @Override
-  public ComparedSystem ours() {
+  public ComparedSystem incumbent() {
     if (startsDatabase) {
       BenchDatabase.requireInstalled();
     }
@@ -107,10 +107,10 @@ public record ShardsBenchmark(
   }
 
   @Override
-  public List<String> take(BenchmarkRun benchmarkRun) throws InterruptedException {
+  public List<String> measureRound(BenchmarkRun benchmarkRun) throws InterruptedException {
     List<String> failures = new ArrayList<>();
     for (int run = 0; run < benchmarkRun.runs(); run++) {
-      Path directory = createDirectory(benchmarkRun.folder().resolve("run-" + run));
+      Path directory = createDirectory(benchmarkRun.directory().resolve("run-" + run));
       String schema = BenchSchema.randomName();
       database.ifPresent(it -> new BenchSchema(it, schema).create());
       ChildProcesses children = new ChildProcesses(directory);
@@ -119,7 +119,7 @@ public record ShardsBenchmark(
             children.close();
             database.ifPresent(it -> new BenchSchema(it, schema).drop());
           };
-      benchmarkRun.opened().accept(cleanUp);
+      benchmarkRun.registerCleanup().accept(cleanUp);
       try {
         Store store = open(children, directory, schema);
         List<Member> members = new ArrayList<>();
@@ -180,7 +180,7 @@ public record ShardsBenchmark(
       server.create(OWN_DATABASE, "CREATE SCHEMA " + schema);
       return new Store(server.url(OWN_DATABASE), () -> server.load(OWN_DATABASE));
     }
-    SystemServers servers = new OurSystem().servers(children, directory);
+    SystemServers servers = new IncumbentSystem().servers(children, directory);
     servers.start();
     String uri = servers.endpoints();
     return new Store(uri, () -> new DatabaseLoad(0, (double) logEntries(uri), 0));
@@ -297,16 +297,16 @@ public record ShardsBenchmark(
   }
 
   private static void require(String what, BooleanSupplier condition) throws InterruptedException {
-    if (!await(PATIENCE, condition)) {
-      throw new IllegalStateException(PATIENCE.toSeconds() + " s passed before " + what);
+    if (!await(TIMEOUT, condition)) {
+      throw new IllegalStateException(TIMEOUT.toSeconds() + " s passed before " + what);
     }
   }
 
-  private static boolean await(Duration atMost, BooleanSupplier condition)
+  private static boolean await(Duration timeout, BooleanSupplier condition)
       throws InterruptedException {
     long startNanos = System.nanoTime();
     while (!condition.getAsBoolean()) {
-      if (System.nanoTime() - startNanos > atMost.toNanos()) {
+      if (System.nanoTime() - startNanos > timeout.toNanos()) {
         return false;
       }
       Thread.sleep(10);
@@ -319,15 +319,15 @@ public record ShardsBenchmark(
     private final Map<String, String[]> lines = new ConcurrentHashMap<>();
     private final ChildProcess process;
 
-    Member(ChildProcesses children, String name, List<String> call, String uri) {
+    Member(ChildProcesses children, String name, List<String> mainAndArgs, String uri) {
       process =
           children.java(
               name,
-              MEMBER_VM,
-              call,
+              MEMBER_JVM_OPTIONS,
+              mainAndArgs,
               line -> {
-                String[] words = line.split(" ", -1);
-                lines.put(words[0], words);
+                String[] fields = line.split(" ", -1);
+                lines.put(fields[0], fields);
               });
       process.say(uri);
     }
@@ -341,7 +341,7 @@ public record ShardsBenchmark(
     }
   }
 
-  /** The benchmark starts its own processes. */
+  /** Only describes the settings, because the benchmark starts its own processes. */
   private record Settings(boolean inDatabase, Duration ttl, boolean fastFailover)
       implements ComparedSystem {
     @Override
@@ -352,7 +352,7 @@ public record ShardsBenchmark(
     @Override
     public SortedMap<String, String> settings() {
       SortedMap<String, String> settings = new TreeMap<>();
-      settings.put("members", MEMBERS + " JVMs, " + String.join(" ", MEMBER_VM));
+      settings.put("members", MEMBERS + " JVMs, " + String.join(" ", MEMBER_JVM_OPTIONS));
       settings.put(
           "session",
           "time to live " + JobSchedule.text(ttl) + (fastFailover ? ", fast failover" : ""));
@@ -369,7 +369,7 @@ public record ShardsBenchmark(
 
     @Override
     public SystemServers servers(ChildProcesses children, Path directory) {
-      return new OurSystem().servers(children, directory);
+      return new IncumbentSystem().servers(children, directory);
     }
   }
 }

@@ -10,46 +10,46 @@ import dev.incumbent.lab.bench.driver.Workload;
 import dev.incumbent.lab.faults.machine.Postgres;
 
 /**
- * Small transactions of the leader's, with and without the JDBC fence, batch by batch in one
- * process on one connection: what the fenced ones take more, in percent of what the others take.
+ * Measures the overhead of the JDBC fence on a small transaction, in percent of the unfenced time.
+ * The leader alternates batches with and without the fence, in one process and on one connection.
  */
 public final class FenceCostBenchmark implements Workload {
   private static final String FLOOR = "an empty statement in its place";
   private static final String TRIGGER = "a protected table's trigger, on top of the fence";
 
   @Override
-  public ComparedSystem ours() {
+  public ComparedSystem incumbent() {
     Postgres.missing()
         .ifPresent(
-            why -> {
-              throw CommandFailedException.badInput("benchmark 'fence-cost' is refused: " + why);
+            reason -> {
+              throw CommandFailedException.badInput("benchmark 'fence-cost' is refused: " + reason);
             });
     return new FencedSystem();
   }
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
+    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
     for (int i = 0; i < times; i++) {
-      CandidateProcess.Line line = OperationRate.tell(leader.candidate(), "fence", 1);
+      CandidateProcess.Line line = OperationRate.runOnce(leader.candidate(), "fence", 1);
       measured.add(percentMore(line, line.nanos()));
       measured
           .beside(FLOOR, measured.unit())
-          .add(percentMore(line, Long.parseLong(line.rest().get(2))));
+          .add(percentMore(line, Long.parseLong(line.arguments().get(2))));
       measured
           .beside(TRIGGER, measured.unit())
           .add(
-              percentMore(line, Long.parseLong(line.rest().get(3)))
+              percentMore(line, Long.parseLong(line.arguments().get(3)))
                   - percentMore(line, line.nanos()));
     }
   }
 
-  private static double percentMore(CandidateProcess.Line did, long nanos) {
-    return (nanos - plainNanos(did)) * 100.0 / plainNanos(did);
+  private static double percentMore(CandidateProcess.Line result, long nanos) {
+    return (nanos - plainNanos(result)) * 100.0 / plainNanos(result);
   }
 
-  /** The first number that the process says: what a transaction without the fence took. */
-  static long plainNanos(CandidateProcess.Line did) {
-    return did.token();
+  /** The first number of a {@code did} line: the time of an unfenced transaction. */
+  static long plainNanos(CandidateProcess.Line result) {
+    return result.token();
   }
 }

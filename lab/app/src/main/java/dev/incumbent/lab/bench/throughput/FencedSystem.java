@@ -12,8 +12,8 @@ import dev.incumbent.lab.bench.candidate.FencedCounter;
 import dev.incumbent.lab.bench.checks.Candidates;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
 import dev.incumbent.lab.bench.deployment.Deployment;
-import dev.incumbent.lab.bench.deployment.OurDeployment;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentDeployment;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.deployment.ServerStart;
 import dev.incumbent.lab.bench.deployment.SystemServers;
 import dev.incumbent.lab.faults.machine.Postgres;
@@ -22,38 +22,38 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.SortedMap;
 
-/** Ours, with a PostgreSQL server beside it whose fence each leader has claimed, too. */
+/** Incumbent with a PostgreSQL server, whose fence each leader also claims. */
 final class FencedSystem implements ComparedSystem {
   private static final String LOOPBACK = "127.0.0.1";
 
-  private final OurSystem ours = new OurSystem();
-  private final List<Candidates> electorates = new ArrayList<>();
+  private final IncumbentSystem incumbent = new IncumbentSystem();
+  private final List<Candidates> candidatesByRound = new ArrayList<>();
 
   @Override
   public String name() {
-    return ours.name();
+    return incumbent.name();
   }
 
   @Override
   public SortedMap<String, String> settings() {
-    SortedMap<String, String> settings = ours.settings();
+    SortedMap<String, String> settings = incumbent.settings();
     settings.put("fence", "a database's, and the coordinator's own storage");
     settings.put(
-        "session", "time to live " + BenchCandidate.COUNTERS_TTL.toMillis() + " ms, AFTER_LEASE");
+        "session", "time to live " + BenchCandidate.COUNTER_TTL.toMillis() + " ms, AFTER_LEASE");
     settings.put("database", "PostgreSQL with its defaults: a commit is synced to its disk");
     settings.put("transaction", "UPDATE of one row by its key, COMMIT; one connection, kept");
-    settings.put("without", plain() + " a transaction without the fence, warm-up included");
+    settings.put("without", unfencedTimes() + " a transaction without the fence, warm-up included");
     return settings;
   }
 
-  /** What the leaders said of the transactions without the fence. */
-  private Figure plain() {
+  /** The times of the unfenced transactions that the leaders reported. */
+  private Figure unfencedTimes() {
     Figure plain = Figure.in("us");
-    for (Candidates candidates : electorates) {
+    for (Candidates candidates : candidatesByRound) {
       candidates.all().stream()
           .flatMap(candidate -> candidate.lines().stream())
-          .filter(CandidateProcess.word("did"))
-          .forEach(did -> plain.add(FenceCostBenchmark.plainNanos(did) / 1e3));
+          .filter(CandidateProcess.event("did"))
+          .forEach(result -> plain.add(FenceCostBenchmark.plainNanos(result) / 1e3));
     }
     return plain;
   }
@@ -61,17 +61,17 @@ final class FencedSystem implements ComparedSystem {
   @Override
   public Deployment open(Path directory) throws InterruptedException {
     Deployment deployment =
-        OurDeployment.open(
+        IncumbentDeployment.open(
             directory,
-            OurSystem.serverVm(OurSystem.SERVER_VM),
-            OurSystem.CANDIDATE_VM,
+            IncumbentSystem.serverJvmOptions(IncumbentSystem.SERVER_JVM_OPTIONS),
+            IncumbentSystem.CANDIDATE_JVM_OPTIONS,
             Revocation.AFTER_LEASE,
             (children, coordinator) -> startDatabase(directory, children, coordinator));
-    electorates.add(deployment.electorate());
+    candidatesByRound.add(deployment.candidates());
     return deployment;
   }
 
-  /** Returns what a candidate must know of it. */
+  /** Returns the candidates' additional arguments: the database's URL and user. */
   private static List<String> startDatabase(
       Path directory, ChildProcesses children, Coordinator coordinator)
       throws InterruptedException {
@@ -81,14 +81,14 @@ final class FencedSystem implements ComparedSystem {
     ChildProcess server = children.start(command, "database", line -> {});
     String url = Postgres.url(LOOPBACK, port);
     FencedCounter counter = new FencedCounter(url, Postgres.USER);
-    ServerStart.await(children, server, counter::answers);
-    ServerStart.await(children, server, () -> FencedCounter.knows(coordinator));
+    ServerStart.await(children, server, counter::acceptsConnections);
+    ServerStart.await(children, server, () -> FencedCounter.hasClusterId(coordinator));
     counter.create(coordinator, BenchCandidate.ELECTION);
     return List.of(url, Postgres.USER);
   }
 
   @Override
   public SystemServers servers(ChildProcesses children, Path directory) {
-    return ours.servers(children, directory);
+    return incumbent.servers(children, directory);
   }
 }

@@ -8,45 +8,48 @@ import dev.incumbent.lab.bench.driver.RateWorkload;
 import java.time.Duration;
 
 /**
- * What clients in the leader's process do a second, each one thing after the other.
+ * Measures the operations per second of clients in the leader's process. Each client has one
+ * operation in flight.
  *
- * @param order the word that tells the process what to do
+ * @param command the stdin command that selects the operation
  */
-public record OperationRate(String order, int clients) implements RateWorkload {
+public record OperationRate(String command, int clients) implements RateWorkload {
   public static final long RUN_MILLIS = 2_000;
-  private static final Duration PATIENCE = Duration.ofSeconds(60);
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
-    Candidates.Leader leader = deployment.electorate().awaitLeader(0);
+    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
     for (int i = 0; i < times; i++) {
-      CandidateProcess.Line line = tell(leader.candidate(), order, clients);
+      CandidateProcess.Line line = runOnce(leader.candidate(), command, clients);
       measured.add(line.token() * 1e9 / line.nanos());
     }
   }
 
-  /** Tells the leader's process to do that for a run's time; what it says that it did. */
-  public static CandidateProcess.Line tell(CandidateProcess candidate, String order, int clients)
-      throws InterruptedException {
-    int before = did(candidate);
-    candidate.child().say(order + " " + clients + " " + RUN_MILLIS);
-    return await(candidate, before);
+  /**
+   * Has the leader's process execute that command for one run, and returns its {@code did} line.
+   */
+  public static CandidateProcess.Line runOnce(
+      CandidateProcess candidate, String command, int clients) throws InterruptedException {
+    int previousResults = resultCount(candidate);
+    candidate.child().say(command + " " + clients + " " + RUN_MILLIS);
+    return awaitResult(candidate, previousResults);
   }
 
-  private static int did(CandidateProcess candidate) {
-    return (int) candidate.lines().stream().filter(CandidateProcess.word("did")).count();
+  private static int resultCount(CandidateProcess candidate) {
+    return (int) candidate.lines().stream().filter(CandidateProcess.event("did")).count();
   }
 
-  private static CandidateProcess.Line await(CandidateProcess candidate, int before)
+  private static CandidateProcess.Line awaitResult(CandidateProcess candidate, int previousResults)
       throws InterruptedException {
-    long deadline = System.nanoTime() + PATIENCE.toNanos();
-    while (did(candidate) == before) {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (resultCount(candidate) == previousResults) {
       candidate
-          .find(CandidateProcess.word("failed"))
+          .find(CandidateProcess.event("failed"))
           .ifPresent(
               failed -> {
                 throw new IllegalStateException(
-                    candidate.process() + " failed: " + String.join(" ", failed.rest()));
+                    candidate.process() + " failed: " + String.join(" ", failed.arguments()));
               });
       if (System.nanoTime() > deadline || !candidate.child().isAlive()) {
         throw new IllegalStateException(
@@ -54,6 +57,6 @@ public record OperationRate(String order, int clients) implements RateWorkload {
       }
       Thread.sleep(10);
     }
-    return candidate.find(CandidateProcess.word("did")).orElseThrow();
+    return candidate.find(CandidateProcess.event("did")).orElseThrow();
   }
 }

@@ -11,17 +11,17 @@ import java.util.List;
 import java.util.stream.IntStream;
 
 /**
- * Renewals that a coordinator acknowledges a second: of many sessions, each renewed again as soon
- * as its last renewal was acknowledged.
+ * Measures the renewals that a coordinator acknowledges per second. Each of many sessions is
+ * renewed again as soon as its previous renewal is acknowledged.
  *
- * @param sessions a process
- * @param ttlMillis of each, where sessions may have any
+ * @param sessions the number of sessions per process
+ * @param ttlMillis each session's TTL, if the system lets a client choose it
  */
 public record RenewalsBenchmark(int processes, int sessions, long ttlMillis)
     implements RateWorkload {
   private static final long RUN_MILLIS = 2_000;
-  private static final Duration PATIENCE = Duration.ofMinutes(2);
-  private static final long LOOK_MILLIS = 5;
+  private static final Duration TIMEOUT = Duration.ofMinutes(2);
+  private static final long POLL_MILLIS = 5;
 
   @Override
   public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
@@ -31,55 +31,57 @@ public record RenewalsBenchmark(int processes, int sessions, long ttlMillis)
             .toList();
     open(workers);
     for (int i = 0; i < times; i++) {
-      measured.add(count(workers));
+      measured.add(measureRate(workers));
     }
   }
 
   private void open(List<CandidateProcess> workers) throws InterruptedException {
     for (CandidateProcess candidate : workers) {
-      if (candidate.find(CandidateProcess.word("opened")).isEmpty()) {
+      if (candidate.find(CandidateProcess.event("opened")).isEmpty()) {
         candidate.child().say("open " + sessions + " " + ttlMillis);
       }
     }
     for (CandidateProcess candidate : workers) {
-      var unused = await(candidate, "opened", 0);
+      var unused = awaitNext(candidate, "opened", 0);
     }
   }
 
-  /** All at the same time: each process counts for as long, from when it is told. */
-  private static double count(List<CandidateProcess> workers) throws InterruptedException {
-    List<Integer> before = new ArrayList<>();
+  /**
+   * All processes count concurrently, each for the same duration from when it receives the command.
+   */
+  private static double measureRate(List<CandidateProcess> workers) throws InterruptedException {
+    List<Integer> previousCounts = new ArrayList<>();
     for (CandidateProcess candidate : workers) {
-      before.add(count(candidate, "did"));
+      previousCounts.add(count(candidate, "did"));
       candidate.child().say("count " + RUN_MILLIS);
     }
     double rate = 0;
     for (int i = 0; i < workers.size(); i++) {
-      CandidateProcess.Line line = await(workers.get(i), "did", before.get(i));
+      CandidateProcess.Line line = awaitNext(workers.get(i), "did", previousCounts.get(i));
       rate += line.token() * 1e9 / line.nanos();
     }
     return rate;
   }
 
-  private static CandidateProcess.Line await(CandidateProcess candidate, String word, int before)
-      throws InterruptedException {
-    long begun = System.nanoTime();
-    while (count(candidate, word) == before) {
-      if (System.nanoTime() - begun > PATIENCE.toNanos() || !candidate.child().isAlive()) {
+  private static CandidateProcess.Line awaitNext(
+      CandidateProcess candidate, String event, int previousCounts) throws InterruptedException {
+    long startNanos = System.nanoTime();
+    while (count(candidate, event) == previousCounts) {
+      if (System.nanoTime() - startNanos > TIMEOUT.toNanos() || !candidate.child().isAlive()) {
         throw new IllegalStateException(
             candidate.process()
                 + " did not say "
-                + word
+                + event
                 + " within "
-                + PATIENCE.toSeconds()
+                + TIMEOUT.toSeconds()
                 + " s");
       }
-      Thread.sleep(LOOK_MILLIS);
+      Thread.sleep(POLL_MILLIS);
     }
-    return candidate.find(CandidateProcess.word(word)).orElseThrow();
+    return candidate.find(CandidateProcess.event(event)).orElseThrow();
   }
 
-  private static int count(CandidateProcess candidate, String word) {
-    return (int) candidate.lines().stream().filter(CandidateProcess.word(word)).count();
+  private static int count(CandidateProcess candidate, String event) {
+    return (int) candidate.lines().stream().filter(CandidateProcess.event(event)).count();
   }
 }

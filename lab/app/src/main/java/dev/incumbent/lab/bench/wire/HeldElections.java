@@ -8,23 +8,24 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 
 /**
- * A process that holds many elections, at most {@value #ELECTIONS_A_SESSION} a session. On stdin it
- * is told {@code campaign COUNT PREFIX}: to acquire that many more, named by the prefix and a
- * number. It says {@code begun COUNT NANOS PREFIX}, and {@code all COUNT NANOS PREFIX} when it
- * leads all; {@code violated - WHAT} if one was lost or refused.
+ * A process that holds many elections, at most {@value #ELECTIONS_PER_SESSION} per session.
+ *
+ * <p>The stdin command {@code campaign COUNT PREFIX} acquires that many more, named by the prefix
+ * and a number. It prints {@code begun COUNT NANOS PREFIX}, then {@code all COUNT NANOS PREFIX}
+ * when it leads all, and {@code violated - WHAT} if one is lost or rejected.
  */
 public final class HeldElections {
-  /** What a session holds is told in one message when it attaches anew. */
-  private static final int ELECTIONS_A_SESSION = 5_000;
+  /** Limited because a session that reattaches receives all of its leaderships in one message. */
+  private static final int ELECTIONS_PER_SESSION = 5_000;
 
-  /** Sessions that acquire at a time: each more only makes all changes wait longer. */
-  private static final int AT_A_TIME = 8;
+  /** The sessions that acquire concurrently. More would only add latency to every request. */
+  private static final int MAX_CONCURRENT = 8;
 
-  /** Our default. */
+  /** Incumbent's default. */
   private static final long TTL_MILLIS = 5_000;
 
   private static final long RENEWAL_MILLIS = 1_000;
-  private static final long LOOK_MILLIS = 200;
+  private static final long RETRY_CHECK_MILLIS = 200;
 
   private final NodeConnections nodes;
   private final String label;
@@ -38,40 +39,42 @@ public final class HeldElections {
   public static void main(String[] args) throws Exception {
     try (NodeConnections nodes = new NodeConnections(NodeConnections.addresses(args[0]))) {
       HeldElections held = new HeldElections(nodes, args[1]);
-      StdinCommands.read(held::obey);
+      StdinCommands.read(held::execute);
     }
   }
 
-  private void obey(String[] order) {
-    if (!order[0].equals("campaign")) {
-      throw StdinCommands.unknown(order[0]);
+  private void execute(String[] command) {
+    if (!command[0].equals("campaign")) {
+      throw StdinCommands.unknown(command[0]);
     }
-    int count = Integer.parseInt(order[1]);
-    String prefix = order[2];
-    AtomicInteger missing = new AtomicInteger(count);
+    int count = Integer.parseInt(command[1]);
+    String prefix = command[2];
+    AtomicInteger remaining = new AtomicInteger(count);
     Queue<WireSession> waiting = new ConcurrentLinkedQueue<>();
-    say("begun", count, prefix);
-    for (int from = 0; from < count; from += ELECTIONS_A_SESSION) {
+    printEvent("begun", count, prefix);
+    for (int from = 0; from < count; from += ELECTIONS_PER_SESSION) {
       List<String> names =
-          IntStream.range(from, Math.min(from + ELECTIONS_A_SESSION, count))
+          IntStream.range(from, Math.min(from + ELECTIONS_PER_SESSION, count))
               .mapToObj(i -> prefix + i)
               .toList();
-      waiting.add(session(names, waiting, () -> told(missing.decrementAndGet(), count, prefix)));
+      waiting.add(
+          session(
+              names, waiting, () -> reportIfComplete(remaining.decrementAndGet(), count, prefix)));
     }
-    for (int i = 0; i < AT_A_TIME; i++) {
+    for (int i = 0; i < MAX_CONCURRENT; i++) {
       startNext(waiting);
     }
   }
 
-  /** One that has the next started when it leads all its own. */
+  /** Creates a session that starts the next one when it leads all of its elections. */
   private WireSession session(List<String> names, Queue<WireSession> waiting, Runnable granted) {
-    AtomicInteger missing = new AtomicInteger(names.size());
+    AtomicInteger remaining = new AtomicInteger(names.size());
     HoldingSession holder =
         new HoldingSession(
             names,
             () -> {
               granted.run();
-              if (missing.decrementAndGet() == 0) {
+              if (remaining.decrementAndGet() == 0) {
                 startNext(waiting);
               }
             });
@@ -81,19 +84,19 @@ public final class HeldElections {
   private void startNext(Queue<WireSession> waiting) {
     WireSession session = waiting.poll();
     if (session != null) {
-      nodes.every(LOOK_MILLIS, session::look);
-      nodes.every(RENEWAL_MILLIS, session::renew);
-      nodes.later(0, session::start);
+      nodes.repeat(RETRY_CHECK_MILLIS, session::retryIfUnanswered);
+      nodes.repeat(RENEWAL_MILLIS, session::renew);
+      nodes.schedule(0, session::start);
     }
   }
 
-  private static void told(int missing, int count, String prefix) {
-    if (missing == 0) {
-      say("all", count, prefix);
+  private static void reportIfComplete(int remaining, int count, String prefix) {
+    if (remaining == 0) {
+      printEvent("all", count, prefix);
     }
   }
 
-  private static void say(String word, int count, String prefix) {
-    System.out.println(word + " " + count + " " + System.nanoTime() + " " + prefix);
+  private static void printEvent(String event, int count, String prefix) {
+    System.out.println(event + " " + count + " " + System.nanoTime() + " " + prefix);
   }
 }

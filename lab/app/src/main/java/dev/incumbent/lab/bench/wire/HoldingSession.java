@@ -16,13 +16,13 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Acquires elections in one session as our client does: a campaign, and after the grant the report
- * that it was promoted.
+ * Acquires elections in one session as the real client does: it campaigns, and reports its
+ * promotion after the grant.
  *
- * <p>Threads: told under the session's lock.
+ * <p>Its callbacks run under the session's lock.
  */
-final class HoldingSession implements WireSession.User {
-  /** The coordinator takes 1,024 unanswered changes of a session. */
+final class HoldingSession implements WireSession.Listener {
+  /** The coordinator accepts 1,024 unanswered requests per session. */
   private static final int WINDOW = 1_000;
 
   private static final CandidateName CANDIDATE = new CandidateName("holder");
@@ -33,9 +33,7 @@ final class HoldingSession implements WireSession.User {
   private final Runnable granted;
   private long lastSequence;
 
-  /**
-   * @param granted told of each election that it leads
-   */
+  /** Calls {@code granted} once for each election that it wins. */
   HoldingSession(List<String> elections, Runnable granted) {
     this.granted = granted;
     elections.forEach(name -> waiting.add(campaign(new ElectionName(name))));
@@ -49,19 +47,19 @@ final class HoldingSession implements WireSession.User {
   @Override
   public void opened(WireSession session) {
     session.renew();
-    pump(session);
+    sendWaiting(session);
   }
 
-  private void pump(WireSession session) {
-    while (!waiting.isEmpty() && underWay() < WINDOW) {
+  private void sendWaiting(WireSession session) {
+    while (!waiting.isEmpty() && windowUsed() < WINDOW) {
       lastSequence++;
       unanswered.put(lastSequence, waiting.remove());
       send(session, lastSequence);
     }
   }
 
-  /** How many numbers there are from the oldest unanswered one on. */
-  private long underWay() {
+  /** The span of sequence numbers from the oldest unanswered request to the newest. */
+  private long windowUsed() {
     return unanswered.isEmpty() ? 0 : lastSequence - unanswered.firstKey() + 1;
   }
 
@@ -78,32 +76,32 @@ final class HoldingSession implements WireSession.User {
   }
 
   @Override
-  public void answered(WireSession session, ServerMessage.Response response) {
+  public void onResponse(WireSession session, ServerMessage.Response response) {
     if (unanswered.remove(response.sequence()) != null) {
       if (response.result() instanceof OperationResult.Failed failed) {
         violated("a change was refused: " + failed.failure().message());
       }
-      pump(session);
+      sendWaiting(session);
     }
   }
 
   @Override
-  public void told(WireSession session, SessionEvent event) {
+  public void onEvent(WireSession session, SessionEvent event) {
     if (event instanceof SessionEvent.Granted grant) {
-      holds(grant.election(), grant.token());
-      pump(session);
+      recordLeadership(grant.election(), grant.token());
+      sendWaiting(session);
     } else if (event instanceof SessionEvent.Ended ended) {
       violated(ended.election() + " was lost: " + ended.reason());
     }
   }
 
   @Override
-  public void holds(WireSession session, List<ServerMessage.Held> held) {
-    held.forEach(one -> holds(one.election(), one.token()));
-    pump(session);
+  public void onState(WireSession session, List<ServerMessage.Held> held) {
+    held.forEach(one -> recordLeadership(one.election(), one.token()));
+    sendWaiting(session);
   }
 
-  private void holds(ElectionName election, FencingToken token) {
+  private void recordLeadership(ElectionName election, FencingToken token) {
     if (led.add(election)) {
       waiting.add(new Operation.ReportPromoted(election, token));
       granted.run();
@@ -114,7 +112,7 @@ final class HoldingSession implements WireSession.User {
   public void renewed(WireSession session) {}
 
   @Override
-  public void gone(WireSession session) {
+  public void expired(WireSession session) {
     violated("a session that was renewed has ended, with " + lastSequence + " changes made in it");
   }
 

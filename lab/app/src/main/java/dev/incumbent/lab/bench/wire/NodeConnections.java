@@ -19,38 +19,38 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 
 /**
- * Streams to the nodes, and which of them leads.
+ * Opens streams to the nodes, and tracks the Raft leader.
  *
- * <p>Threads: safe. What arrives is handed on by one thread.
+ * <p>Thread-safe. One thread delivers all incoming messages.
  */
 final class NodeConnections implements AutoCloseable {
   private static final Keepalive KEEPALIVE =
       new Keepalive(Duration.ofSeconds(5), Duration.ofSeconds(3));
-  private static final long AGAIN_MILLIS = 50;
+  private static final long RECONNECT_MILLIS = 50;
 
   private final WireClient wire = new WireClient("bench-wire", WireLimits.CLIENT, KEEPALIVE);
-  private final List<Consumer<Leader>> followers = new CopyOnWriteArrayList<>();
+  private final List<Consumer<Leader>> leaderListeners = new CopyOnWriteArrayList<>();
   private final ScheduledExecutorService timer;
   private Optional<Leader> leader = Optional.empty();
   private volatile boolean closed;
 
-  /** Who leads, ready to serve. */
+  /** A Raft leader that is ready to serve. */
   record Leader(String address, long term) {}
 
-  /** Begins to connect. */
+  /** Starts connecting. */
   NodeConnections(List<String> addresses) {
-    ScheduledThreadPoolExecutor one = new ScheduledThreadPoolExecutor(1);
-    one.setRemoveOnCancelPolicy(true);
-    this.timer = one;
-    addresses.forEach(this::ask);
+    ScheduledThreadPoolExecutor executor = new ScheduledThreadPoolExecutor(1);
+    executor.setRemoveOnCancelPolicy(true);
+    this.timer = executor;
+    addresses.forEach(this::watchLeader);
   }
 
-  /** The addresses that a cluster's URI names. */
+  /** The addresses in a cluster's URI. */
   static List<String> addresses(String uri) {
     return List.of(uri.substring(uri.indexOf("//") + 2).split(",", -1));
   }
 
-  /** Opens a stream to a node and greets it; {@code owner} hears what arrives. */
+  /** Opens a stream to a node and sends {@code Hello}. {@code owner} receives its messages. */
   WireStream open(String address, StreamListener owner) {
     int colon = address.lastIndexOf(':');
     WireStream stream =
@@ -63,47 +63,47 @@ final class NodeConnections implements AutoCloseable {
     return stream;
   }
 
-  /** Tells who leads, from now on, each time that another does. */
-  void follow(Consumer<Leader> follower) {
-    Optional<Leader> now;
+  /** Notifies the listener of the current leader, if it is known, and of every later one. */
+  void onLeaderChange(Consumer<Leader> listener) {
+    Optional<Leader> current;
     synchronized (this) {
-      followers.add(follower);
-      now = leader;
+      leaderListeners.add(listener);
+      current = leader;
     }
-    now.ifPresent(follower);
+    current.ifPresent(listener);
   }
 
-  /** Runs something once, later. */
-  void later(long millis, Runnable task) {
+  /** Runs a task once, after a delay. */
+  void schedule(long millis, Runnable task) {
     if (!closed) {
       var unused = timer.schedule(task, millis, TimeUnit.MILLISECONDS);
     }
   }
 
-  /** Runs something again and again. */
-  void every(long millis, Runnable task) {
+  /** Runs a task repeatedly, with a fixed delay. */
+  void repeat(long millis, Runnable task) {
     var unused = timer.scheduleWithFixedDelay(task, millis, millis, TimeUnit.MILLISECONDS);
   }
 
-  /** A stream without a session: the node tells on it who leads. */
-  private void ask(String address) {
-    var unused = open(address, new Asking(address));
+  /** Opens a stream without a session, on which the node reports the leader. */
+  private void watchLeader(String address) {
+    var unused = open(address, new LeaderWatch(address));
   }
 
-  private void leads(Leader told) {
+  private void updateLeader(Leader reported) {
     synchronized (this) {
-      if (leader.map(before -> before.term() >= told.term()).orElse(false)) {
+      if (leader.map(known -> known.term() >= reported.term()).orElse(false)) {
         return;
       }
-      leader = Optional.of(told);
+      leader = Optional.of(reported);
     }
-    followers.forEach(follower -> follower.accept(told));
+    leaderListeners.forEach(listener -> listener.accept(reported));
   }
 
-  private final class Asking implements StreamListener {
+  private final class LeaderWatch implements StreamListener {
     private final String address;
 
-    private Asking(String address) {
+    private LeaderWatch(String address) {
       this.address = address;
     }
 
@@ -112,9 +112,9 @@ final class NodeConnections implements AutoCloseable {
 
     @Override
     public void received(WireStream stream, byte[] message) {
-      if (WireFormat.decodeServerMessage(message) instanceof ServerMessage.Leader told
-          && told.ready()) {
-        leads(new Leader(address, told.term()));
+      if (WireFormat.decodeServerMessage(message) instanceof ServerMessage.Leader reported
+          && reported.ready()) {
+        updateLeader(new Leader(address, reported.term()));
       }
       stream.consumed();
     }
@@ -124,7 +124,7 @@ final class NodeConnections implements AutoCloseable {
 
     @Override
     public void closed(WireStream stream, boolean byOtherSide) {
-      later(AGAIN_MILLIS, () -> ask(address));
+      schedule(RECONNECT_MILLIS, () -> watchLeader(address));
     }
   }
 

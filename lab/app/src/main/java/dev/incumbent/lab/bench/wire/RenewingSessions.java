@@ -10,24 +10,23 @@ import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 
 /**
- * A process with many sessions over one connection to the node that leads, each renewed again as
- * soon as its last renewal was acknowledged. On stdin it is told
+ * A process with many sessions on one connection to the Raft leader. Each is renewed again as soon
+ * as its previous renewal is acknowledged. It reads these commands from stdin:
  *
  * <ul>
- *   <li>{@code open COUNT TTL_MILLIS}: to open them. It says {@code opened COUNT NANOS} when all
- *       are.
- *   <li>{@code count MILLIS}: to count acknowledgements for so long. It says {@code did COUNT
+ *   <li>{@code open COUNT TTL_MILLIS}: opens the sessions, then prints {@code opened COUNT NANOS}.
+ *   <li>{@code count MILLIS}: counts acknowledgements for that time, then prints {@code did COUNT
  *       NANOS}.
  * </ul>
  *
- * <p>It says {@code lost COUNT NANOS} when a session has ended at the coordinator, and {@code
- * violated - WHAT} when the coordinator broke its word.
+ * <p>It prints {@code lost COUNT NANOS} when the coordinator has ended a session, and {@code
+ * violated - WHAT} when the coordinator has violated a guarantee.
  */
-public final class RenewingSessions implements WireSession.User {
-  private static final long LOOK_MILLIS = 200;
+public final class RenewingSessions implements WireSession.Listener {
+  private static final long RETRY_CHECK_MILLIS = 200;
 
-  /** Sessions that are being opened. */
-  private static final int AT_A_TIME = 100;
+  /** The number of sessions that are opened concurrently. */
+  private static final int MAX_CONCURRENT = 100;
 
   private final NodeConnections nodes;
   private final String label;
@@ -35,7 +34,7 @@ public final class RenewingSessions implements WireSession.User {
   private final LongAdder acknowledged = new LongAdder();
   private final AtomicInteger open = new AtomicInteger();
   private final AtomicInteger lost = new AtomicInteger();
-  private volatile int wanted;
+  private volatile int targetCount;
 
   private RenewingSessions(NodeConnections nodes, String label) {
     this.nodes = nodes;
@@ -46,15 +45,15 @@ public final class RenewingSessions implements WireSession.User {
   public static void main(String[] args) throws Exception {
     try (NodeConnections nodes = new NodeConnections(NodeConnections.addresses(args[0]))) {
       RenewingSessions sessions = new RenewingSessions(nodes, args[1]);
-      StdinCommands.read(sessions::obey);
+      StdinCommands.read(sessions::execute);
     }
   }
 
-  private void obey(String[] order) throws InterruptedException {
-    switch (order[0]) {
-      case "open" -> open(Integer.parseInt(order[1]), Long.parseLong(order[2]));
-      case "count" -> count(Long.parseLong(order[1]));
-      default -> throw StdinCommands.unknown(order[0]);
+  private void execute(String[] command) throws InterruptedException {
+    switch (command[0]) {
+      case "open" -> open(Integer.parseInt(command[1]), Long.parseLong(command[2]));
+      case "count" -> count(Long.parseLong(command[1]));
+      default -> throw StdinCommands.unknown(command[0]);
     }
   }
 
@@ -64,9 +63,9 @@ public final class RenewingSessions implements WireSession.User {
       all.add(new WireSession(nodes, label, ttlMillis, this));
     }
     toStart.addAll(all);
-    wanted = count;
-    nodes.every(LOOK_MILLIS, () -> all.forEach(WireSession::look));
-    for (int i = 0; i < AT_A_TIME; i++) {
+    targetCount = count;
+    nodes.repeat(RETRY_CHECK_MILLIS, () -> all.forEach(WireSession::retryIfUnanswered));
+    for (int i = 0; i < MAX_CONCURRENT; i++) {
       startNext();
     }
   }
@@ -80,16 +79,16 @@ public final class RenewingSessions implements WireSession.User {
 
   private void count(long millis) throws InterruptedException {
     long before = acknowledged.sum();
-    long begin = System.nanoTime();
+    long startNanos = System.nanoTime();
     TimeUnit.MILLISECONDS.sleep(millis);
     long count = acknowledged.sum() - before;
-    System.out.println("did " + count + " " + (System.nanoTime() - begin));
+    System.out.println("did " + count + " " + (System.nanoTime() - startNanos));
   }
 
   @Override
   public void opened(WireSession session) {
-    if (open.incrementAndGet() == wanted) {
-      System.out.println("opened " + wanted + " " + System.nanoTime());
+    if (open.incrementAndGet() == targetCount) {
+      System.out.println("opened " + targetCount + " " + System.nanoTime());
     }
     session.renew();
     startNext();
@@ -102,7 +101,7 @@ public final class RenewingSessions implements WireSession.User {
   }
 
   @Override
-  public void gone(WireSession session) {
+  public void expired(WireSession session) {
     open.decrementAndGet();
     System.out.println("lost " + lost.incrementAndGet() + " " + System.nanoTime());
   }

@@ -15,88 +15,93 @@ import java.util.Optional;
 import java.util.Random;
 
 /**
- * One session at whichever node leads: attached there alone, opened, and renewed when its user says
- * so, one renewal at a time.
+ * One session that is attached only to the current Raft leader. Its listener decides when to renew
+ * it, and one renewal is in flight at a time.
  *
- * <p>Judges what it is told: only what was sent is acknowledged, once each (lease rule 1), and a
- * session does not end sooner than its time to live after its last acknowledged renewal was sent.
+ * <p>It checks that the coordinator acknowledges only renewals that were sent, once each (lease
+ * rule 1), and does not end the session until a TTL after the last acknowledged renewal was sent.
  *
- * <p>Threads: safe. Its user is told under its lock.
+ * <p>Thread-safe. The listener is called under the session's lock.
  */
-final class WireSession extends IgnoredMessages {
-  /** An answer that takes longer than this is asked for again. */
-  private static final long PATIENCE_NANOS = 1_000_000_000;
+final class WireSession extends ServerMessageAdapter {
+  /** A message that is unanswered for this long is sent again. */
+  private static final long RETRY_NANOS = 1_000_000_000;
 
-  private static final int MOST_SPREAD_MILLIS = 1_000;
+  private static final int MAX_JITTER_MILLIS = 1_000;
 
   private static final Random RANDOM = new SecureRandom();
 
   private final NodeConnections nodes;
   private final String label;
   private final long ttlMillis;
-  private final User user;
+  private final Listener listener;
   private SessionId id = newId();
   private Optional<NodeConnections.Leader> leader = Optional.empty();
-  private Optional<WireStream> current = Optional.empty();
+  private Optional<WireStream> currentStream = Optional.empty();
   private boolean open;
-  private long openNumber;
+  private long openRenewal;
   private long attachment;
-  private long number;
+  private long lastRenewal;
   private long sentNanos;
   private boolean answered = true;
   private long acknowledged;
   private long acknowledgedSentNanos;
   private long change;
 
-  /** Whose session it is. */
-  interface User {
-    /** It is open. */
+  /** Receives the session's events. */
+  interface Listener {
+    /** The session is open. */
     void opened(WireSession session);
 
-    /** Its last renewal was acknowledged. */
+    /** The latest renewal was acknowledged. */
     void renewed(WireSession session);
 
-    /** It is attached at a leader, again or for the first time since it was opened. */
+    /** The open session has attached to a leader again. */
     default void attached(WireSession session) {}
 
-    default void told(WireSession session, SessionEvent event) {}
+    default void onEvent(WireSession session, SessionEvent event) {}
 
-    /** What it holds, all of it; what happened while it was attached nowhere is not told else. */
-    default void holds(WireSession session, List<ServerMessage.Held> held) {}
+    /**
+     * Delivers all leaderships of the session. Nothing else reports what happened while it was
+     * detached.
+     */
+    default void onState(WireSession session, List<ServerMessage.Held> held) {}
 
-    default void answered(WireSession session, ServerMessage.Response response) {}
+    default void onResponse(WireSession session, ServerMessage.Response response) {}
 
-    /** It has ended at the coordinator; another one is being opened in its place. */
-    void gone(WireSession session);
+    /** The coordinator has ended the session. A new one is being opened in its place. */
+    void expired(WireSession session);
 
-    /** The coordinator broke its word. */
+    /** The coordinator has violated a guarantee. */
     void violated(String what);
   }
 
-  WireSession(NodeConnections nodes, String label, long ttlMillis, User user) {
+  WireSession(NodeConnections nodes, String label, long ttlMillis, Listener listener) {
     this.nodes = nodes;
     this.label = label;
     this.ttlMillis = ttlMillis;
-    this.user = user;
+    this.listener = listener;
   }
 
   private static SessionId newId() {
     return new SessionId(RANDOM.nextLong(), RANDOM.nextLong());
   }
 
-  /** Opens it, and follows the leader from now on. */
+  /** Opens the session, and follows the leader from now on. */
   void start() {
-    nodes.follow(this::follow);
+    nodes.onLeaderChange(this::onLeaderChange);
   }
 
-  /** Sessions do not come to a new leader all at once. */
-  private synchronized void follow(NodeConnections.Leader now) {
+  /**
+   * Attaches to a new leader after a random delay, so that the sessions do not all arrive together.
+   */
+  private synchronized void onLeaderChange(NodeConnections.Leader newLeader) {
     if (leader.isEmpty()) {
-      leader = Optional.of(now);
+      leader = Optional.of(newLeader);
       attach();
-    } else if (leader.get().term() < now.term()) {
-      leader = Optional.of(now);
-      nodes.later(RANDOM.nextInt(MOST_SPREAD_MILLIS), () -> attachAt(now));
+    } else if (leader.get().term() < newLeader.term()) {
+      leader = Optional.of(newLeader);
+      nodes.schedule(RANDOM.nextInt(MAX_JITTER_MILLIS), () -> attachAt(newLeader));
     }
   }
 
@@ -107,57 +112,57 @@ final class WireSession extends IgnoredMessages {
   }
 
   private void attach() {
-    current.ifPresent(WireStream::close);
-    current = Optional.of(nodes.open(leader.orElseThrow().address(), new Inbound()));
+    currentStream.ifPresent(WireStream::close);
+    currentStream = Optional.of(nodes.open(leader.orElseThrow().address(), new Inbound()));
     attachment++;
     send(new ClientMessage.Attach(id, attachment, change));
     if (open) {
       renew();
-      user.attached(this);
+      listener.attached(this);
     } else {
-      askToOpen();
+      sendOpen();
     }
   }
 
-  private void askToOpen() {
-    if (openNumber == 0) {
-      number++;
-      openNumber = number;
+  private void sendOpen() {
+    if (openRenewal == 0) {
+      lastRenewal++;
+      openRenewal = lastRenewal;
       acknowledgedSentNanos = System.nanoTime();
     }
     sentNanos = System.nanoTime();
     answered = false;
-    send(new ClientMessage.Open(id, openNumber, ttlMillis, label));
+    send(new ClientMessage.Open(id, openRenewal, ttlMillis, label));
   }
 
   /** Sends the next renewal. */
   synchronized void renew() {
     if (open) {
-      number++;
+      lastRenewal++;
       sentNanos = System.nanoTime();
       answered = false;
-      send(new ClientMessage.Renew(id, number, change));
+      send(new ClientMessage.Renew(id, lastRenewal, change));
     }
   }
 
-  /** Asks for a change, under a number of the user's. */
+  /** Sends a request with a sequence number that the caller chooses. */
   synchronized void request(long sequence, long answeredSequence, Operation operation) {
     send(new ClientMessage.Request(id, sequence, answeredSequence, operation));
   }
 
   private void send(ClientMessage message) {
-    current.ifPresent(it -> it.send(WireFormat.encode(message)));
+    currentStream.ifPresent(it -> it.send(WireFormat.encode(message)));
   }
 
-  /** Asks again for what was not answered; to be called now and then. */
-  synchronized void look() {
-    if (leader.isEmpty() || System.nanoTime() - sentNanos < PATIENCE_NANOS) {
+  /** Resends an unanswered message. Call it periodically. */
+  synchronized void retryIfUnanswered() {
+    if (leader.isEmpty() || System.nanoTime() - sentNanos < RETRY_NANOS) {
       return;
     }
-    if (current.isEmpty()) {
+    if (currentStream.isEmpty()) {
       attach();
     } else if (!open) {
-      askToOpen();
+      sendOpen();
     } else if (!answered) {
       renew();
     }
@@ -169,7 +174,7 @@ final class WireSession extends IgnoredMessages {
       open = true;
       answered = true;
       acknowledged = message.renewal();
-      user.opened(this);
+      listener.opened(this);
     }
     return true;
   }
@@ -179,20 +184,20 @@ final class WireSession extends IgnoredMessages {
     if (!message.session().equals(id)) {
       return false;
     }
-    if (message.renewal() > number || message.renewal() <= acknowledged) {
-      user.violated(
+    if (message.renewal() > lastRenewal || message.renewal() <= acknowledged) {
+      listener.violated(
           "renewal "
               + message.renewal()
               + " was acknowledged: sent were "
-              + number
+              + lastRenewal
               + ", acknowledged "
               + acknowledged);
     }
     acknowledged = message.renewal();
-    if (message.renewal() == number) {
+    if (message.renewal() == lastRenewal) {
       acknowledgedSentNanos = sentNanos;
       answered = true;
-      user.renewed(this);
+      listener.renewed(this);
     }
     return true;
   }
@@ -201,7 +206,7 @@ final class WireSession extends IgnoredMessages {
   public Boolean sessionState(ServerMessage.SessionState message) {
     if (message.session().equals(id) && message.change() >= change) {
       change = message.change();
-      user.holds(this, message.held());
+      listener.onState(this, message.held());
     }
     return true;
   }
@@ -209,13 +214,13 @@ final class WireSession extends IgnoredMessages {
   @Override
   public Boolean event(ServerMessage.Event message) {
     change = message.change();
-    user.told(this, message.event());
+    listener.onEvent(this, message.event());
     return true;
   }
 
   @Override
   public Boolean response(ServerMessage.Response message) {
-    user.answered(this, message);
+    listener.onResponse(this, message);
     return true;
   }
 
@@ -224,21 +229,21 @@ final class WireSession extends IgnoredMessages {
     if (!message.session().equals(id)) {
       return false;
     }
-    long agoMillis = (System.nanoTime() - acknowledgedSentNanos) / 1_000_000;
-    if (open && agoMillis < ttlMillis) {
-      user.violated(
+    long elapsedMillis = (System.nanoTime() - acknowledgedSentNanos) / 1_000_000;
+    if (open && elapsedMillis < ttlMillis) {
+      listener.violated(
           String.format(
               Locale.ROOT,
               "a session ended %d ms after its last acknowledged renewal was sent: it lives %d ms",
-              agoMillis,
+              elapsedMillis,
               ttlMillis));
     }
     id = newId();
     open = false;
-    openNumber = 0;
+    openRenewal = 0;
     attachment = 0;
     change = 0;
-    user.gone(this);
+    listener.expired(this);
     attach();
     return true;
   }
@@ -251,7 +256,7 @@ final class WireSession extends IgnoredMessages {
     public void received(WireStream stream, byte[] message) {
       ServerMessage decoded = WireFormat.decodeServerMessage(message);
       synchronized (WireSession.this) {
-        if (current.filter(it -> it == stream).isPresent()) {
+        if (currentStream.filter(it -> it == stream).isPresent()) {
           decoded.match(WireSession.this);
         }
       }
@@ -264,7 +269,7 @@ final class WireSession extends IgnoredMessages {
     @Override
     public void closed(WireStream stream, boolean byOtherSide) {
       synchronized (WireSession.this) {
-        current = current.filter(it -> it != stream);
+        currentStream = currentStream.filter(it -> it != stream);
       }
     }
   }

@@ -9,13 +9,13 @@ import org.junit.jupiter.api.Test;
 
 class PauseReporterTest {
   @Test
-  void isReadFromWhatTheProcessSaid() {
-    assertThat(PauseReporter.read("c1.1", List.of("100", "300")))
+  void parsesAReportedPause() {
+    assertThat(PauseReporter.parse("c1.1", List.of("100", "300")))
         .isEqualTo(new HistoryEvent.Silent("c1.1", 100, 300));
   }
 
   @Test
-  void coversAPauseThatItBeganBeforeAndEndedAfter() {
+  void coversOnlyAnIntervalInsideThePause() {
     CandidateProcess.Line silent = new CandidateProcess.Line("silent", List.of("100", "300"));
 
     assertThat(PauseReporter.covers(silent, 110, 290)).isTrue();

@@ -16,89 +16,89 @@ class BenchmarkCheckTest {
   private final List<HistoryEvent> events = new ArrayList<>();
 
   @Test
-  void findsNothingWrongWithAHandoverThatWasAskedFor() {
+  void acceptsARequestedHandover() {
     disturbed();
     granted(1, 3);
-    asked();
+    handoverRequested();
     ended(2, 3, "handed-over", 250);
     granted(3, 4);
 
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events)).isEmpty();
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events)).isEmpty();
   }
 
   @Test
-  void convictsAHandoverThatNobodyAskedFor() {
+  void detectsAnUnrequestedHandover() {
     disturbed();
     granted(1, 3);
     ended(2, 3, "handed-over", 250);
     granted(3, 4);
 
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events))
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events))
         .singleElement()
         .asString()
         .startsWith("I12 token 3 of bench");
   }
 
   @Test
-  void takesASilenceThatTheHolderToldForTheCauseOfItsEnd() {
+  void acceptsAReportedPauseAsTheCauseOfAnEnd() {
     disturbed();
     granted(1, 3);
     ended(2, 3, "silent", 250);
     granted(3, 4);
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events)).hasSize(1);
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events)).hasSize(1);
 
-    said("c3.1", "silent 120 240");
+    printed("c3.1", "silent 120 240");
 
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events)).isEmpty();
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events)).isEmpty();
   }
 
   @Test
-  void convictsALateWriteThatWasAccepted() {
+  void detectsAnAcceptedStaleWrite() {
     granted(1, 3);
     ended(2, 3, "silent", 250);
     granted(3, 4);
-    said("c3.1", "elected 3 100", "late 3 400 450 REFUSED 0 late-3-0", "ended 3 460 silent");
-    said("c4.1", "elected 4 300", "ended 4 500 closed");
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events)).isEmpty();
+    printed("c3.1", "elected 3 100", "late 3 400 450 REFUSED 0 late-3-0", "ended 3 460 silent");
+    printed("c4.1", "elected 4 300", "ended 4 500 closed");
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events)).isEmpty();
 
-    said("c3.1", "late 3 410 450 OK 1 late-3-1");
+    printed("c3.1", "late 3 410 450 OK 1 late-3-1");
     events.add(new HistoryEvent.Committed(PausedLeaderWrite.STORAGE, ELECTION, 1, 3, "late-3-1"));
 
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events))
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events))
         .singleElement()
         .asString()
         .startsWith("S-3 key-value took late-3-1 with token 3");
   }
 
-  private void said(String process, String... lines) {
+  private void printed(String process, String... lines) {
     CandidateProcess candidate = new CandidateProcess(process);
-    List.of(lines).forEach(candidate::said);
+    List.of(lines).forEach(candidate::addLine);
     candidate
         .lines()
-        .forEach(line -> BenchmarkCheck.add(events, process, BenchCandidate.ELECTION, line));
+        .forEach(line -> BenchmarkCheck.addEvents(events, process, BenchCandidate.ELECTION, line));
   }
 
   @Test
-  void convictsAGrantWhoseTokenDidNotGrow() {
+  void detectsAGrantWhoseTokenDidNotIncrease() {
     granted(1, 4);
     ended(2, 4, "handed-over", 250);
     granted(3, 3);
 
-    assertThat(BenchmarkCheck.violations(spells(4, 3), events))
+    assertThat(BenchmarkCheck.violations(leaderships(4, 3), events))
         .anySatisfy(line -> assertThat(line).startsWith("S-1 token 3"))
         .anySatisfy(line -> assertThat(line).endsWith("tokens only grow"));
   }
 
   @Test
-  void convictsALeadershipThatNobodySawGranted() {
+  void detectsALeadershipWithoutAnObservedGrant() {
     granted(1, 3);
 
-    assertThat(BenchmarkCheck.violations(spells(3, 4), events))
+    assertThat(BenchmarkCheck.violations(leaderships(3, 4), events))
         .containsExactly("nobody saw the grant of c4's leadership with token 4");
   }
 
-  /** Two leaderships, one after the other. */
-  private static List<LeadershipRecord> spells(long first, long second) {
+  /** Two consecutive leaderships. */
+  private static List<LeadershipRecord> leaderships(long first, long second) {
     return List.of(
         new LeadershipRecord("c" + first, first, 100, Optional.of(200L)),
         new LeadershipRecord("c" + second, second, 300, Optional.empty()));
@@ -112,11 +112,14 @@ class BenchmarkCheckTest {
     events.add(new HistoryEvent.Ended(ELECTION, position, token, "g" + token, reason, seenNanos));
   }
 
-  private void asked() {
+  private void handoverRequested() {
     events.add(new HistoryEvent.HandoverAsked(ELECTION, 150));
   }
 
-  /** Something else, later: only then are causes asked for. */
+  /**
+   * Adds an unrelated, later disturbance. The checker requires causes only in a history that has
+   * one.
+   */
   private void disturbed() {
     events.add(new HistoryEvent.Disturbed("end", List.of("*"), 1_000, 2_000));
   }

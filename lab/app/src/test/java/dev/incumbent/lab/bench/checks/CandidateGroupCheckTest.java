@@ -14,10 +14,10 @@ class CandidateGroupCheckTest {
   private final List<HistoryEvent> nodes = new ArrayList<>();
 
   @Test
-  void findsNothingWrongWithWhatWasLeftAndLedByAnother() {
-    said("first.1", "led 3 100 m-0", "led 4 110 m-1", "left 3 200 m-0", "over 3 210 m-0");
-    said("first.1", "left 4 201 m-1", "over 4 211 m-1");
-    said("second.1", "led 5 220 m-0", "left 5 300 m-0", "over 5 310 m-0");
+  void acceptsASuccessorAfterALeaderHasLeft() {
+    printed("first.1", "led 3 100 m-0", "led 4 110 m-1", "left 3 200 m-0", "over 3 210 m-0");
+    printed("first.1", "left 4 201 m-1", "over 4 211 m-1");
+    printed("second.1", "led 5 220 m-0", "left 5 300 m-0", "over 5 310 m-0");
     granted("m-0", 1, 3);
     granted("m-1", 2, 4);
     ended("m-0", 3, 3);
@@ -27,18 +27,18 @@ class CandidateGroupCheckTest {
   }
 
   @Test
-  void ignoresWhatWasSaidOfOtherElections() {
-    said("first.1", "led 3 100 other-0", "all 1 100 other-", "did 5 100");
+  void ignoresEventsOfOtherElections() {
+    printed("first.1", "led 3 100 other-0", "all 1 100 other-", "did 5 100");
 
     assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
   @Test
-  void convictsTwoThatLedOneElection() {
-    said("first.1", "led 3 100 m-0", "left 3 200 m-0");
-    said("second.1", "led 5 150 m-0", "left 5 300 m-0");
+  void detectsTwoLeadersOfOneElection() {
+    printed("first.1", "led 3 100 m-0", "left 3 200 m-0");
+    printed("second.1", "led 5 150 m-0", "left 5 300 m-0");
 
-    assertThat(CandidateGroupCheck.bySaid(candidates))
+    assertThat(CandidateGroupCheck.ofReports(candidates))
         .singleElement()
         .asString()
         .startsWith("m-0: second.1's leadership with token 5 began before")
@@ -46,7 +46,7 @@ class CandidateGroupCheckTest {
   }
 
   @Test
-  void convictsATokenThatWentBackInOneOfMany() {
+  void detectsADecreasingTokenInOneOfManyElections() {
     for (int i = 0; i < 250; i++) {
       granted("m-" + i, 2L * i + 1, 1_000 + i);
     }
@@ -57,16 +57,16 @@ class CandidateGroupCheckTest {
   }
 
   @Test
-  void convictsALeadershipThatNobodySawGranted() {
-    said("first.1", "led 3 100 m-0", "left 3 200 m-0", "over 3 210 m-0");
+  void detectsALeadershipWithoutAnObservedGrant() {
+    printed("first.1", "led 3 100 m-0", "left 3 200 m-0", "over 3 210 m-0");
 
     assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
         .containsExactly("nobody saw the grant of first.1's leadership with token 3");
   }
 
   @Test
-  void convictsALeadershipWithoutAnEnd() {
-    said("first.1", "led 3 100 m-0", "left 3 200 m-0");
+  void detectsALeadershipWithoutAnEnd() {
+    printed("first.1", "led 3 100 m-0", "left 3 200 m-0");
     granted("m-0", 1, 3);
 
     assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
@@ -76,7 +76,7 @@ class CandidateGroupCheckTest {
   }
 
   @Test
-  void convictsAnEndWithoutACause() {
+  void detectsAnEndWithoutACause() {
     loseOneOfTwo();
 
     assertThat(CandidateGroupCheck.of(candidates, observed, nodes))
@@ -84,14 +84,14 @@ class CandidateGroupCheckTest {
   }
 
   @Test
-  void takesTheSilenceOfAProcessForACause() {
+  void acceptsAProcessPauseAsACause() {
     loseOneOfTwo("silent 150 220");
 
     assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
   @Test
-  void takesTheSilenceOfANodeForACause() {
+  void acceptsANodePauseAsACause() {
     loseOneOfTwo();
     nodes.add(new HistoryEvent.RaftTerm("127.0.0.1:1", 2, true));
     nodes.add(new HistoryEvent.Silent("127.0.0.1:1", 150, 220));
@@ -99,20 +99,20 @@ class CandidateGroupCheckTest {
     assertThat(CandidateGroupCheck.of(candidates, observed, nodes)).isEmpty();
   }
 
-  /** One is lost before all are left. */
-  private void loseOneOfTwo(String... more) {
-    said("c.1", "led 3 100 m-0", "led 4 100 m-1", "left 3 205 m-0", "over 3 210 m-0");
+  /** One of two leaderships is lost before the candidate leaves all elections. */
+  private void loseOneOfTwo(String... extraLines) {
+    printed("c.1", "led 3 100 m-0", "led 4 100 m-1", "left 3 205 m-0", "over 3 210 m-0");
     candidates.left(300);
-    said("c.1", "left 4 310 m-1", "over 4 320 m-1");
-    said("c.1", more);
+    printed("c.1", "left 4 310 m-1", "over 4 320 m-1");
+    printed("c.1", extraLines);
     granted("m-0", 1, 3);
     granted("m-1", 2, 4);
     observed.add(new HistoryEvent.Ended("m-0", 3, 3, "g3", "silent", 208));
   }
 
-  private void said(String process, String... lines) {
+  private void printed(String process, String... lines) {
     CandidateProcess candidate = new CandidateProcess(process);
-    List.of(lines).forEach(candidate::said);
+    List.of(lines).forEach(candidate::addLine);
     candidates.add(candidate);
   }
 

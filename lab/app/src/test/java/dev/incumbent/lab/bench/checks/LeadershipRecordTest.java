@@ -9,10 +9,10 @@ import org.junit.jupiter.api.Test;
 
 class LeadershipRecordTest {
   @Test
-  void readsLeadershipsFromWhatACandidateSaid() {
+  void parsesLeadershipsFromACandidatesOutput() {
     CandidateProcess candidate = new CandidateProcess("c1.1");
     List.of("elected 3 100", "stop 3 200", "ended 3 210 handed-over", "elected 7 300")
-        .forEach(candidate::said);
+        .forEach(candidate::addLine);
 
     assertThat(LeadershipRecord.of(candidate, Optional.empty()))
         .containsExactly(
@@ -21,9 +21,9 @@ class LeadershipRecordTest {
   }
 
   @Test
-  void endsTheLastLeadershipOfAKilledProcessThen() {
+  void endsTheLastLeadershipWhenTheProcessIsKilled() {
     CandidateProcess candidate = new CandidateProcess("c1.1");
-    List.of("elected 3 100", "stop 3 200", "elected 7 300").forEach(candidate::said);
+    List.of("elected 3 100", "stop 3 200", "elected 7 300").forEach(candidate::addLine);
 
     assertThat(LeadershipRecord.of(candidate, Optional.of(400L)))
         .containsExactly(
@@ -32,54 +32,58 @@ class LeadershipRecordTest {
   }
 
   @Test
-  void endsALeadershipWhenItsProcessWasStoppedAtTheLatest() {
-    assertThat(spell(3, 100).endedBy(Optional.of(150L))).isEqualTo(spell(3, 100, 150));
-    assertThat(spell(3, 100, 200).endedBy(Optional.of(150L))).isEqualTo(spell(3, 100, 150));
-    assertThat(spell(3, 100, 120).endedBy(Optional.of(150L))).isEqualTo(spell(3, 100, 120));
-    assertThat(spell(3, 100, 120).endedBy(Optional.empty())).isEqualTo(spell(3, 100, 120));
+  void endsALeadershipNoLaterThanItsPause() {
+    assertThat(leadership(3, 100).endedNoLaterThan(Optional.of(150L)))
+        .isEqualTo(leadership(3, 100, 150));
+    assertThat(leadership(3, 100, 200).endedNoLaterThan(Optional.of(150L)))
+        .isEqualTo(leadership(3, 100, 150));
+    assertThat(leadership(3, 100, 120).endedNoLaterThan(Optional.of(150L)))
+        .isEqualTo(leadership(3, 100, 120));
+    assertThat(leadership(3, 100, 120).endedNoLaterThan(Optional.empty()))
+        .isEqualTo(leadership(3, 100, 120));
   }
 
   @Test
-  void findsNothingWrongWithLeadershipsThatFollowEachOther() {
+  void acceptsConsecutiveLeaderships() {
     assertThat(
             LeadershipRecord.violations(
-                List.of(spell(9, 250), spell(3, 100, 200), spell(5, 210, 240))))
+                List.of(leadership(9, 250), leadership(3, 100, 200), leadership(5, 210, 240))))
         .isEmpty();
   }
 
   @Test
-  void convictsATokenThatDidNotGrow() {
+  void detectsATokenThatDidNotIncrease() {
     assertThat(
             LeadershipRecord.violations(
-                List.of(spell(5, 100, 200), spell(5, 300, 400), spell(4, 500))))
+                List.of(leadership(5, 100, 200), leadership(5, 300, 400), leadership(4, 500))))
         .containsExactly(
             "c1's leadership with token 5 followed c1's leadership with token 5: tokens only grow",
             "c1's leadership with token 4 followed c1's leadership with token 5: tokens only grow");
   }
 
   @Test
-  void convictsALeadershipThatBeganBeforeTheEndOfAnother() {
+  void detectsOverlappingLeaderships() {
     assertThat(
             LeadershipRecord.violations(
-                List.of(spell(3, 100, 200), spell(4, 199, 300), spell(5, 400))))
+                List.of(leadership(3, 100, 200), leadership(4, 199, 300), leadership(5, 400))))
         .containsExactly(
             "c1's leadership with token 4 began before the end of c1's leadership with token 3:"
                 + " leaderships do not overlap");
   }
 
   @Test
-  void convictsALeadershipThatNeverEndedBeforeAnotherBegan() {
-    assertThat(LeadershipRecord.violations(List.of(spell(3, 100), spell(4, 300))))
+  void detectsASuccessorOfALeadershipThatNeverEnded() {
+    assertThat(LeadershipRecord.violations(List.of(leadership(3, 100), leadership(4, 300))))
         .singleElement()
         .asString()
         .endsWith("leaderships do not overlap");
   }
 
-  private static LeadershipRecord spell(long token, long electedNanos) {
+  private static LeadershipRecord leadership(long token, long electedNanos) {
     return new LeadershipRecord("c1", token, electedNanos, Optional.empty());
   }
 
-  private static LeadershipRecord spell(long token, long electedNanos, long endNanos) {
+  private static LeadershipRecord leadership(long token, long electedNanos, long endNanos) {
     return new LeadershipRecord("c1", token, electedNanos, Optional.of(endNanos));
   }
 }

@@ -16,15 +16,14 @@ import org.junit.jupiter.api.condition.EnabledIfSystemProperty;
 import org.junit.jupiter.api.io.TempDir;
 
 /**
- * Looks whether anybody is suspected of silence on a saturated machine: three nodes and three
- * candidates that do nothing, each a process, at default settings. Not part of a build: what it
- * takes is time, and what it says depends on what else runs. {@code bench pause} measures how soon
- * a silence is found.
+ * Checks that the failure detector suspects no candidate on a saturated machine. Three nodes and
+ * three idle candidates run as separate processes, at default settings. It is not part of the
+ * build, because it is slow and depends on the machine's other load. {@code bench pause} measures
+ * how soon a real pause is detected.
  *
  * <pre>
- * mvn -pl apps/cli -am test -Dtest=SilenceMeasurement -Dsurefire.failIfNoSpecifiedTests=false \
- *     -Dincumbent.measure=100      # seconds
- *     -Dincumbent.measure.loops=4
+ * mvn -pl lab/app -am test -Dtest=SilenceMeasurement -Dsurefire.failIfNoSpecifiedTests=false \
+ * -Dincumbent.measure=SECONDS -Dincumbent.measure.loops=4
  * </pre>
  */
 @EnabledIfSystemProperty(named = "incumbent.measure", matches = "\\d+")
@@ -35,12 +34,12 @@ final class SilenceMeasurement {
 
   @TempDir Path directory;
 
-  private OurDeployment deployment;
+  private IncumbentDeployment deployment;
 
   @BeforeEach
   void start() throws InterruptedException {
     deployment =
-        OurDeployment.open(
+        IncumbentDeployment.open(
             directory, List.of("-Xmx256m", "-XX:TieredStopAtLevel=1"), Revocation.ON_SUSPICION);
     Thread.sleep(SETTLE_MILLIS);
   }
@@ -51,10 +50,10 @@ final class SilenceMeasurement {
     deployment.close();
   }
 
-  /** Every processor has more to do than it can, and nobody is suspected. */
+  /** Busy loops overload every processor. */
   @Test
-  void nobodyIsSuspectedWhileTheMachineIsSaturated() throws InterruptedException, IOException {
-    Candidates.Leader before = deployment.electorate().awaitLeader(0);
+  void suspectsNoCandidateWhileTheMachineIsSaturated() throws InterruptedException, IOException {
+    Candidates.Leader before = deployment.candidates().awaitLeader(0);
     for (int i = 0; i < Integer.getInteger("incumbent.measure.loops", 4); i++) {
       loops.add(new ProcessBuilder("/bin/sh", "-c", "while :; do :; done").start());
     }
@@ -62,7 +61,7 @@ final class SilenceMeasurement {
     Thread.sleep(Duration.ofSeconds(Integer.getInteger("incumbent.measure")).toMillis());
 
     System.out.println(counters());
-    assertThat(deployment.electorate().awaitLeader(0)).as("the leader").isEqualTo(before);
+    assertThat(deployment.candidates().awaitLeader(0)).as("the leader").isEqualTo(before);
   }
 
   private List<String> counters() {

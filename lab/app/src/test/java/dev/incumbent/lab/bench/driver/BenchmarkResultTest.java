@@ -8,7 +8,7 @@ import dev.incumbent.lab.bench.Benchmarks;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 
-/** What a comparison's figures are shown as. */
+/** The text and JSON forms of a result. */
 class BenchmarkResultTest {
   private static final MachineDescription MACHINE =
       new MachineDescription(2, "17.0.1", "Linux 6", "ext4", 0.25);
@@ -29,7 +29,7 @@ class BenchmarkResultTest {
   }
 
   @Test
-  void saysThatAGuaranteeWasBroken() {
+  void reportsAViolation() {
     assertThat(BenchmarkText.table(result(List.of("tokens went back"))))
         .contains("incumbent: tokens went back")
         .endsWith("verdict: VIOLATED");
@@ -44,12 +44,12 @@ class BenchmarkResultTest {
     assertThat(object.get("name").getAsString()).isEqualTo("handover");
     assertThat(object.get("unit").getAsString()).isEqualTo("ms");
     assertThat(object.get("better").getAsString()).isEqualTo("lower");
-    JsonObject ours = object.getAsJsonObject("ours");
-    assertThat(ours.get("median").getAsDouble()).isEqualTo(1.2);
-    assertThat(ours.get("min").getAsDouble()).isEqualTo(1);
-    assertThat(ours.get("max").getAsDouble()).isEqualTo(2.5);
-    assertThat(ours.get("n").getAsInt()).isEqualTo(3);
-    assertThat(ours.getAsJsonArray("values")).hasToString("[1.0,1.2,2.5]");
+    JsonObject incumbent = object.getAsJsonObject("ours");
+    assertThat(incumbent.get("median").getAsDouble()).isEqualTo(1.2);
+    assertThat(incumbent.get("min").getAsDouble()).isEqualTo(1);
+    assertThat(incumbent.get("max").getAsDouble()).isEqualTo(2.5);
+    assertThat(incumbent.get("n").getAsInt()).isEqualTo(3);
+    assertThat(incumbent.getAsJsonArray("values")).hasToString("[1.0,1.2,2.5]");
     JsonObject peer = object.getAsJsonArray("peers").get(0).getAsJsonObject();
     assertThat(peer.get("median").getAsDouble()).isEqualTo(6);
     assertThat(peer.get("ratio").getAsDouble()).isEqualTo(5);
@@ -69,7 +69,7 @@ class BenchmarkResultTest {
         new BenchmarkResult(
             Benchmarks.HANDOVER,
             MACHINE,
-            List.of(new BenchmarkResult.Measured(new NamedSide("incumbent"), figure, List.of())));
+            List.of(new BenchmarkResult.Measured(new FakeSystem("incumbent"), figure, List.of())));
 
     assertThat(BenchmarkText.table(result).lines())
         .anyMatch(line -> line.matches(" +median +p99 +min +max +n +ratio"))
@@ -79,14 +79,14 @@ class BenchmarkResultTest {
   }
 
   @Test
-  void showsWhatStandsBesideAFigure() {
+  void showsSecondaryFigures() {
     Figure figure = figure(140, 150, 155);
     figure.beside("leaderships lost", "leaderships").add(1);
     BenchmarkResult result =
         new BenchmarkResult(
             Benchmarks.COORDINATOR_CRASH,
             MACHINE,
-            List.of(new BenchmarkResult.Measured(new NamedSide("incumbent"), figure, List.of())));
+            List.of(new BenchmarkResult.Measured(new FakeSystem("incumbent"), figure, List.of())));
 
     assertThat(BenchmarkText.table(result).lines())
         .anyMatch(
@@ -101,34 +101,34 @@ class BenchmarkResultTest {
   }
 
   @Test
-  void callsTheHigherRateTheBetterOne() {
-    assertThat(MeasuredUnit.A_SECOND.ratio(figure(3_000, 2_000), figure(500))).isEqualTo(5);
+  void treatsAHigherRateAsBetter() {
+    assertThat(MeasuredUnit.PER_SECOND.ratio(figure(3_000, 2_000), figure(500))).isEqualTo(5);
     assertThat(MeasuredUnit.MILLIS.ratio(figure(3_000, 2_000), figure(500))).isEqualTo(0.2);
   }
 
   @Test
-  void saysWhereAPeerIsAhead() {
+  void marksAPeerThatIsAhead() {
     BenchmarkResult result = result(Benchmarks.HANDOVER, List.of(), figure(0.6));
 
     assertThat(BenchmarkText.table(result)).contains("\nbeside peer: 0.50 times as good, BEHIND\n");
   }
 
   @Test
-  void judgesNoFigureThatStandsAlone() {
+  void showsNoRatioWithoutAPeer() {
     BenchmarkResult result = result(Benchmarks.HANDOVER, List.of(), figure(1));
     BenchmarkResult alone =
-        new BenchmarkResult(Benchmarks.HANDOVER, MACHINE, List.of(result.ours()));
+        new BenchmarkResult(Benchmarks.HANDOVER, MACHINE, List.of(result.incumbent()));
 
     assertThat(BenchmarkText.table(alone)).contains("no ratio: no peer was measured");
   }
 
   @Test
-  void saysThatSomethingNeverHappened() {
-    Figure theirs = figure(4, 5);
-    theirs.addNever();
-    theirs.addNever();
-    theirs.addNever();
-    BenchmarkResult result = result(Benchmarks.HANDOVER, List.of(), theirs);
+  void reportsTimeouts() {
+    Figure peerFigure = figure(4, 5);
+    peerFigure.addNever();
+    peerFigure.addNever();
+    peerFigure.addNever();
+    BenchmarkResult result = result(Benchmarks.HANDOVER, List.of(), peerFigure);
 
     assertThat(BenchmarkText.table(result)).contains("peer: 3 of 5 not within the time limit");
     assertThat(BenchmarkText.table(result).lines())
@@ -156,14 +156,14 @@ class BenchmarkResultTest {
   }
 
   private static BenchmarkResult result(
-      Benchmark benchmark, List<String> violations, Figure theirs) {
+      Benchmark benchmark, List<String> violations, Figure peerFigure) {
     return new BenchmarkResult(
         benchmark,
         MACHINE,
         List.of(
             new BenchmarkResult.Measured(
-                new NamedSide("incumbent"), figure(1.2, 2.5, 1), violations),
-            new BenchmarkResult.Measured(new NamedSide("peer"), theirs, List.of())));
+                new FakeSystem("incumbent"), figure(1.2, 2.5, 1), violations),
+            new BenchmarkResult.Measured(new FakeSystem("peer"), peerFigure, List.of())));
   }
 
   private static Figure figure(double... values) {

@@ -22,11 +22,11 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * The peers' real servers and clients through what fails, each once, at the settings at which they
- * notice it soonest. Skipped where the launcher has not built their clients, or there is no etcd.
+ * Injects each fault once into the peers' real servers and clients, at their tuned settings.
+ * Skipped if the launcher has not built their clients, or etcd is missing.
  */
 @Tag("bench")
-@Isolated("beside another benchmark its leader starves, and is replaced")
+@Isolated("a concurrent benchmark would starve its leader of CPU")
 class PeersBenchTest {
   @TempDir Path directory;
 
@@ -35,11 +35,11 @@ class PeersBenchTest {
   void measuresACrashOfTheCoordinatorsLeader(String peer) throws InterruptedException {
     Figure figure = Figure.millis();
 
-    try (Deployment deployment = sideAtItsBest(peer).open(directory)) {
-      int led = deployment.awaitLeadingServer();
+    try (Deployment deployment = tunedPeer(peer).open(directory)) {
+      int oldLeader = deployment.awaitLeadingServer();
       new CoordinatorCrashBenchmark().run(deployment, 1, figure);
 
-      assertThat(deployment.awaitLeadingServer()).as("the leading server").isNotEqualTo(led);
+      assertThat(deployment.awaitLeadingServer()).as("the leading server").isNotEqualTo(oldLeader);
     }
 
     assertThat(figure.min()).isPositive();
@@ -48,15 +48,15 @@ class PeersBenchTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "zookeeper"})
-  void measuresAPauseAndLetsTheOldOneStandAgain(String peer) throws InterruptedException {
+  void measuresAPauseAfterWhichTheOldLeaderRejoins(String peer) throws InterruptedException {
     Figure figure = Figure.millis();
 
-    try (Deployment deployment = sideAtItsBest(peer).open(directory)) {
-      Candidates.Leader first = deployment.electorate().awaitLeader(0);
+    try (Deployment deployment = tunedPeer(peer).open(directory)) {
+      Candidates.Leader first = deployment.candidates().awaitLeader(0);
       new PauseBenchmark().run(deployment, 1, figure);
-      Candidates.Leader second = deployment.electorate().awaitLeader(first.token());
+      Candidates.Leader second = deployment.candidates().awaitLeader(first.token());
       deployment.handOver(second);
-      deployment.handOver(deployment.electorate().awaitLeader(second.token()));
+      deployment.handOver(deployment.candidates().awaitLeader(second.token()));
 
       assertThat(first.candidate().lines()).as("what the old leader says").isNotEmpty();
     }
@@ -65,7 +65,7 @@ class PeersBenchTest {
     assertThat(figure.beside("old one believes after SIGCONT", "ms").count()).isEqualTo(1);
   }
 
-  private static ComparedSystem sideAtItsBest(String peer) {
+  private static ComparedSystem tunedPeer(String peer) {
     Optional<Path> jar =
         Stream.of("target/launcher", "lab/peers/target")
             .map(built -> Path.of("../..", built, "incumbent-peers.jar").toAbsolutePath())

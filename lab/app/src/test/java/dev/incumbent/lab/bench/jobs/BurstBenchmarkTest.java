@@ -27,18 +27,18 @@ class BurstBenchmarkTest {
     CommandLineRun run = CommandLineRun.of(words.split(" ", -1));
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
-    JsonObject ours =
+    JsonObject incumbent =
         JsonParser.parseString(run.out())
             .getAsJsonObject()
             .getAsJsonArray("results")
             .get(4)
             .getAsJsonObject();
-    JsonObject lateness = ours.getAsJsonObject("lateness");
+    JsonObject lateness = incumbent.getAsJsonObject("lateness");
     assertThat(lateness.get("n").getAsInt()).isEqualTo(5);
     assertThat(lateness.get("min").getAsDouble()).as("after a round trip").isGreaterThan(100);
     for (String cost :
         List.of("roundTripsPerRun", "statementsPerRun", "commitsPerRun", "walBytesPerRun")) {
-      assertThat(ours.get(cost).getAsDouble()).as(cost).isGreaterThan(1);
+      assertThat(incumbent.get(cost).getAsDouble()).as(cost).isGreaterThan(1);
     }
   }
 

@@ -29,11 +29,11 @@ class JobsBenchmarkTest {
 
     assertThat(run.exitCode()).as(run.out() + run.err()).isZero();
     JsonObject report = JsonParser.parseString(run.out()).getAsJsonObject();
-    JsonObject ours = report.getAsJsonObject("schedulers").getAsJsonObject("incumbent");
-    assertThat(ours.get("due").getAsInt()).isEqualTo(150);
-    assertThat(ours.getAsJsonObject("resume").get("n").getAsInt()).isPositive();
-    assertThat(ours.get("idleWritesPerSecond").getAsDouble()).isZero();
-    assertThat(ours.get("idleStatementsPerSecond").getAsDouble()).isPositive();
+    JsonObject incumbent = report.getAsJsonObject("schedulers").getAsJsonObject("incumbent");
+    assertThat(incumbent.get("due").getAsInt()).isEqualTo(150);
+    assertThat(incumbent.getAsJsonObject("resume").get("n").getAsInt()).isPositive();
+    assertThat(incumbent.get("idleWritesPerSecond").getAsDouble()).isZero();
+    assertThat(incumbent.get("idleStatementsPerSecond").getAsDouble()).isPositive();
     assertThat(report.get("staleWritesUnfenced").getAsInt()).as(run.out()).isPositive();
   }
 

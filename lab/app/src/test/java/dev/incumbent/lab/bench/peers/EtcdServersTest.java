@@ -16,14 +16,14 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.api.parallel.Isolated;
 
-/** Where the requests to etcd go. */
+/** The routing of requests to etcd. */
 @Tag("lab")
 @Isolated("it replaces the JVM's proxy")
 class EtcdServersTest {
   @TempDir Path directory;
 
   @Test
-  void asksTheServerAndNeverTheProxyOfTheJvm() throws IOException {
+  void bypassesTheJvmsProxy() throws IOException {
     ProxySelector before = ProxySelector.getDefault();
     HttpServer proxy = serve(0, 1);
     try (ChildProcesses children = new ChildProcesses(directory)) {
@@ -32,7 +32,7 @@ class EtcdServersTest {
       try {
         ProxySelector.setDefault(ProxySelector.of(proxy.getAddress()));
 
-        assertThat(servers.index(0, "raftTerm")).isEqualTo(2);
+        assertThat(servers.statusNumber(0, "raftTerm")).isEqualTo(2);
       } finally {
         server.stop(0);
       }

@@ -10,34 +10,39 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 class LeakCheckTest {
   @ParameterizedTest
-  @EnumSource(ServerFootprint.Of.class)
-  void tellsWhatGrows(ServerFootprint.Of what) {
-    assertThat(grown(what, 120, i -> 100 + i).judge())
+  @EnumSource(ServerFootprint.Resource.class)
+  void reportsAResourceThatGrows(ServerFootprint.Resource resource) {
+    assertThat(sampled(resource, 120, i -> 100 + i).violations())
         .singleElement()
         .asString()
-        .startsWith("I14: the servers' " + what.word() + " grew: at most 159.0 ")
+        .startsWith("I14: the servers' " + resource.label() + " grew: at most 159.0 ")
         .contains("219.0 in the second");
   }
 
   @Test
-  void acceptsWhatComesAndGoes() {
-    assertThat(grown(ServerFootprint.Of.LOG, 120, i -> i % 17).judge()).isEmpty();
+  void acceptsFluctuation() {
+    assertThat(sampled(ServerFootprint.Resource.LOG, 120, i -> i % 17).violations()).isEmpty();
   }
 
   @Test
-  void acceptsWhatGrowsAtTheBegin() {
-    assertThat(grown(ServerFootprint.Of.MEMORY, 120, i -> Math.min(i, 20)).judge()).isEmpty();
+  void acceptsGrowthDuringWarmUp() {
+    assertThat(sampled(ServerFootprint.Resource.MEMORY, 120, i -> Math.min(i, 20)).violations())
+        .isEmpty();
   }
 
   @Test
-  void doesNotJudgeAShortTime() {
-    assertThat(grown(ServerFootprint.Of.THREADS, LeakCheck.FEWEST - 1, i -> i).judge()).isEmpty();
+  void ignoresTooFewSamples() {
+    assertThat(
+            sampled(ServerFootprint.Resource.THREADS, LeakCheck.MIN_SAMPLES - 1, i -> i)
+                .violations())
+        .isEmpty();
   }
 
-  private static LeakCheck grown(ServerFootprint.Of what, int times, IntToDoubleFunction amount) {
+  private static LeakCheck sampled(
+      ServerFootprint.Resource resource, int samples, IntToDoubleFunction amount) {
     LeakCheck leakCheck = new LeakCheck();
-    for (int i = 0; i < times; i++) {
-      leakCheck.add(new ServerFootprint(Map.of(what, amount.applyAsDouble(i))));
+    for (int i = 0; i < samples; i++) {
+      leakCheck.add(new ServerFootprint(Map.of(resource, amount.applyAsDouble(i))));
     }
     return leakCheck;
   }

@@ -13,7 +13,9 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Encodes and decodes what is most common: in the log a write, on the wire a renewal. */
+/**
+ * Encodes and decodes the most common log entry, a write, and the most common message, a renewal.
+ */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -21,7 +23,7 @@ public class CodecBenchmark {
   private final LogEntry write = Log.entry(7, Log.put(7, 1, new GrantId(0x1234, 0x5678)));
   private final ClientMessage renewal = new ClientMessage.Renew(Log.SESSION, 1_000, 50);
 
-  /** An entry of the log with one write of 256 bytes. */
+  /** A log entry with one write of 256 bytes. */
   @Benchmark
   public LogEntry write() {
     return LogEntryCodec.decode(LogEntryCodec.encode(write));

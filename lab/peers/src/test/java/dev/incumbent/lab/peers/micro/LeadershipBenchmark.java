@@ -24,14 +24,14 @@ import org.openjdk.jmh.annotations.State;
 import org.openjdk.jmh.annotations.TearDown;
 
 /**
- * What a leader asks its leadership before each act: a real one, granted by a coordinator over
- * records in memory, with its renewals going on beside.
+ * Measures the checks that a leader makes before each action. The leadership is real: a coordinator
+ * on an in-memory store grants it, and it is renewed in the background.
  */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
 public class LeadershipBenchmark {
-  /** Longer than by default: a busy machine shall not take the leadership away meanwhile. */
+  /** Longer than the default, so that a busy machine does not cost the leadership. */
   private static final LeaseTimings TIMINGS = LeaseTimings.ofTtl(Duration.ofSeconds(60));
 
   private final Coordinator coordinator =
@@ -54,25 +54,25 @@ public class LeadershipBenchmark {
     return led.orTimeout(30, TimeUnit.SECONDS).join();
   }
 
-  /** Ends the leadership in good order. */
+  /** Ends the leadership gracefully. */
   @TearDown
   public void close() {
     coordinator.close();
   }
 
-  /** The clock alone, which every check reads: no check is faster. */
+  /** The baseline: every check reads the clock. */
   @Benchmark
   public long clock() {
     return System.nanoTime();
   }
 
-  /** The check by itself. */
+  /** The check alone. */
   @Benchmark
   public void requireValid() {
     leadership.requireValid();
   }
 
-  /** An act under the leadership, which is not released before it has returned (S-5). */
+  /** A guarded call, during which the leadership is not released (S-5). */
   @Benchmark
   public FencingToken call() throws Exception {
     return leadership.call(leadership::token);

@@ -15,7 +15,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/** Entries of the replicated log, all of one session and one election. */
+/** Builds entries of the replicated log, all for one session and one election. */
 final class Log {
   static final long TERM = 1;
   static final SessionId SESSION = new SessionId(0x0123456789abcdefL, 0xfedcba9876543210L);
@@ -59,7 +59,7 @@ final class Log {
             ELECTION, new FencingToken(token), EndReason.RESIGNED, Optional.empty()));
   }
 
-  /** Writes 256 bytes into one key under the leadership. */
+  /** A fenced write of 256 bytes to one key. */
   static Command put(long sequence, long token, GrantId grant) {
     return sequenced(
         sequence,

@@ -10,11 +10,12 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 
 /**
- * Measures what lives inside one process; JMH prints what it finds. Not part of a build.
+ * Runs the JMH microbenchmarks, and prints their results. It is not part of the build. The property
+ * is a regular expression that selects benchmarks, such as {@code Leadership}.
  *
  * <pre>
- * ./verify -q -pl benchmarks -am -Dtest=MicroBenchmarks -Dsurefire.failIfNoSpecifiedTests=false \
- *     -Dincumbent.micro=.          # all; or a regular expression, as Leadership
+ * ./verify -q -pl lab/peers -am -Dtest=MicroBenchmarks -Dsurefire.failIfNoSpecifiedTests=false \
+ * -Dincumbent.micro=.
  * </pre>
  */
 @EnabledIfSystemProperty(named = "incumbent.micro", matches = ".+")

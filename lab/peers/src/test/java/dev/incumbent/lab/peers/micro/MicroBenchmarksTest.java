@@ -12,11 +12,12 @@ import org.openjdk.jmh.runner.options.OptionsBuilder;
 import org.openjdk.jmh.runner.options.TimeValue;
 import org.openjdk.jmh.runner.options.VerboseMode;
 
-/** Each benchmark runs, for a moment: its figures say nothing. */
+/** Checks that each benchmark runs. The runs are too short to give meaningful figures. */
 @Tag("lab")
 class MicroBenchmarksTest {
-  private static Collection<RunResult> runForAMoment() throws RunnerException {
-    // Two builds on one machine may do this at a time: nothing is measured.
+  private static Collection<RunResult> runBriefly() throws RunnerException {
+    // Two builds on one machine may run this concurrently, which is harmless because nothing is
+    // measured.
     System.setProperty("jmh.ignoreLock", "true");
     return new Runner(
             new OptionsBuilder()
@@ -32,7 +33,7 @@ class MicroBenchmarksTest {
 
   @Test
   void runsEachBenchmark() throws RunnerException {
-    Collection<RunResult> results = runForAMoment();
+    Collection<RunResult> results = runBriefly();
 
     assertThat(results)
         .extracting(result -> shortName(result.getParams().getBenchmark()))

@@ -14,7 +14,7 @@ import org.openjdk.jmh.annotations.OutputTimeUnit;
 import org.openjdk.jmh.annotations.Scope;
 import org.openjdk.jmh.annotations.State;
 
-/** Applies to the coordinator's state machine, one command an entry, what clients send most. */
+/** Applies the most common commands to the coordinator's state machine, one command per entry. */
 @State(Scope.Benchmark)
 @BenchmarkMode(Mode.AverageTime)
 @OutputTimeUnit(TimeUnit.NANOSECONDS)
@@ -49,7 +49,7 @@ public class StateMachineBenchmark {
     return require(apply(put).results().get(0));
   }
 
-  /** A leadership given back, and the next one granted: two entries. */
+  /** A release and the next grant: two entries. */
   @Benchmark
   public SessionEvent cycle() {
     Command release = Log.release(++sequence, granted.token().value());
@@ -58,7 +58,7 @@ public class StateMachineBenchmark {
     return granted;
   }
 
-  /** A refusal would be measured for what it is not. */
+  /** Fails on a rejection, which would otherwise be timed as if it were the operation. */
   private static OperationResult require(OperationResult result) {
     if (result instanceof OperationResult.Failed failed) {
       throw new IllegalStateException(failed.toString());

@@ -1,6 +1,6 @@
 /**
- * What lives inside one process and takes nanoseconds, measured by JMH. JMH is under the GPL with
- * the Class Path Exception: tests alone use it, and no jar has it.
+ * JMH microbenchmarks of in-process operations that take nanoseconds. JMH is under the GPL with the
+ * Classpath Exception, so only tests use it, and no jar contains it.
  */
 @NullMarked
 package dev.incumbent.lab.peers.micro;

@@ -7,21 +7,21 @@ import java.util.OptionalLong;
 import java.util.concurrent.CompletionException;
 
 /**
- * A client's writes while its process leads: 256 bytes, fenced, into a key of its own.
+ * A client in the leader's process that makes fenced writes of 256 bytes to its own key.
  *
- * <p>Every acknowledged write must be the key's next version: none is lost, and none takes effect
- * twice (S-9). One that was not acknowledged took effect once or not at all.
+ * <p>It checks that each acknowledged write is the key's next version, so that none is lost or
+ * applied twice (S-9). An unacknowledged write may have been applied once or not at all.
  */
-final class WritesBenchmark implements BusyClients.Work {
+final class FencedWriteClient implements BusyClients.Work {
   private static final Bytes VALUE = Bytes.utf8("x".repeat(256));
 
   private final FencedStore store;
   private final FencedStore.Writer writer;
   private final String key;
   private long version;
-  private long unknown;
+  private long unacknowledged;
 
-  WritesBenchmark(FencedStore store, FencedStore.Writer writer, int client) {
+  FencedWriteClient(FencedStore store, FencedStore.Writer writer, int client) {
     this.store = store;
     this.writer = writer;
     this.key = "bench/" + writer.token() + "/" + client;
@@ -30,19 +30,19 @@ final class WritesBenchmark implements BusyClients.Work {
   @Override
   public void once() {
     long next = put();
-    if (version != 0 && (next <= version || next > version + 1 + unknown)) {
+    if (version != 0 && (next <= version || next > version + 1 + unacknowledged)) {
       throw new IllegalStateException(
           key + " has version " + next + " after " + version + ": S-9 is broken");
     }
     version = next;
-    unknown = 0;
+    unacknowledged = 0;
   }
 
   private long put() {
     try {
       return store.put(writer, key, VALUE, OptionalLong.empty()).join();
     } catch (CompletionException e) {
-      unknown++;
+      unacknowledged++;
       throw e;
     }
   }

@@ -8,21 +8,18 @@ import java.nio.file.Path;
 import java.util.List;
 
 /** Three {@code server} processes on loopback. */
-final class OurServers implements SystemServers {
+final class IncumbentServers implements SystemServers {
   private final LocalCluster cluster;
   private String query = "";
 
-  /**
-   * @param vm the options of their JVMs
-   */
-  OurServers(ChildProcesses children, Path directory, List<String> vm) {
-    List<Integer> ports = Ports.free(2 * OurSystem.SERVERS);
+  IncumbentServers(ChildProcesses children, Path directory, List<String> jvmOptions) {
+    List<Integer> ports = Ports.free(2 * IncumbentSystem.SERVERS);
     this.cluster =
         new LocalCluster(
             children,
-            vm,
-            ports.subList(0, OurSystem.SERVERS),
-            ports.subList(OurSystem.SERVERS, 2 * OurSystem.SERVERS),
+            jvmOptions,
+            ports.subList(0, IncumbentSystem.SERVERS),
+            ports.subList(IncumbentSystem.SERVERS, 2 * IncumbentSystem.SERVERS),
             directory);
   }
 
@@ -39,15 +36,15 @@ final class OurServers implements SystemServers {
   }
 
   @Override
-  public long restartNanos(int server) throws InterruptedException {
-    ServerStart.end(cluster.process(server));
-    long begin = System.nanoTime();
+  public long timeRestartNanos(int server) throws InterruptedException {
+    ServerStart.stop(cluster.process(server));
+    long startNanos = System.nanoTime();
     cluster.startAndAwait(server);
-    return System.nanoTime() - begin;
+    return System.nanoTime() - startNanos;
   }
 
-  /** Starts one again that was killed, on the data that it had; returns when it serves. */
-  void startAgain(int server) throws InterruptedException {
+  /** Restarts a killed server on its existing data, and returns when it is ready. */
+  void restart(int server) throws InterruptedException {
     cluster.startAndAwait(server);
   }
 

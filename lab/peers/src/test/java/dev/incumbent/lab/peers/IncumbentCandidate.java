@@ -16,22 +16,22 @@ import java.util.concurrent.CancellationException;
 import java.util.function.IntFunction;
 
 /** An Incumbent candidate on any coordinator, with that coordinator's default TTL. */
-final class OwnCandidate implements LeaderTask {
-  private final PeerOrders orders;
-  private volatile boolean goesOn = true;
+final class IncumbentCandidate implements LeaderTask {
+  private final PeerCommands commands;
+  private volatile boolean keepRunning = true;
 
-  private OwnCandidate(PeerOrders orders) {
-    this.orders = orders;
+  private IncumbentCandidate(PeerCommands commands) {
+    this.commands = commands;
   }
 
   /** Takes the coordinator's URI, the candidate's name, and the election. */
   public static void main(String[] args) {
-    OwnCandidate candidate = new OwnCandidate(PeerOrders.read());
+    IncumbentCandidate candidate = new IncumbentCandidate(PeerCommands.fromStdin());
     CampaignConfig campaign =
         CampaignConfig.of(new ElectionName(args[2]), new CandidateName(args[1])).build();
     ClientConfig client = ClientConfig.of(args[1]).withDefaultTtl(Coordinators.defaultTtl(args[0]));
     try (Coordinator coordinator = Coordinators.connect(args[0], client)) {
-      while (candidate.goesOn) {
+      while (candidate.keepRunning) {
         var unused =
             coordinator.campaign(campaign, candidate).finished().toCompletableFuture().join();
       }
@@ -42,12 +42,13 @@ final class OwnCandidate implements LeaderTask {
   public void lead(Leadership leadership) throws InterruptedException {
     long electedNanos = System.nanoTime();
     var unused =
-        leadership.stopSignal().asStage().thenAccept(cause -> orders.lose(System.nanoTime()));
-    IntFunction<BusyClients.Work> asked = client -> () -> requireValid(leadership);
-    goesOn = orders.lead(leadership.token().value(), electedNanos, Map.of("write", asked));
+        leadership.stopSignal().asStage().thenAccept(cause -> commands.onLost(System.nanoTime()));
+    IntFunction<BusyClients.Work> validityCheck = client -> () -> requireValid(leadership);
+    keepRunning =
+        commands.lead(leadership.token().value(), electedNanos, Map.of("write", validityCheck));
   }
 
-  /** What an application does before it acts. */
+  /** The check that an application makes before it acts. */
   private static void requireValid(Leadership leadership) {
     try {
       leadership.requireValid();
@@ -58,6 +59,6 @@ final class OwnCandidate implements LeaderTask {
 
   @Override
   public void ended(Leadership leadership, EndReason reason) {
-    orders.released(leadership.token().value());
+    commands.released(leadership.token().value());
   }
 }

@@ -6,7 +6,7 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import dev.incumbent.lab.Figure;
 import dev.incumbent.lab.bench.Benchmarks;
 import dev.incumbent.lab.bench.deployment.ComparedSystem;
-import dev.incumbent.lab.bench.deployment.OurSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
 import dev.incumbent.lab.bench.driver.Benchmark;
 import dev.incumbent.lab.bench.driver.BenchmarkResult;
 import dev.incumbent.lab.bench.driver.Comparison;
@@ -27,47 +27,47 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /**
- * What is measured of many, of few: on real servers, with real processes. Peers are met where their
- * servers and the jar with their clients are.
+ * Runs the large benchmarks at a small size, with real servers and processes. A peer's tests run
+ * only if its server and the jar with its client are available.
  */
 @Tag("bench")
-@Isolated("beside another benchmark its leader starves, and is replaced")
-class ManyTest {
+@Isolated("a concurrent benchmark would starve its leader of CPU")
+class ScaleBenchmarksTest {
   private static final int FEW = 20;
 
   @Test
-  void measuresElectionsAcquiredByOneOfOurProcesses() throws InterruptedException {
-    BenchmarkResult result = measure(new OurSystem(), new MassAcquireBenchmark(FEW));
+  void measuresMassAcquisition() throws InterruptedException {
+    BenchmarkResult result = measure(new IncumbentSystem(), new MassAcquireBenchmark(FEW));
 
-    assertThat(result.ours().violations()).isEmpty();
-    assertThat(result.ours().figure().count()).isEqualTo(1);
-    assertThat(result.ours().figure().median()).isPositive().isFinite();
+    assertThat(result.incumbent().violations()).isEmpty();
+    assertThat(result.incumbent().figure().count()).isEqualTo(1);
+    assertThat(result.incumbent().figure().median()).isPositive().isFinite();
   }
 
   @Test
-  void measuresHowManyOfOursAreLedByAnotherAfterACrash() throws InterruptedException {
-    BenchmarkResult result = measure(new OurSystem(), new MassFailoverBenchmark(FEW));
+  void measuresMassFailover() throws InterruptedException {
+    BenchmarkResult result = measure(new IncumbentSystem(), new MassFailoverBenchmark(FEW));
 
-    assertThat(result.ours().violations()).isEmpty();
-    assertThat(result.ours().figure().count()).isEqualTo(1);
-    assertThat(result.ours().figure().median()).isPositive().isFinite();
+    assertThat(result.incumbent().violations()).isEmpty();
+    assertThat(result.incumbent().figure().count()).isEqualTo(1);
+    assertThat(result.incumbent().figure().median()).isPositive().isFinite();
   }
 
   @Test
-  void measuresRenewalsOfOurSessions() throws InterruptedException {
-    BenchmarkResult result = measure(new OurSystem(), new RenewalsBenchmark(2, FEW, 5_000));
+  void measuresSessionRenewals() throws InterruptedException {
+    BenchmarkResult result = measure(new IncumbentSystem(), new RenewalsBenchmark(2, FEW, 5_000));
 
-    assertThat(result.ours().violations()).isEmpty();
-    assertThat(result.ours().figure().median()).isGreaterThan(2 * FEW / 5.0);
+    assertThat(result.incumbent().violations()).isEmpty();
+    assertThat(result.incumbent().figure().median()).isGreaterThan(2 * FEW / 5.0);
   }
 
   @Test
-  void showsWhatElectionsCostThatAreHeld() throws InterruptedException {
+  void measuresTheCostOfHeldElections() throws InterruptedException {
     ScaleBenchmark scale = new ScaleBenchmark(2_000);
-    BenchmarkResult result = measure(scale.ours(), scale, 0);
+    BenchmarkResult result = measure(scale.incumbent(), scale, 0);
 
-    Figure figure = result.ours().figure();
-    assertThat(result.ours().violations()).isEmpty();
+    Figure figure = result.incumbent().figure();
+    assertThat(result.incumbent().violations()).isEmpty();
     assertThat(figure.min()).isGreaterThan(10);
     assertThat(figure.beside("held", "elections").min()).isEqualTo(2_000);
     assertThat(scale.steps())
@@ -78,11 +78,11 @@ class ManyTest {
   }
 
   @Test
-  void showsWhatServersTakeAtHalfLoad() throws InterruptedException {
-    BenchmarkResult result = measure(new OurSystem(), new SoakBenchmark());
+  void measuresResourceUsageAtHalfLoad() throws InterruptedException {
+    BenchmarkResult result = measure(new IncumbentSystem(), new SoakBenchmark());
 
-    Figure figure = result.ours().figure();
-    assertThat(result.ours().violations()).isEmpty();
+    Figure figure = result.incumbent().figure();
+    assertThat(result.incumbent().violations()).isEmpty();
     assertThat(figure.count()).isEqualTo(1);
     assertThat(figure.min()).as("MiB of three JVMs").isGreaterThan(100);
     assertThat(figure.beside()).containsOnlyKeys("descriptors", "log", "snapshots", "threads");
@@ -93,21 +93,21 @@ class ManyTest {
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "zookeeper"})
-  void measuresElectionsAcquiredByOneOfAPeersProcesses(String peer) throws InterruptedException {
+  void measuresAPeersMassAcquisition(String peer) throws InterruptedException {
     BenchmarkResult result =
         measure(requirePeer(peer, Benchmarks.HANDOVER), new MassAcquireBenchmark(FEW));
 
-    assertThat(result.ours().violations()).isEmpty();
-    assertThat(result.ours().figure().median()).isPositive().isFinite();
+    assertThat(result.incumbent().violations()).isEmpty();
+    assertThat(result.incumbent().figure().median()).isPositive().isFinite();
   }
 
   @ParameterizedTest
   @ValueSource(strings = {"etcd", "zookeeper"})
-  void measuresHowManyOfAPeersAreLedByAnotherAfterACrash(String peer) throws InterruptedException {
+  void measuresAPeersMassFailover(String peer) throws InterruptedException {
     BenchmarkResult result =
         measure(requirePeer(peer, Benchmarks.CRASH), new MassFailoverBenchmark(FEW));
 
-    assertThat(result.ours().figure().median()).isPositive().isFinite();
+    assertThat(result.incumbent().figure().median()).isPositive().isFinite();
   }
 
   @Test
@@ -116,28 +116,29 @@ class ManyTest {
 
     BenchmarkResult result = measure(etcd, new RenewalsBenchmark(2, FEW, 5_000));
 
-    assertThat(result.ours().violations()).isEmpty();
-    assertThat(result.ours().figure().median()).isPositive();
+    assertThat(result.incumbent().violations()).isEmpty();
+    assertThat(result.incumbent().figure().median()).isPositive();
   }
 
-  /** The last is the peer at the settings that notice silence soonest, where there are such. */
+  /** Returns the peer's last variant, which is the tuned one if the benchmark has it. */
   private static ComparedSystem requirePeer(String name, Benchmark benchmark) {
     Path jar =
         Stream.of("../../target/launcher", "../../lab/peers/target")
-            .map(folder -> Path.of(folder, "incumbent-peers.jar").toAbsolutePath().normalize())
+            .map(
+                directory -> Path.of(directory, "incumbent-peers.jar").toAbsolutePath().normalize())
             .filter(Files::isRegularFile)
             .findFirst()
             .orElse(Path.of(""));
     assumeTrue(Files.isRegularFile(jar), "no jar with the peers' clients");
     assumeTrue(!name.equals("etcd") || isOnPath("etcd"), "no etcd here");
-    List<ComparedSystem> sides =
+    List<ComparedSystem> systems =
         PeerSystems.require(benchmark, List.of(name), System.getenv(), jar);
-    return sides.get(sides.size() - 1);
+    return systems.get(systems.size() - 1);
   }
 
   private static boolean isOnPath(String program) {
     return Stream.of(System.getenv().getOrDefault("PATH", "").split(File.pathSeparator, -1))
-        .anyMatch(folder -> Files.isExecutable(Path.of(folder, program)));
+        .anyMatch(directory -> Files.isExecutable(Path.of(directory, program)));
   }
 
   private static BenchmarkResult measure(ComparedSystem system, Workload workload)
@@ -145,18 +146,18 @@ class ManyTest {
     return measure(system, workload, 1);
   }
 
-  private static BenchmarkResult measure(ComparedSystem system, Workload workload, int uncounted)
+  private static BenchmarkResult measure(ComparedSystem system, Workload workload, int warmUpRuns)
       throws InterruptedException {
-    Benchmark few =
+    Benchmark benchmark =
         new Benchmark(
             "few",
             "of few",
             new MeasuredUnit("of it", MeasuredUnit.Better.LOWER),
-            new Benchmark.Runs(1, 1, uncounted),
+            new Benchmark.Runs(1, 1, warmUpRuns),
             workload,
             Benchmark.PeerSettings.DEFAULT);
-    try (Comparison comparison = new Comparison(told -> {})) {
-      return comparison.run(few, List.of(system), 1);
+    try (Comparison comparison = new Comparison(progress -> {})) {
+      return comparison.run(benchmark, List.of(system), 1);
     }
   }
 }

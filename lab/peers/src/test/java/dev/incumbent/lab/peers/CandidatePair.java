@@ -9,9 +9,9 @@ import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.ThreadLocalRandom;
 
-/** Two candidates of one election: one leads, the other waits for that. */
-final class Contest implements AutoCloseable {
-  /** How a candidate of that election and name is started. */
+/** Two candidates of one election: a leader and a standby. */
+final class CandidatePair implements AutoCloseable {
+  /** Builds the command line of a candidate. */
   interface Command {
     List<String> of(String election, String candidate);
   }
@@ -22,78 +22,83 @@ final class Contest implements AutoCloseable {
   private final String election;
   private final Path log;
   private final BlockingQueue<Elected> elected = new LinkedBlockingQueue<>();
-  private final List<CandidateProcess> standing = new ArrayList<>();
+  private final List<CandidateProcess> candidates = new ArrayList<>();
   private int started;
-  private Elected newest;
+  private Elected latest;
 
-  Contest(Command command, String election, Path log) throws IOException, InterruptedException {
+  CandidatePair(Command command, String election, Path log)
+      throws IOException, InterruptedException {
     this.command = command;
     this.election = election;
     this.log = log;
     start();
-    newest = CandidateProcess.next(elected);
+    latest = CandidateProcess.next(elected);
     start();
   }
 
   private void start() throws IOException {
     started++;
-    List<String> words = command.of(election, election + "-" + started);
-    standing.add(CandidateProcess.start(words, log, elected));
-  }
-
-  /** Waits until both stand, and for a moment of no particular place between two renewals. */
-  private CandidateProcess settle(long millis) throws IOException, InterruptedException {
-    Thread.sleep(millis / 4);
-    standing.removeIf(it -> !it.isAlive());
-    while (standing.size() < CANDIDATES) {
-      start();
-    }
-    Thread.sleep(millis + ThreadLocalRandom.current().nextLong(1_000));
-    // On a busy machine somebody may have lost it meanwhile.
-    for (Elected next = elected.poll(); next != null; next = elected.poll()) {
-      newest = next;
-    }
-    return newest.leader();
-  }
-
-  private long nextNanos() throws InterruptedException {
-    newest = CandidateProcess.next(elected);
-    return newest.nanos();
-  }
-
-  /** From SIGKILL of who leads until the other one does. */
-  long crash(long settleMillis) throws IOException, InterruptedException {
-    CandidateProcess leader = settle(settleMillis);
-    long begin = System.nanoTime();
-    leader.signal("KILL");
-    return nextNanos() - begin;
+    List<String> arguments = command.of(election, election + "-" + started);
+    candidates.add(CandidateProcess.start(arguments, log, elected));
   }
 
   /**
-   * From SIGSTOP of who leads until the other one does.
-   *
-   * @param believed for how long the old leader, woken then, took itself for the leader: less than
-   *     zero if it knew better at once
+   * Waits until both campaign, and then until a random point between two renewals. Returns the
+   * leader.
    */
-  record Pause(long nanos, long believed) {}
+  private CandidateProcess settle(long millis) throws IOException, InterruptedException {
+    Thread.sleep(millis / 4);
+    candidates.removeIf(it -> !it.isAlive());
+    while (candidates.size() < CANDIDATES) {
+      start();
+    }
+    Thread.sleep(millis + ThreadLocalRandom.current().nextLong(1_000));
+    // On a busy machine, the leader may have changed meanwhile.
+    for (Elected next = elected.poll(); next != null; next = elected.poll()) {
+      latest = next;
+    }
+    return latest.leader();
+  }
+
+  private long nextNanos() throws InterruptedException {
+    latest = CandidateProcess.next(elected);
+    return latest.nanos();
+  }
+
+  /** Measures from SIGKILL of the leader until the standby leads. */
+  long crash(long settleMillis) throws IOException, InterruptedException {
+    CandidateProcess leader = settle(settleMillis);
+    long startNanos = System.nanoTime();
+    leader.signal("KILL");
+    return nextNanos() - startNanos;
+  }
+
+  /**
+   * The result of a pause.
+   *
+   * @param nanos from SIGSTOP of the leader until the standby leads
+   * @param staleBeliefNanos how long the resumed leader still believed that it led; negative if it
+   *     knew immediately that it did not
+   */
+  record Pause(long nanos, long staleBeliefNanos) {}
 
   Pause pause(long settleMillis) throws IOException, InterruptedException {
     CandidateProcess leader = settle(settleMillis);
-    long begin = System.nanoTime();
+    long startNanos = System.nanoTime();
     leader.signal("STOP");
-    long nanos = nextNanos() - begin;
-    return new Pause(nanos, leader.wake());
+    long nanos = nextNanos() - startNanos;
+    return new Pause(nanos, leader.resume());
   }
 
-  /** From the end of the leader's work until the other one leads. */
+  /** Measures from the end of the leader's work until the standby leads. */
   long handOver(long settleMillis) throws IOException, InterruptedException {
-    long begin = settle(settleMillis).giveUp();
-    return nextNanos() - begin;
+    long startNanos = settle(settleMillis).resign();
+    return nextNanos() - startNanos;
   }
 
   @Override
   public void close() {
-    for (CandidateProcess candidate : standing) {
+    for (CandidateProcess candidate : candidates) {
       try {
         candidate.signal("KILL");
       } catch (IOException e) {

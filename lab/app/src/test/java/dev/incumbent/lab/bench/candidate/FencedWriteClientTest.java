@@ -20,50 +20,50 @@ import java.util.concurrent.CompletionException;
 import java.util.concurrent.ConcurrentHashMap;
 import org.junit.jupiter.api.Test;
 
-class WritesBenchmarkTest {
+class FencedWriteClientTest {
   private static final FencedStore.Writer WRITER =
       new FencedStore.Writer(
           new ElectionName("bench"), new FencingToken(7), GrantId.parse("0".repeat(31) + "1"));
 
   @Test
-  void countsWhatEveryClientHadAcknowledged() {
+  void countsTheAcknowledgedWritesOfEveryClient() {
     CountingStore store = new CountingStore(1);
 
-    String said = BusyClients.run(3, 0, client -> new WritesBenchmark(store, WRITER, client));
+    String output = BusyClients.run(3, 0, client -> new FencedWriteClient(store, WRITER, client));
 
-    assertThat(said).matches("did 3 [0-9]+");
+    assertThat(output).matches("did 3 [0-9]+");
     assertThat(store.versions).containsOnlyKeys("bench/7/0", "bench/7/1", "bench/7/2");
   }
 
   @Test
-  void convictsAWriteThatTookEffectTwice() {
-    WritesBenchmark writing = new WritesBenchmark(new CountingStore(2), WRITER, 0);
-    writing.once();
+  void detectsAWriteThatWasAppliedTwice() {
+    FencedWriteClient client = new FencedWriteClient(new CountingStore(2), WRITER, 0);
+    client.once();
 
-    assertThatThrownBy(writing::once).hasMessage("bench/7/0 has version 4 after 2: S-9 is broken");
+    assertThatThrownBy(client::once).hasMessage("bench/7/0 has version 4 after 2: S-9 is broken");
   }
 
   @Test
-  void takesAWriteWithoutAnAnswerForOneThatTookEffectOnceOrNotAtAll() {
+  void allowsAnUnacknowledgedWriteToBeAppliedAtMostOnce() {
     CountingStore store = new CountingStore(1);
-    WritesBenchmark writing = new WritesBenchmark(store, WRITER, 0);
-    writing.once();
-    store.answers = false;
-    assertThatThrownBy(writing::once).isInstanceOf(CompletionException.class);
-    store.answers = true;
+    FencedWriteClient client = new FencedWriteClient(store, WRITER, 0);
+    client.once();
+    store.acknowledges = false;
+    assertThatThrownBy(client::once).isInstanceOf(CompletionException.class);
+    store.acknowledges = true;
 
-    writing.once();
+    client.once();
 
     assertThat(store.versions).containsEntry("bench/7/0", 3L);
     store.versions.put("bench/7/0", 4L);
-    assertThatThrownBy(writing::once).hasMessage("bench/7/0 has version 5 after 3: S-9 is broken");
+    assertThatThrownBy(client::once).hasMessage("bench/7/0 has version 5 after 3: S-9 is broken");
   }
 
-  /** Applies each write so many times. */
+  /** Applies each write a given number of times. */
   private static final class CountingStore implements FencedStore {
     private final Map<String, Long> versions = new ConcurrentHashMap<>();
     private final long times;
-    private boolean answers = true;
+    private boolean acknowledges = true;
 
     CountingStore(long times) {
       this.times = times;
@@ -73,7 +73,7 @@ class WritesBenchmarkTest {
     public CompletableFuture<Long> put(
         Writer writer, String key, Bytes value, OptionalLong ifVersion) {
       long version = versions.merge(key, times, Long::sum);
-      return answers
+      return acknowledges
           ? CompletableFuture.completedFuture(version)
           : CompletableFuture.failedFuture(new IllegalStateException("the connection is gone"));
     }

@@ -16,37 +16,37 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @Tag("lab")
-class DisturbancesTest {
-  private static final Duration BOUND = Duration.ofSeconds(60);
+class ExternalKillsTest {
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
 
   @TempDir private Path directory;
 
   @Test
-  void tellsAnEndThatNobodyAskedForFromOneThatWasAskedFor() throws InterruptedException {
-    Disturbances disturbances = new Disturbances();
+  void distinguishesAnExternalKillFromTheDemosOwn() throws InterruptedException {
+    ExternalKills externalKills = new ExternalKills();
     List<ChildProcess> started = new ArrayList<>();
     try (ChildProcesses children =
         new ChildProcesses(
             directory,
             child -> {
               started.add(child);
-              disturbances.watch(child);
+              externalKills.watch(child);
             })) {
-      ChildProcess asked = waiting(children, "asked");
-      ChildProcess surprised = waiting(children, "surprised");
-      asked.signal("KILL");
-      ProcessHandle.of(surprised.pid()).ifPresent(ProcessHandle::destroyForcibly);
-      asked.onEnd().thenCombine(surprised.onEnd(), (a, b) -> true).orTimeout(60, SECONDS).join();
+      ChildProcess expected = waiting(children, "asked");
+      ChildProcess external = waiting(children, "surprised");
+      expected.signal("KILL");
+      ProcessHandle.of(external.pid()).ifPresent(ProcessHandle::destroyForcibly);
+      expected.onEnd().thenCombine(external.onEnd(), (a, b) -> true).orTimeout(60, SECONDS).join();
 
-      assertThat(disturbances.any(BOUND)).isTrue();
-      assertThat(started).containsExactly(asked, surprised);
-      assertThat(disturbances.take()).containsExactly(surprised);
-      assertThat(disturbances.any(Duration.ZERO)).isFalse();
+      assertThat(externalKills.awaitAny(TIMEOUT)).isTrue();
+      assertThat(started).containsExactly(expected, external);
+      assertThat(externalKills.drain()).containsExactly(external);
+      assertThat(externalKills.awaitAny(Duration.ZERO)).isFalse();
     }
   }
 
   @Test
-  void waitsForNoLineOfAProcessThatHasEnded() throws InterruptedException {
+  void stopsWaitingForALineWhenTheProcessExits() throws InterruptedException {
     try (ChildProcesses children = new ChildProcesses(directory)) {
       CandidateProcess candidate = new CandidateProcess("c1.1");
       candidate.started(
@@ -54,20 +54,20 @@ class DisturbancesTest {
               "says",
               List.of(),
               List.of("dev.incumbent.cli.Main", "--version"),
-              line -> candidate.said(line.replace("incumbent", "held 7"))));
+              line -> candidate.addLine(line.replace("incumbent", "held 7"))));
 
-      Optional<CandidateProcess.Line> said =
-          candidate.await(CandidateProcess.word("held", 7), BOUND);
+      Optional<CandidateProcess.Line> printed =
+          candidate.await(CandidateProcess.event("held", 7), TIMEOUT);
       Optional<CandidateProcess.Line> never =
-          candidate.await(CandidateProcess.word("elected"), BOUND);
+          candidate.await(CandidateProcess.event("elected"), TIMEOUT);
 
-      assertThat(said).isPresent();
+      assertThat(printed).isPresent();
       assertThat(never).isEmpty();
-      assertThat(candidate.child().awaitEnd(BOUND)).isTrue();
+      assertThat(candidate.child().awaitEnd(TIMEOUT)).isTrue();
     }
   }
 
-  /** A process that waits for a coordinator that is not there. */
+  /** Starts a process that waits for a coordinator that does not exist. */
   private static ChildProcess waiting(ChildProcesses children, String name) {
     return children.java(
         name,

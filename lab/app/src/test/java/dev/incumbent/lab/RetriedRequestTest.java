@@ -14,26 +14,26 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @Tag("lab")
-class RepeatedRequestTest {
-  private final Queue<CompletableFuture<String>> answers = new ConcurrentLinkedQueue<>();
+class RetriedRequestTest {
+  private final Queue<CompletableFuture<String>> responses = new ConcurrentLinkedQueue<>();
 
   @Test
-  void asksAgainWhileNobodyLeads() throws InterruptedException {
-    answers.add(failed(FailureCode.NOT_LEADER));
-    answers.add(failed(FailureCode.NO_QUORUM));
-    answers.add(failed(FailureCode.UNAVAILABLE));
-    answers.add(CompletableFuture.completedFuture("yes"));
+  void retriesTransientFailures() throws InterruptedException {
+    responses.add(failed(FailureCode.NOT_LEADER));
+    responses.add(failed(FailureCode.NO_QUORUM));
+    responses.add(failed(FailureCode.UNAVAILABLE));
+    responses.add(CompletableFuture.completedFuture("yes"));
 
-    String answer = RepeatedRequest.await(answers::remove);
+    String response = RetriedRequest.await(responses::remove);
 
-    assertThat(answer).isEqualTo("yes");
+    assertThat(response).isEqualTo("yes");
   }
 
   @Test
-  void doesNotAskAgainWhenItMayHaveBeenDone() {
-    answers.add(failed(FailureCode.OUTCOME_UNKNOWN));
+  void doesNotRetryAnUnknownOutcome() {
+    responses.add(failed(FailureCode.OUTCOME_UNKNOWN));
 
-    assertThatThrownBy(() -> RepeatedRequest.await(answers::remove))
+    assertThatThrownBy(() -> RetriedRequest.await(responses::remove))
         .isInstanceOf(CompletionException.class);
   }
 

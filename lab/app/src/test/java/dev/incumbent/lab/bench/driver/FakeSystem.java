@@ -9,8 +9,8 @@ import java.util.Map;
 import java.util.SortedMap;
 import java.util.TreeMap;
 
-/** A side that is only shown: its figures are made up. */
-public record NamedSide(String name) implements ComparedSystem {
+/** A system that only has a name and settings, for results with made-up figures. */
+public record FakeSystem(String name) implements ComparedSystem {
   @Override
   public SortedMap<String, String> settings() {
     return new TreeMap<>(Map.of("lease", "of " + name));

@@ -13,8 +13,8 @@ import java.util.concurrent.TimeUnit;
  *
  * <p>Thread-safe.
  */
-final class Disturbances {
-  private final BlockingQueue<ChildProcess> ended = new LinkedBlockingQueue<>();
+final class ExternalKills {
+  private final BlockingQueue<ChildProcess> killed = new LinkedBlockingQueue<>();
 
   void watch(ChildProcess child) {
     var unused =
@@ -23,21 +23,24 @@ final class Disturbances {
             .thenRun(
                 () -> {
                   if (!child.isEndExpected()) {
-                    ended.add(child);
+                    killed.add(child);
                   }
                 });
   }
 
-  /** Whether there is any, or will be within that time: what it leads to can be seen before. */
-  boolean any(Duration within) throws InterruptedException {
-    ChildProcess first = ended.poll(within.toNanos(), TimeUnit.NANOSECONDS);
-    return first != null && ended.add(first);
+  /**
+   * Whether a process has been killed, or is within the timeout. The effects of a kill can appear
+   * before its exit is detected.
+   */
+  boolean awaitAny(Duration timeout) throws InterruptedException {
+    ChildProcess first = killed.poll(timeout.toNanos(), TimeUnit.NANOSECONDS);
+    return first != null && killed.add(first);
   }
 
-  /** Those that ended since this was asked last. */
-  List<ChildProcess> take() {
+  /** Returns the processes that were killed since the last call. */
+  List<ChildProcess> drain() {
     List<ChildProcess> taken = new ArrayList<>();
-    ended.drainTo(taken);
+    killed.drainTo(taken);
     return taken;
   }
 }

@@ -2,8 +2,8 @@ package dev.incumbent.lab.bench.wire;
 
 import dev.incumbent.core.protocol.ServerMessage;
 
-/** Takes every message for one that means nothing: who hears some overrides those. */
-abstract class IgnoredMessages implements ServerMessage.Cases<Boolean> {
+/** Ignores every message. A subclass overrides the cases that it handles. */
+abstract class ServerMessageAdapter implements ServerMessage.Cases<Boolean> {
   @Override
   public Boolean welcome(ServerMessage.Welcome message) {
     return false;

@@ -8,27 +8,26 @@ import java.sql.SQLException;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One connection, lent again and again: the smallest pool.
+ * The smallest pool: it returns the same connection every time.
  *
- * <p>Threads: for use by one at a time.
+ * <p>Not thread-safe.
  */
-final class KeptConnection extends DriverDataSource {
-  private @Nullable Connection kept;
+final class SingleConnectionDataSource extends DriverDataSource {
+  private @Nullable Connection connection;
 
-  KeptConnection(String url, String user, String password) {
+  SingleConnectionDataSource(String url, String user, String password) {
     super(url, user, password);
   }
 
   @Override
   public Connection getConnection() throws SQLException {
-    if (kept == null) {
-      kept = lent(super.getConnection());
+    if (connection == null) {
+      connection = ignoringClose(super.getConnection());
     }
-    return kept;
+    return connection;
   }
 
-  /** All of it but its end. */
-  private static Connection lent(Connection real) {
+  private static Connection ignoringClose(Connection delegate) {
     return (Connection)
         Proxy.newProxyInstance(
             Connection.class.getClassLoader(),
@@ -38,7 +37,7 @@ final class KeptConnection extends DriverDataSource {
                 return null;
               }
               try {
-                return method.invoke(real, arguments);
+                return method.invoke(delegate, arguments);
               } catch (InvocationTargetException e) {
                 throw e.getCause();
               }

@@ -4,9 +4,9 @@ import java.io.PrintStream;
 import java.util.Locale;
 import java.util.function.Consumer;
 
-/** Prints what happens, with the seconds since the beginning. */
-record ReportLine(PrintStream out, long sinceNanos) implements Consumer<String> {
-  ReportLine(PrintStream out) {
+/** Prints each line with the seconds since the start. */
+record ProgressPrinter(PrintStream out, long sinceNanos) implements Consumer<String> {
+  ProgressPrinter(PrintStream out) {
     this(out, System.nanoTime());
   }
 

@@ -12,7 +12,7 @@ import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.CandidateProcess;
 import dev.incumbent.lab.CoordinatorEventRecorder;
 import dev.incumbent.lab.NodeViews;
-import dev.incumbent.lab.RepeatedRequest;
+import dev.incumbent.lab.RetriedRequest;
 import dev.incumbent.lab.bench.candidate.BenchCandidate;
 import dev.incumbent.lab.bench.candidate.PauseReporter;
 import dev.incumbent.lab.bench.candidate.PausedLeaderWrite;
@@ -29,15 +29,14 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Processes of ours; everything that they do, and that is done to them, is recorded and judged.
- *
- * <p>Which processes the servers and the candidates are, is for those to say that extend this.
+ * A deployment of Incumbent that records every event and injected fault, and checks that history at
+ * the end. Subclasses define the server and candidate processes.
  */
-abstract class JudgedDeployment implements Deployment {
-  /** A JVM that is started on a busy machine takes most of it. */
-  static final Duration PATIENCE = Duration.ofSeconds(60);
+abstract class RecordingDeployment implements Deployment {
+  /** Starting a JVM on a busy machine can take most of this. */
+  static final Duration TIMEOUT = Duration.ofSeconds(60);
 
-  private static final List<String> EVERYBODY = List.of("*");
+  private static final List<String> ALL_CANDIDATES = List.of("*");
 
   private final Candidates candidates = new Candidates();
   private final WorkerProcesses workers = new WorkerProcesses(this::startWorker);
@@ -47,18 +46,18 @@ abstract class JudgedDeployment implements Deployment {
   private final String uri;
   private final Coordinator coordinator;
   private final NodeViews views;
-  private Optional<NodeWatch> nodeWatch = Optional.empty();
-  private int watches;
+  private Optional<NodeMonitor> nodeMonitor = Optional.empty();
+  private int recorderCount;
   private long disturbedFromNanos;
   private long pausedByNanos;
 
-  /** Nothing is started yet; {@code addresses} are where the nodes will listen. */
-  JudgedDeployment(Path directory, ChildProcesses children, List<String> addresses) {
+  /** Starts no process yet. The nodes will listen on {@code addresses}. */
+  RecordingDeployment(Path directory, ChildProcesses children, List<String> addresses) {
     this(directory, children, addresses, "incumbent://" + String.join(",", addresses));
   }
 
-  /** The same, for clients that connect with {@code uri}. */
-  JudgedDeployment(Path directory, ChildProcesses children, List<String> addresses, String uri) {
+  /** For clients that need a specific {@code uri}, such as one with credentials. */
+  RecordingDeployment(Path directory, ChildProcesses children, List<String> addresses, String uri) {
     this.historyFile = directory.resolve("history.jsonl");
     this.history = new HistoryFile(historyFile);
     this.children = children;
@@ -67,38 +66,38 @@ abstract class JudgedDeployment implements Deployment {
     this.views = new NodeViews(addresses, coordinator);
   }
 
-  /** Starts the servers, where they are processes of their own, and returns when they serve. */
+  /** Starts the servers, if they are separate processes, and returns when they are ready. */
   abstract void startServers() throws InterruptedException;
 
-  /** Starts the candidate of that name. */
-  abstract ChildProcess startCandidate(int seat, String name, CandidateProcess candidate);
+  abstract ChildProcess startCandidate(int slot, String name, CandidateProcess candidate);
 
-  /** Starts everything, and returns when somebody leads. */
+  /** Starts all processes, and returns when a candidate leads. */
   final void start() throws InterruptedException {
     startServers();
     coordinator
         .elections()
         .observe(List.of(BenchCandidate.ELECTION), CoordinatorEventRecorder.to(history));
-    for (int seat = 0; seat < OurSystem.CANDIDATES; seat++) {
-      candidates.add(startCandidate(seat, 1));
+    for (int slot = 0; slot < IncumbentSystem.CANDIDATES; slot++) {
+      candidates.add(startCandidate(slot, 1));
     }
     var unused = candidates.awaitLeader(0);
-    nodeWatch = Optional.of(new NodeWatch(uri, history));
+    nodeMonitor = Optional.of(new NodeMonitor(uri, history));
   }
 
-  private CandidateProcess startCandidate(int seat, int incarnation) {
-    String name = name(seat);
+  private CandidateProcess startCandidate(int slot, int incarnation) {
+    String name = name(slot);
     CandidateProcess candidate = new CandidateProcess(name + "." + incarnation);
-    candidate.started(startCandidate(seat, name, candidate));
+    candidate.started(startCandidate(slot, name, candidate));
     return candidate;
   }
 
   private ChildProcess startWorker(WorkerProgram program, String name, Consumer<String> lines) {
-    return children.java(name, OurSystem.WORKER_VM, List.of(program.ours(), uri, name), lines);
+    return children.java(
+        name, IncumbentSystem.WORKER_JVM_OPTIONS, List.of(program.mainClass(), uri, name), lines);
   }
 
-  static String name(int seat) {
-    return "c" + (seat + 1);
+  static String name(int slot) {
+    return "c" + (slot + 1);
   }
 
   final Coordinator coordinator() {
@@ -110,7 +109,7 @@ abstract class JudgedDeployment implements Deployment {
   }
 
   @Override
-  public final Candidates electorate() {
+  public final Candidates candidates() {
     return candidates;
   }
 
@@ -126,8 +125,8 @@ abstract class JudgedDeployment implements Deployment {
 
   @Override
   public final Optional<CoordinatorRecorder> watch(List<ElectionName> elections) {
-    watches++;
-    Path file = historyFile.resolveSibling("watch-" + watches + ".jsonl");
+    recorderCount++;
+    Path file = historyFile.resolveSibling("watch-" + recorderCount + ".jsonl");
     return Optional.of(
         new CoordinatorRecorder(file, historyFile, coordinator.elections(), elections));
   }
@@ -136,71 +135,76 @@ abstract class JudgedDeployment implements Deployment {
   public final void handOver(Candidates.Leader leader) throws InterruptedException {
     String election = BenchCandidate.ELECTION.value();
     history.add(new HistoryEvent.HandoverAsked(election, System.nanoTime()));
-    CandidateName next = new CandidateName(name((leader.seat() + 1) % candidates.seats()));
+    CandidateName next = new CandidateName(name((leader.slot() + 1) % candidates.slots()));
     var unused =
-        RepeatedRequest.await(
+        RetriedRequest.await(
             () -> coordinator.elections().requestHandover(BenchCandidate.ELECTION, next));
   }
 
   @Override
   public final long kill(Candidates.Leader leader) throws InterruptedException {
-    return killSeat(leader.seat()).beforeNanos();
+    return killSlot(leader.slot()).beforeNanos();
   }
 
-  /** Kills the process that has that seat. */
-  final ServerCrash killSeat(int seat) throws InterruptedException {
-    CandidateProcess victim = candidates.seated().get(seat);
-    ServerCrash crash = crash(seat, victim.process(), victim.child());
+  final ServerCrash killSlot(int slot) throws InterruptedException {
+    CandidateProcess victim = candidates.active().get(slot);
+    ServerCrash crash = crash(slot, victim.process(), victim.child());
     candidates.killed(victim, crash.beforeNanos());
     disturbedFromNanos = crash.beforeNanos();
     return crash;
   }
 
-  /** Kills a process, and records it by that name. */
+  /** Kills a process, and records the kill under that name. */
   final ServerCrash crash(int number, String process, ChildProcess victim)
       throws InterruptedException {
     long before = victim.crash();
     long after = System.nanoTime();
-    boolean ended = victim.awaitEnd(PATIENCE);
+    boolean exited = victim.awaitEnd(TIMEOUT);
     history.add(new HistoryEvent.Killed(process, before));
-    String evidence = ended ? "process " + victim.pid() + " ended" : "";
+    String evidence = exited ? "process " + victim.pid() + " ended" : "";
     history.add(new HistoryEvent.Fault("kill", process, evidence));
     return new ServerCrash(number, before, after);
   }
 
   @Override
-  public final void revive(int seat) {
-    killSeen(seat);
-    startAgain(seat);
+  public final void replaceCandidate(int slot) {
+    recordKillWindow(slot);
+    restart(slot);
   }
 
-  /** Whatever the last kill of that seat's process has led to was observed by now. */
-  final void killSeen(int seat) {
+  /**
+   * Records the window from the slot's last kill until now, by which all of its effects have been
+   * observed.
+   */
+  final void recordKillWindow(int slot) {
     history.add(
         new HistoryEvent.Disturbed(
-            "kill", List.of(name(seat)), disturbedFromNanos, System.nanoTime()));
+            "kill", List.of(name(slot)), disturbedFromNanos, System.nanoTime()));
   }
 
-  final void startAgain(int seat) {
-    candidates.replace(seat, startCandidate(seat, candidates.incarnations(seat) + 1));
+  final void restart(int slot) {
+    candidates.replace(slot, startCandidate(slot, candidates.incarnations(slot) + 1));
   }
 
-  /** Something was done to everybody since then. */
-  final void disturbed(String what, long fromNanos) {
-    history.add(new HistoryEvent.Disturbed(what, EVERYBODY, fromNanos, System.nanoTime()));
+  /** Records a disturbance of all candidates, from {@code fromNanos} until now. */
+  final void recordDisturbance(String what, long fromNanos) {
+    history.add(new HistoryEvent.Disturbed(what, ALL_CANDIDATES, fromNanos, System.nanoTime()));
   }
 
-  /** A node is to be killed: what is done to it on purpose is no silence of it. */
-  final void unwatchNodes() {
-    nodeWatch.ifPresent(NodeWatch::pause);
+  /**
+   * Call this before a node is killed, so that the injected fault is not recorded as a pause of the
+   * node.
+   */
+  final void pauseNodeMonitor() {
+    nodeMonitor.ifPresent(NodeMonitor::pause);
   }
 
-  /** Waits until that node has caught up; from now on its silences are its own again. */
+  /** Waits until that node has caught up, and resumes recording the nodes' pauses. */
   final void awaitCaughtUp(int node) throws InterruptedException {
-    if (!views.awaitCaughtUp(node, PATIENCE)) {
+    if (!views.awaitCaughtUp(node, TIMEOUT)) {
       throw new IllegalStateException("node " + (node + 1) + " did not catch up");
     }
-    nodeWatch.ifPresent(NodeWatch::resume);
+    nodeMonitor.ifPresent(NodeMonitor::resume);
   }
 
   @Override
@@ -218,12 +222,12 @@ abstract class JudgedDeployment implements Deployment {
     leader.candidate().child().signal("CONT");
     long from = disturbedFromNanos;
     history.add(
-        new HistoryEvent.Disturbed("pause", List.of(name(leader.seat())), from, System.nanoTime()));
+        new HistoryEvent.Disturbed("pause", List.of(name(leader.slot())), from, System.nanoTime()));
     String evidence =
         leader
             .candidate()
-            .await(line -> PauseReporter.covers(line, pausedByNanos, resumed), PATIENCE)
-            .map(line -> "it says that it stood still: " + line.rest())
+            .await(line -> PauseReporter.covers(line, pausedByNanos, resumed), TIMEOUT)
+            .map(line -> "it says that it stood still: " + line.arguments())
             .orElse("");
     history.add(new HistoryEvent.Fault("pause", leader.candidate().process(), evidence));
     return resumed;
@@ -235,29 +239,29 @@ abstract class JudgedDeployment implements Deployment {
   }
 
   @Override
-  public final List<String> endAndJudge() throws InterruptedException {
-    List<String> violations = new ArrayList<>(workers.end());
-    nodeWatch.ifPresent(NodeWatch::close);
+  public final List<String> stopAndCheck() throws InterruptedException {
+    List<String> violations = new ArrayList<>(workers.stop());
+    nodeMonitor.ifPresent(NodeMonitor::close);
     long from = System.nanoTime();
-    List<CandidateProcess> living = candidates.seated();
-    living.forEach(c -> c.child().expectEnd());
-    living.forEach(c -> c.child().say("end"));
-    for (CandidateProcess candidate : living) {
-      if (candidate.await(CandidateProcess.word("finished"), PATIENCE).isEmpty()) {
+    List<CandidateProcess> alive = candidates.active();
+    alive.forEach(c -> c.child().expectEnd());
+    alive.forEach(c -> c.child().say("end"));
+    for (CandidateProcess candidate : alive) {
+      if (candidate.await(CandidateProcess.event("finished"), TIMEOUT).isEmpty()) {
         history.add(new HistoryEvent.Fault("end", candidate.process(), ""));
       }
     }
-    // What it leads to may be seen later, and nothing else happens after it.
-    history.add(new HistoryEvent.Disturbed("end", EVERYBODY, from, Long.MAX_VALUE));
-    readStorage();
+    // The window stays open: its effects may be observed later, and nothing else follows it.
+    history.add(new HistoryEvent.Disturbed("end", ALL_CANDIDATES, from, Long.MAX_VALUE));
+    recordStoredValue();
     violations.addAll(BenchmarkCheck.of(candidates, historyFile, BenchCandidate.ELECTION));
     return violations;
   }
 
-  /** What the last late write left, if any took effect. */
-  private void readStorage() throws InterruptedException {
+  /** Records the value of the last write by a paused leader, if any was accepted. */
+  private void recordStoredValue() throws InterruptedException {
     Optional<FencedStore.Stored> stored =
-        RepeatedRequest.await(
+        RetriedRequest.await(
                 () -> coordinator.store().get(PausedLeaderWrite.KEY, Freshness.LINEARIZABLE))
             .value();
     stored.ifPresent(
@@ -273,7 +277,7 @@ abstract class JudgedDeployment implements Deployment {
 
   @Override
   public final void close() {
-    nodeWatch.ifPresent(NodeWatch::close);
+    nodeMonitor.ifPresent(NodeMonitor::close);
     coordinator.close();
     children.close();
     history.close();
