@@ -5,12 +5,24 @@ import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
 import dev.incumbent.cli.ExitCode;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.lab.bench.database.DatabaseCrashBenchmark;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.TlsSystem;
+import dev.incumbent.lab.bench.driver.Benchmark;
+import dev.incumbent.lab.bench.driver.BenchmarkJson;
+import dev.incumbent.lab.bench.driver.BenchmarkResult;
+import dev.incumbent.lab.bench.driver.BenchmarkText;
+import dev.incumbent.lab.bench.driver.Comparison;
+import dev.incumbent.lab.bench.driver.MachineDescription;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
 import dev.incumbent.lab.bench.jobs.BurstReport;
 import dev.incumbent.lab.bench.jobs.JobsBenchmark;
 import dev.incumbent.lab.bench.jobs.JobsReport;
 import dev.incumbent.output.Output;
+import dev.incumbent.lab.bench.peers.PeerSystems;
+import dev.incumbent.lab.bench.regions.RegionsBenchmark;
+import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -85,7 +97,7 @@ public final class BenchCommand implements Callable<Integer> {
   static final class BenchmarkNames implements Iterable<String> {
     @Override
     public Iterator<String> iterator() {
-      return Benchmark.names().iterator();
+      return Benchmarks.names().iterator();
     }
   }
 
@@ -93,19 +105,19 @@ public final class BenchCommand implements Callable<Integer> {
     this.options = options;
   }
 
-  /** Only the option selects a database: the environment may name one that is in production. */
+  /** Only the option selects a database, because the environment may name a production one. */
   private Benchmark benchmark() {
-    Benchmark named = Benchmark.of(name);
-    scale.requireFitting(false, named.workload() instanceof ShardsBenchmark);
-    if (named.workload() instanceof ShardsBenchmark shards) {
+    Benchmark named = Benchmarks.of(name);
+    scale.rejectUnrelated(false, named.procedure() instanceof ShardsBenchmark);
+    if (named.procedure() instanceof ShardsBenchmark shards) {
       Optional<String> url =
           options.givenCoordinatorUri().filter(it -> !it.startsWith("incumbent:"));
       return scale.applyTo(shards, url).named(name);
     }
     return options
         .givenCoordinatorUri()
-        .filter(uri -> named.equals(Benchmark.CRASH) && !uri.startsWith("incumbent:"))
-        .map(DatabaseCrashBenchmark::at)
+        .filter(uri -> named.equals(Benchmarks.CRASH) && !uri.startsWith("incumbent:"))
+        .map(url -> DatabaseCrashBenchmark.at(named, url))
         .orElse(named);
   }
 
@@ -125,27 +137,28 @@ public final class BenchCommand implements Callable<Integer> {
       return measureBursts();
     }
     Benchmark benchmark = benchmark();
-    int times = benchmark.requireRuns(runs == null ? benchmark.runs().usual() : runs);
-    List<ComparedSystem> sides = new ArrayList<>(benchmark.workload().sides());
+    int runCount = benchmark.requireRuns(runs == null ? benchmark.runs().byDefault() : runs);
+    List<ComparedSystem> systems = new ArrayList<>(benchmark.procedure().systems());
     if (tls) {
-      sides.add(TlsSystem.require(benchmark));
+      Benchmarks.requireTlsSupport(benchmark);
+      systems.add(new TlsSystem());
     }
-    sides.addAll(
+    systems.addAll(
         PeerSystems.require(
             benchmark, against, options.surroundings().environment(), PeerSystems.jar()));
     Output output = options.output();
     try (Comparison comparison = new Comparison(output::note)) {
-      Thread closer = new Thread(comparison::close, "bench-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
-      BenchmarkResult result = comparison.run(benchmark, sides, times);
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Thread cleanup = new Thread(comparison::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
+      BenchmarkResult result = comparison.run(benchmark, systems, runCount);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       output.answer(() -> BenchmarkText.table(result), () -> BenchmarkJson.of(result));
       return result.clean() ? ExitCode.DONE : ExitCode.NO;
     }
   }
 
   private int measureRegions() throws InterruptedException {
-    scale.requireFitting(false, false);
+    scale.rejectUnrelated(false, false);
     if (tls || !against.stream().allMatch("etcd"::equals)) {
       throw CommandFailedException.badInput(
           "'bench regions' always runs beside etcd, without TLS. Omit --tls and --against");
@@ -159,27 +172,27 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private int measureBursts() throws InterruptedException {
-    scale.requireFitting(true, false);
+    scale.rejectUnrelated(true, false);
     if (tls) {
       throw CommandFailedException.badInput(
           "--tls is not for 'bench jobs-burst', which uses a database");
     }
-    int times = runs == null ? 1 : runs;
-    if (times < 1 || times > MAX_BURST_RUNS) {
+    int runCount = runs == null ? 1 : runs;
+    if (runCount < 1 || runCount > MAX_BURST_RUNS) {
       throw CommandFailedException.badInput(
-          "--runs '" + times + "' is refused: allowed 1 to " + MAX_BURST_RUNS);
+          "--runs '" + runCount + "' is refused: allowed 1 to " + MAX_BURST_RUNS);
     }
     List<Burst> bursts =
-        scale.bursts().stream().flatMap(it -> Collections.nCopies(times, it).stream()).toList();
+        scale.bursts().stream().flatMap(it -> Collections.nCopies(runCount, it).stream()).toList();
     Output output = options.output();
     try (BurstBenchmark benchmark =
         new BurstBenchmark(
             scale.limit(), scale.mariadb, against, PeerSystems.jar(), output::note)) {
-      Thread closer = new Thread(benchmark::close, "bench-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
+      Thread cleanup = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
       BurstReport report = benchmark.run(bursts);
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
       output.answer(() -> report.text(machine.toString()), () -> json);
@@ -188,7 +201,7 @@ public final class BenchCommand implements Callable<Integer> {
   }
 
   private int measureJobs() throws InterruptedException {
-    scale.requireFitting(false, false);
+    scale.rejectUnrelated(false, false);
     if (tls) {
       throw CommandFailedException.badInput("--tls is not for 'bench jobs', which uses a database");
     }
@@ -199,11 +212,11 @@ public final class BenchCommand implements Callable<Integer> {
     Duration time = duration == null ? JobsBenchmark.DEFAULT_DURATION : duration;
     try (JobsBenchmark benchmark =
         new JobsBenchmark(time, against, PeerSystems.jar(), output::note)) {
-      Thread closer = new Thread(benchmark::close, "bench-stop");
-      Runtime.getRuntime().addShutdownHook(closer);
+      Thread cleanup = new Thread(benchmark::close, "bench-stop");
+      Runtime.getRuntime().addShutdownHook(cleanup);
       MachineDescription machine = MachineDescription.now(benchmark.directory());
       JobsReport report = benchmark.run();
-      Runtime.getRuntime().removeShutdownHook(closer);
+      Runtime.getRuntime().removeShutdownHook(cleanup);
       JsonObject json = report.json();
       json.add("machine", machine.toJson());
       output.answer(() -> report.text(machine.toString()), () -> json);

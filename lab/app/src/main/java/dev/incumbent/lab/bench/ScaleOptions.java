@@ -2,7 +2,9 @@ package dev.incumbent.lab.bench;
 
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.DurationConverter;
+import dev.incumbent.lab.bench.database.BenchSchema;
 import dev.incumbent.lab.bench.jobs.BurstBenchmark.Burst;
+import dev.incumbent.lab.bench.shards.ShardsBenchmark;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.shards.Shards;
 import java.time.Duration;
@@ -73,7 +75,7 @@ final class ScaleOptions {
   private boolean settleOnly;
 
   /** Rejects the options that the benchmark would ignore. */
-  void requireFitting(boolean isBurst, boolean isShards) {
+  void rejectUnrelated(boolean isBurst, boolean isShards) {
     reject(
         !isBurst && !isShards && (count != null || limit != null),
         "--count and --limit are only for 'bench jobs-burst' and 'bench shards'");
@@ -92,9 +94,9 @@ final class ScaleOptions {
 
   /** Each combination of a count and a latency. */
   List<Burst> bursts() {
-    List<Integer> usual = spread ? List.of(SPREAD_JOBS) : BURSTS;
+    List<Integer> defaultCounts = spread ? List.of(SPREAD_JOBS) : BURSTS;
     List<Burst> bursts = new ArrayList<>();
-    for (int jobs : count == null ? usual : List.of(requireCount(count, MAX_JOBS))) {
+    for (int jobs : count == null ? defaultCounts : List.of(requireCount(count, MAX_JOBS))) {
       for (Duration added : latency == null ? LATENCIES : List.of(latency)) {
         bursts.add(new Burst(jobs, require("--latency", added, Duration.ZERO, SECOND), spread));
       }
@@ -103,6 +105,8 @@ final class ScaleOptions {
   }
 
   /**
+   * Returns the benchmark with these options applied.
+   *
    * @param url the user's database, if there is one
    */
   ShardsBenchmark applyTo(ShardsBenchmark named, Optional<String> url) {

@@ -1,0 +1,27 @@
+package dev.incumbent.lab.bench.deployment;
+
+import dev.incumbent.cli.dev.ChildProcesses;
+import java.nio.file.Path;
+import java.util.SortedMap;
+
+/** A system under comparison: a coordinator, with the client that its users would choose. */
+public interface ComparedSystem {
+  String name();
+
+  /** Every setting that a reader needs to interpret the figures. */
+  SortedMap<String, String> settings();
+
+  /**
+   * Starts the servers and candidates, and returns when one candidate leads.
+   *
+   * @param directory an empty directory for data and logs
+   */
+  Deployment open(Path directory) throws InterruptedException;
+
+  /**
+   * Returns the servers alone, not yet started.
+   *
+   * @param directory an empty directory for data and logs
+   */
+  SystemServers servers(ChildProcesses children, Path directory);
+}

@@ -1,0 +1,61 @@
+package dev.incumbent.lab.bench.driver;
+
+import com.google.gson.JsonArray;
+import com.google.gson.JsonObject;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.output.Output;
+
+/** Formats a result as the JSON object that {@code --json} prints last. */
+public final class BenchmarkJson {
+  private BenchmarkJson() {}
+
+  public static JsonObject of(BenchmarkResult result) {
+    JsonObject object = new JsonObject();
+    object.addProperty("name", result.benchmark().name());
+    object.addProperty("unit", result.benchmark().unit().label());
+    object.addProperty("better", Output.word(result.benchmark().unit().better()));
+    object.add("ours", system(result.incumbent()));
+    JsonArray peers = new JsonArray();
+    for (BenchmarkResult.Measured peer : result.peers()) {
+      JsonObject entry = system(peer);
+      result
+          .ratio(peer)
+          .ifPresent(ratio -> entry.addProperty("ratio", Math.round(ratio * 100) / 100.0));
+      peers.add(entry);
+    }
+    object.add("peers", peers);
+    object.add("machine", result.machine().toJson());
+    object.addProperty("verdict", result.clean() ? "clean" : "violated");
+    return object;
+  }
+
+  private static JsonObject system(BenchmarkResult.Measured measured) {
+    JsonObject object = new JsonObject();
+    object.addProperty("name", measured.system().name());
+    measured.figure().addTo(object);
+    object.add("values", values(measured.figure()));
+    measured
+        .figure()
+        .beside()
+        .forEach(
+            (name, figure) ->
+                object
+                    .getAsJsonObject("beside")
+                    .getAsJsonObject(name)
+                    .add("values", values(figure)));
+    JsonObject settings = new JsonObject();
+    measured.system().settings().forEach(settings::addProperty);
+    object.add("settings", settings);
+    JsonArray violations = new JsonArray();
+    measured.violations().forEach(violations::add);
+    object.add("violations", violations);
+    return object;
+  }
+
+  /** Every measurement in ascending order, for plotting. */
+  private static JsonArray values(Figure figure) {
+    JsonArray values = new JsonArray();
+    figure.sorted().stream().filter(Double::isFinite).forEach(values::add);
+    return values;
+  }
+}

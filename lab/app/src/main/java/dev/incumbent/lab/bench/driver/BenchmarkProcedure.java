@@ -1,0 +1,34 @@
+package dev.incumbent.lab.bench.driver;
+
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
+import java.util.List;
+
+/** The steps that measure one system for one round. */
+public interface BenchmarkProcedure {
+  /** The configuration of Incumbent that is measured. */
+  default ComparedSystem incumbent() {
+    return new IncumbentSystem();
+  }
+
+  /** The systems that are always measured, Incumbent first. */
+  default List<ComparedSystem> systems() {
+    return List.of(incumbent());
+  }
+
+  /** The JVM options of the servers, including those of a peer that runs on the JVM. */
+  default List<String> serverJvmOptions() {
+    return IncumbentSystem.SERVER_JVM_OPTIONS;
+  }
+
+  /** The number of rounds per system, if there are at least that many runs. */
+  default int rounds() {
+    return Comparison.ROUNDS;
+  }
+
+  /**
+   * Takes one round's measurements, and returns the violations, one line each. Stops every process
+   * that it started before it returns.
+   */
+  List<String> measureRound(BenchmarkRun run) throws InterruptedException;
+}

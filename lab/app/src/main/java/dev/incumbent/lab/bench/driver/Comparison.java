@@ -1,0 +1,125 @@
+package dev.incumbent.lab.bench.driver;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.cli.ExitCode;
+import dev.incumbent.cli.dev.TemporaryDirectory;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.Consumer;
+
+/**
+ * Measures the systems in alternating rounds (A B A B), so that other load on the machine affects
+ * them alike. Each round has its own processes, which stop before the next round.
+ *
+ * <p>Not thread-safe, except for {@link #close}.
+ */
+public final class Comparison implements AutoCloseable {
+  /**
+   * The default number of rounds per system. A benchmark that needs long-lived processes has one.
+   */
+  static final int ROUNDS = 2;
+
+  private final TemporaryDirectory directory = new TemporaryDirectory("incumbent-bench-");
+  private final Consumer<String> progress;
+  private volatile Optional<Runnable> roundCleanup = Optional.empty();
+
+  public Comparison(Consumer<String> progress) {
+    this.progress = progress;
+  }
+
+  /** Measures each system {@code runs} times. The first system is Incumbent. */
+  public BenchmarkResult run(Benchmark benchmark, List<ComparedSystem> systems, int runs)
+      throws InterruptedException {
+    MachineDescription machine = MachineDescription.now(directory.path());
+    List<BenchmarkResult.Measured> measured = new ArrayList<>();
+    for (ComparedSystem system : systems) {
+      measured.add(
+          new BenchmarkResult.Measured(
+              system, Figure.in(benchmark.unit().label()), new ArrayList<>()));
+    }
+    int rounds = Math.min(benchmark.procedure().rounds(), runs);
+    for (int round = 0; round < rounds; round++) {
+      int share = share(runs, rounds, round);
+      for (BenchmarkResult.Measured result : measured) {
+        progress.accept(
+            "round "
+                + (round + 1)
+                + " of "
+                + rounds
+                + ": "
+                + result.system().name()
+                + ", "
+                + share
+                + " runs");
+        measure(benchmark, result, share);
+      }
+    }
+    return new BenchmarkResult(benchmark, machine, measured);
+  }
+
+  /** The number of runs in that round. */
+  static int share(int runs, int rounds, int round) {
+    return runs / rounds + (round < runs % rounds ? 1 : 0);
+  }
+
+  private void measure(Benchmark benchmark, BenchmarkResult.Measured result, int runs)
+      throws InterruptedException {
+    int warmUpRuns = benchmark.runs().warmUpRuns();
+    BenchmarkRun run =
+        new BenchmarkRun(
+            result.system(),
+            newRoundDirectory(),
+            warmUpRuns,
+            runs,
+            result.figure(),
+            this::registerCleanup);
+    try {
+      result.violations().addAll(benchmark.procedure().measureRound(run));
+    } catch (IllegalStateException e) {
+      throw unfinished(result.system(), e);
+    } finally {
+      roundCleanup = Optional.empty();
+    }
+  }
+
+  /**
+   * The error for an awaited event that did not happen, for example because a leader was starved of
+   * CPU and replaced.
+   */
+  public static CommandFailedException unfinished(
+      ComparedSystem system, IllegalStateException cause) {
+    String message =
+        "%s could not be measured: %s. If the machine had other work, try again without it"
+            .formatted(system.name(), cause.getMessage());
+    return new CommandFailedException(
+        ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
+  }
+
+  private void registerCleanup(Runnable cleanup) {
+    roundCleanup = Optional.of(cleanup);
+  }
+
+  private Path newRoundDirectory() {
+    try {
+      return Files.createTempDirectory(directory.path(), "side-");
+    } catch (IOException e) {
+      throw new UncheckedIOException("cannot make a folder in " + directory.path(), e);
+    }
+  }
+
+  /** Stops every process that it started, and deletes their files. Idempotent and thread-safe. */
+  @Override
+  public void close() {
+    roundCleanup.ifPresent(Runnable::run);
+    directory.close();
+  }
+}

@@ -1,0 +1,25 @@
+package dev.incumbent.lab.bench.failover;
+
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.driver.Workload;
+
+/**
+ * Crashes the leader's process. Measures from {@code kill -9} to the start of the successor's work.
+ */
+public final class CrashBenchmark implements Workload {
+  /** Long enough for the replacement process to campaign, and for the machine to be idle again. */
+  private static final long SETTLE_MILLIS = 3_000;
+
+  @Override
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    for (int i = 0; i < times; i++) {
+      Candidates.Leader old = deployment.candidates().awaitLeader(0);
+      long killed = deployment.kill(old);
+      measured.addNanos(deployment.candidates().awaitLeader(old.token()).electedNanos() - killed);
+      deployment.replaceCandidate(old.slot());
+      Thread.sleep(SETTLE_MILLIS);
+    }
+  }
+}

@@ -1,0 +1,61 @@
+package dev.incumbent.lab.bench.peers;
+
+import dev.incumbent.cli.dev.ChildProcesses;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.deployment.IncumbentSystem;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SortedMap;
+import java.util.TreeMap;
+
+/**
+ * ZooKeeper, through Curator's LeaderLatch.
+ *
+ * @param sessionMillis how long an unresponsive candidate keeps the election, unless the servers
+ *     limit it
+ * @param serverSettings lines of the servers' configuration
+ */
+record ZooKeeperSystem(
+    Path jar,
+    String name,
+    int sessionMillis,
+    List<String> serverSettings,
+    List<String> serverJvmOptions)
+    implements ComparedSystem {
+  private static final String MAIN_CLASS_PREFIX = "dev.incumbent.lab.peers.ZooKeeper";
+
+  @Override
+  public SortedMap<String, String> settings() {
+    SortedMap<String, String> settings = new TreeMap<>();
+    settings.put(
+        "servers",
+        IncumbentSystem.SERVERS
+            + " JVMs, "
+            + String.join(" ", serverJvmOptions)
+            + ", "
+            + String.join(" ", serverSettings));
+    settings.put(
+        "candidates",
+        IncumbentSystem.CANDIDATES
+            + " JVMs, "
+            + String.join(" ", IncumbentSystem.CANDIDATE_JVM_OPTIONS)
+            + ", Curator's LeaderLatch");
+    settings.put("session", sessionMillis + " ms asked for");
+    settings.put("fence", "none");
+    return settings;
+  }
+
+  @Override
+  public Deployment open(Path directory) throws InterruptedException {
+    return PeerDeployment.open(
+        directory,
+        children -> servers(children, directory),
+        new PeerDeployment.Program(jar, MAIN_CLASS_PREFIX, Integer.toString(sessionMillis)));
+  }
+
+  @Override
+  public PeerServers servers(ChildProcesses children, Path directory) {
+    return new ZooKeeperServers(children, directory, jar, serverSettings, serverJvmOptions);
+  }
+}

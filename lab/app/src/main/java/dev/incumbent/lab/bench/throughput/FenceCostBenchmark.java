@@ -1,0 +1,55 @@
+package dev.incumbent.lab.bench.throughput;
+
+import dev.incumbent.cli.CommandFailedException;
+import dev.incumbent.lab.CandidateProcess;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.ComparedSystem;
+import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.driver.Workload;
+import dev.incumbent.lab.faults.machine.Postgres;
+
+/**
+ * Measures the overhead of the JDBC fence on a small transaction, in percent of the unfenced time.
+ * The leader alternates batches with and without the fence, in one process and on one connection.
+ */
+public final class FenceCostBenchmark implements Workload {
+  private static final String FLOOR = "an empty statement in its place";
+  private static final String TRIGGER = "a protected table's trigger, on top of the fence";
+
+  @Override
+  public ComparedSystem incumbent() {
+    Postgres.missing()
+        .ifPresent(
+            reason -> {
+              throw CommandFailedException.badInput("benchmark 'fence-cost' is refused: " + reason);
+            });
+    return new FencedSystem();
+  }
+
+  @Override
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
+    for (int i = 0; i < times; i++) {
+      CandidateProcess.Line line = OperationRate.runOnce(leader.candidate(), "fence", 1);
+      measured.add(percentMore(line, line.nanos()));
+      measured
+          .beside(FLOOR, measured.unit())
+          .add(percentMore(line, Long.parseLong(line.arguments().get(2))));
+      measured
+          .beside(TRIGGER, measured.unit())
+          .add(
+              percentMore(line, Long.parseLong(line.arguments().get(3)))
+                  - percentMore(line, line.nanos()));
+    }
+  }
+
+  private static double percentMore(CandidateProcess.Line result, long nanos) {
+    return (nanos - plainNanos(result)) * 100.0 / plainNanos(result);
+  }
+
+  /** The first number of a {@code did} line: the time of an unfenced transaction. */
+  static long plainNanos(CandidateProcess.Line result) {
+    return result.token();
+  }
+}

@@ -1,0 +1,62 @@
+package dev.incumbent.lab.bench.throughput;
+
+import dev.incumbent.lab.CandidateProcess;
+import dev.incumbent.lab.Figure;
+import dev.incumbent.lab.bench.checks.Candidates;
+import dev.incumbent.lab.bench.deployment.Deployment;
+import dev.incumbent.lab.bench.driver.RateWorkload;
+import java.time.Duration;
+
+/**
+ * Measures the operations per second of clients in the leader's process. Each client has one
+ * operation in flight.
+ *
+ * @param command the stdin command that selects the operation
+ */
+public record OperationRate(String command, int clients) implements RateWorkload {
+  public static final long RUN_MILLIS = 2_000;
+  private static final Duration TIMEOUT = Duration.ofSeconds(60);
+
+  @Override
+  public void run(Deployment deployment, int times, Figure measured) throws InterruptedException {
+    Candidates.Leader leader = deployment.candidates().awaitLeader(0);
+    for (int i = 0; i < times; i++) {
+      CandidateProcess.Line line = runOnce(leader.candidate(), command, clients);
+      measured.add(line.token() * 1e9 / line.nanos());
+    }
+  }
+
+  /**
+   * Has the leader's process execute that command for one run, and returns its {@code did} line.
+   */
+  public static CandidateProcess.Line runOnce(
+      CandidateProcess candidate, String command, int clients) throws InterruptedException {
+    int previousResults = resultCount(candidate);
+    candidate.child().say(command + " " + clients + " " + RUN_MILLIS);
+    return awaitResult(candidate, previousResults);
+  }
+
+  private static int resultCount(CandidateProcess candidate) {
+    return (int) candidate.lines().stream().filter(CandidateProcess.event("did")).count();
+  }
+
+  private static CandidateProcess.Line awaitResult(CandidateProcess candidate, int previousResults)
+      throws InterruptedException {
+    long deadline = System.nanoTime() + TIMEOUT.toNanos();
+    while (resultCount(candidate) == previousResults) {
+      candidate
+          .find(CandidateProcess.event("failed"))
+          .ifPresent(
+              failed -> {
+                throw new IllegalStateException(
+                    candidate.process() + " failed: " + String.join(" ", failed.arguments()));
+              });
+      if (System.nanoTime() > deadline || !candidate.child().isAlive()) {
+        throw new IllegalStateException(
+            candidate.process() + " did not do what it was told: it leads no more, or that failed");
+      }
+      Thread.sleep(10);
+    }
+    return candidate.find(CandidateProcess.event("did")).orElseThrow();
+  }
+}
