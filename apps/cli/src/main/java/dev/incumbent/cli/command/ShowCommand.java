@@ -1,6 +1,5 @@
 package dev.incumbent.cli.command;
 
-import dev.incumbent.election.Revocation;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
 import dev.incumbent.cli.Waiting;
@@ -11,6 +10,7 @@ import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Elections;
 import dev.incumbent.election.Freshness;
 import dev.incumbent.election.Read;
+import dev.incumbent.election.Revocation;
 import dev.incumbent.monitor.format.HealthOutput;
 import dev.incumbent.monitor.health.ElectionHealth;
 import dev.incumbent.monitor.health.ShardName;
@@ -66,7 +66,10 @@ public final class ShowCommand implements Runnable {
       ElectionHealth it = database.judge(known).get(0);
       output.answer(() -> HealthOutput.full(it), () -> HealthOutput.json(it, read));
       if (!coordinator.capabilities().suspects()
-          && it.view().holder().filter(h -> h.revocation() == Revocation.ON_SUSPICION).isPresent()) {
+          && it.view()
+              .holder()
+              .filter(h -> h.revocation() == Revocation.ON_SUSPICION)
+              .isPresent()) {
         output.aside(
             "this coordinator replaces a failed on-suspicion leader after its lease ends, unless it"
                 + " uses fast failover on PostgreSQL, MySQL or MariaDB");

@@ -1,9 +1,5 @@
 package dev.incumbent.cli.ui;
 
-import dev.incumbent.fencing.Fence;
-import dev.incumbent.fencing.Claim;
-import dev.incumbent.testing.Await;
-import java.util.concurrent.atomic.AtomicBoolean;
 import static com.microsoft.playwright.assertions.PlaywrightAssertions.assertThat;
 
 import com.microsoft.playwright.Locator;
@@ -19,10 +15,13 @@ import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.ElectionName;
+import dev.incumbent.fencing.Claim;
+import dev.incumbent.fencing.Fence;
 import dev.incumbent.hosts.Ports;
 import dev.incumbent.lease.LeaseTimings;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
+import dev.incumbent.testing.Await;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -31,6 +30,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.regex.Pattern;
 import org.assertj.core.api.Assertions;
 import org.junit.jupiter.api.AfterEach;

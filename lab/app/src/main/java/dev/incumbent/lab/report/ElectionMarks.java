@@ -9,10 +9,10 @@ import static dev.incumbent.lab.report.Wording.at;
 import static dev.incumbent.lab.report.Wording.name;
 
 import dev.incumbent.lab.report.TimelineCanvas.Mark;
+import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.ElectionTrace;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.Findings.Period;
 import dev.incumbent.lab.simulation.election.LabRun;
 import java.util.HashSet;

@@ -5,10 +5,10 @@ import static dev.incumbent.lab.report.Wording.count;
 import static dev.incumbent.lab.report.Wording.duration;
 import static dev.incumbent.lab.report.Wording.name;
 
+import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Reason;
-import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.Findings;
 import dev.incumbent.lab.simulation.election.Findings.Period;
 import dev.incumbent.lab.simulation.election.LabRun;

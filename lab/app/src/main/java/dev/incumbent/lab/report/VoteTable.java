@@ -2,9 +2,9 @@ package dev.incumbent.lab.report;
 
 import static dev.incumbent.lab.report.Wording.name;
 
+import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.election.Campaign;
 import dev.incumbent.lab.simulation.election.LabRun;
 import java.util.List;
 import java.util.Locale;

@@ -2,8 +2,8 @@ package dev.incumbent.lab.report;
 
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.election.Testbed;
 import dev.incumbent.lab.simulation.election.LabRun;
+import dev.incumbent.lab.simulation.election.Testbed;
 import java.util.List;
 import java.util.Locale;
 

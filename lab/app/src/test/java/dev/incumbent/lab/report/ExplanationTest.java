@@ -2,9 +2,9 @@ package dev.incumbent.lab.report;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.lab.simulation.election.Algorithm;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Event;
 import dev.incumbent.lab.simulation.election.ElectionTrace.Kind;
-import dev.incumbent.lab.simulation.election.Algorithm;
 import dev.incumbent.lab.simulation.election.FailureMode;
 import dev.incumbent.lab.simulation.election.Findings;
 import dev.incumbent.lab.simulation.election.LabRun;

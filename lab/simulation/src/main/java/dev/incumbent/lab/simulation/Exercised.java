@@ -1,88 +1,53 @@
 package dev.incumbent.lab.simulation;
 
 /**
- * The faults and outcomes that a run counts. A long soak must reach each of them, or it covers less than it claims. {@code incumbent simulate} prints these names.
+ * The faults and outcomes that a run counts. A long soak must reach each of them, or it covers less
+ * than it claims. {@code incumbent simulate} prints these names.
  */
 public enum Exercised {
-  /**
-   * The coordinator was a cluster.
-   */
+  /** The coordinator was a cluster. */
   CLUSTER,
-  /**
-   * The coordinator was a compare-and-set store.
-   */
+  /** The coordinator was a compare-and-set store. */
   RECORDS,
-  /**
-   * A process crashed.
-   */
+  /** A process crashed. */
   PROCESS_CRASH,
-  /**
-   * A process was paused.
-   */
+  /** A process was paused. */
   PROCESS_PAUSE,
-  /**
-   * A node crashed.
-   */
+  /** A node crashed. */
   NODE_CRASH,
-  /**
-   * A node was paused.
-   */
+  /** A node was paused. */
   NODE_PAUSE,
-  /**
-   * A process or a node was restarted.
-   */
+  /** A process or a node was restarted. */
   RESTART,
-  /**
-   * All nodes lost power at the same time.
-   */
+  /** All nodes lost power at the same time. */
   POWER_LOSS,
-  /**
-   * A node's data directory was rolled back to a copy taken since its last start.
-   */
+  /** A node's data directory was rolled back to a copy taken since its last start. */
   COPIED_FOLDER,
-  /**
-   * One direction of the link between two machines was cut.
-   */
+  /** One direction of the link between two machines was cut. */
   CUT,
-  /**
-   * A machine was partitioned from several others.
-   */
+  /** A machine was partitioned from several others. */
   PARTITION,
-  /**
-   * The Raft leader was partitioned off together with a process.
-   */
+  /** The Raft leader was partitioned off together with a process. */
   LEADER_ISOLATED,
-  /**
-   * The Raft leader's log stalled, and the node was re-elected meanwhile.
-   */
+  /** The Raft leader's log stalled, and the node was re-elected meanwhile. */
   LOG_STALLED,
-  /**
-   * The Raft leader's log rejected entries for a while, within one term.
-   */
+  /** The Raft leader's log rejected entries for a while, within one term. */
   LOG_REFUSES,
   /** A connection was reset. */
   RESET,
   /** The network was slow. */
   SLOW_NETWORK,
-  /**
-   * The Raft leader changed.
-   */
+  /** The Raft leader changed. */
   FAILOVER,
   /** An entry was submitted and never committed. */
   LOST_ENTRY,
   /** A node's state was replaced by a snapshot. */
   SNAPSHOT,
-  /**
-   * A node applied entries late.
-   */
+  /** A node applied entries late. */
   APPLY_LAG,
-  /**
-   * A wall clock jumped.
-   */
+  /** A wall clock jumped. */
   WALL_JUMP,
-  /**
-   * Clock drift exceeded the bound.
-   */
+  /** Clock drift exceeded the bound. */
   CLOCK_RATE,
   /** A cluster was restored from a backup. */
   RESTORE,
@@ -90,17 +55,11 @@ public enum Exercised {
   SUSPICION,
   /** A session expired. */
   EXPIRY,
-  /**
-   * The fenced storage rejected a stale leader's write.
-   */
+  /** The fenced storage rejected a stale leader's write. */
   STALE_WRITE_REFUSED,
-  /**
-   * The fenced storage rejected a claim.
-   */
+  /** The fenced storage rejected a claim. */
   CLAIM_REFUSED,
-  /**
-   * A fencing action fenced a predecessor.
-   */
+  /** A fencing action fenced a predecessor. */
   PREDECESSOR_FENCED,
   /** A fencing action failed. */
   FENCING_FAILED,
@@ -122,116 +81,66 @@ public enum Exercised {
   OPERATOR_PAUSE,
   /** An operator raised the floor. */
   RAISE_FLOOR,
-  /**
-   * An operator retired a fence, forgot a predecessor or confirmed its death.
-   */
+  /** An operator retired a fence, forgot a predecessor or confirmed its death. */
   OPERATOR_FORGETS,
   /** An operator removed an election. */
   ELECTION_REMOVED,
-  /**
-   * A backup was taken and read back.
-   */
+  /** A backup was taken and read back. */
   BACKUP,
-  /**
-   * A planned handover was requested.
-   */
+  /** A planned handover was requested. */
   HANDOVER,
-  /**
-   * A handover was scheduled for later.
-   */
+  /** A handover was scheduled for later. */
   HANDOVER_LATER,
-  /**
-   * A node shut down gracefully.
-   */
+  /** A node shut down gracefully. */
   NODE_STOPPED,
-  /**
-   * A candidate left and rejoined the election.
-   */
+  /** A candidate left and rejoined the election. */
   LEAVE,
-  /**
-   * A record write took effect, but its reply was lost.
-   */
+  /** A record write took effect, but its reply was lost. */
   RECORD_REPLY_LOST,
-  /**
-   * A record write took effect after its caller had given up on it.
-   */
+  /** A record write took effect after its caller had given up on it. */
   RECORD_WRITE_LATE,
-  /**
-   * A record write lost a compare-and-set race.
-   */
+  /** A record write lost a compare-and-set race. */
   RECORD_CONFLICT,
-  /**
-   * A read returned the previous version of a record.
-   */
+  /** A read returned the previous version of a record. */
   RECORD_READ_STALE,
-  /**
-   * A read returned an arbitrary earlier version, on a store that declares stale reads.
-   */
+  /** A read returned an arbitrary earlier version, on a store that declares stale reads. */
   RECORDS_STALE,
-  /**
-   * The store was slow.
-   */
+  /** The store was slow. */
   RECORDS_SLOW,
-  /**
-   * The store rejected every call, or did not answer.
-   */
+  /** The store rejected every call, or did not answer. */
   RECORDS_UNAVAILABLE,
   /** A record was deleted. */
   RECORD_DELETED,
-  /**
-   * The records were rolled back to an earlier state.
-   */
+  /** The records were rolled back to an earlier state. */
   RECORDS_RESTORED,
-  /**
-   * The store failed over to a lagging replica.
-   */
+  /** The store failed over to a lagging replica. */
   RECORDS_FAILOVER,
-  /**
-   * A process rewrote a rolled-back record from the state that it remembered.
-   */
+  /** A process rewrote a rolled-back record from the state that it remembered. */
   RECORD_HEALED,
-  /**
-   * A standby repeatedly joined the queue in a record and crashed.
-   */
+  /** A standby repeatedly joined the queue in a record and crashed. */
   STANDBY_CRASH_LOOP,
   /** After a holder crashed, only callers that do not wait were left. */
   SHORT_LIVED_CALLERS,
   /** After a holder crashed, only an operator was left. */
   OPERATOR_ALONE,
-  /**
-   * A holder whose claim was rejected raised the floor.
-   */
+  /** A holder whose claim was rejected raised the floor. */
   FLOOR_RAISED,
   /** A node denied a client's requests for lack of a permission. */
   DENIAL,
-  /**
-   * A leader wrote a key in the cluster's key-value store.
-   */
+  /** A leader wrote a key in the cluster's key-value store. */
   KEY_WRITTEN,
   /** A leader deleted a key. */
   KEY_DELETED,
-  /**
-   * A key write was rejected because its leadership had ended.
-   */
+  /** A key write was rejected because its leadership had ended. */
   KEY_WRITE_STALE,
-  /**
-   * A key write was rejected because the version did not match.
-   */
+  /** A key write was rejected because the version did not match. */
   KEY_COMPARE_FAILED,
-  /**
-   * A key write was rejected as malformed, as too large, or for its key.
-   */
+  /** A key write was rejected as malformed, as too large, or for its key. */
   KEY_WRITE_REJECTED,
-  /**
-   * The outcome of a key write was unknown.
-   */
+  /** The outcome of a key write was unknown. */
   KEY_WRITE_UNKNOWN,
-  /**
-   * A key read was answered as linearizable.
-   */
+  /** A key read was answered as linearizable. */
   KEY_READ,
-  /**
-   * A key read was answered as stale.
-   */
+  /** A key read was answered as stale. */
   KEY_READ_STALE
 }

@@ -3,14 +3,13 @@ package dev.incumbent.lab.simulation;
 import java.util.Optional;
 
 /**
- * Minimizes a failing scenario: removes one fault at a time while the rest still violates an invariant.
+ * Minimizes a failing scenario: removes one fault at a time while the rest still violates an
+ * invariant.
  */
 final class Shrinker {
   private Shrinker() {}
 
-  /**
-   * Returns a violating run from which no single fault can be removed.
-   */
+  /** Returns a violating run from which no single fault can be removed. */
   static SimRun shrink(SimRun violated, Mutation mutation) {
     SimRun smallest = violated;
     Optional<SimRun> smaller = withoutOneFault(smallest, mutation);

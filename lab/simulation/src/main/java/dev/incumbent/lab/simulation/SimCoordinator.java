@@ -11,13 +11,9 @@ import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The coordinator of a world: either a cluster or a compare-and-set store.
- */
+/** The coordinator of a world: either a cluster or a compare-and-set store. */
 public interface SimCoordinator {
-  /**
-   * The faults that are specific to this kind of coordinator.
-   */
+  /** The faults that are specific to this kind of coordinator. */
   interface Faults {
     /**
      * Injects one fault.
@@ -26,18 +22,14 @@ public interface SimCoordinator {
      */
     void inject(SimFault fault, SimProcess process);
 
-    /**
-     * Ends every outage, slowdown and lag of the coordinator.
-     */
+    /** Ends every outage, slowdown and lag of the coordinator. */
     void heal();
   }
 
   /** Its machines, in order. */
   List<SimMachine> machines();
 
-  /**
-   * The addresses that clients connect to.
-   */
+  /** The addresses that clients connect to. */
   List<String> addresses();
 
   /**
@@ -51,18 +43,12 @@ public interface SimCoordinator {
 
   void start();
 
-  /**
-   * Called after a machine has stopped or resumed, or a link was cut or healed.
-   */
+  /** Called after a machine has stopped or resumed, or a link was cut or healed. */
   void connectivityChanged();
 
-  /**
-   * The true state of an election, whether or not any process knows it.
-   */
+  /** The true state of an election, whether or not any process knows it. */
   Optional<ElectionView> election(ElectionName name);
 
-  /**
-   * The last token of that election, or its floor if that was raised.
-   */
+  /** The last token of that election, or its floor if that was raised. */
   long lastToken(ElectionName name);
 }

@@ -11,7 +11,8 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Everything that a seed determines before the run starts: the world's configuration and its fault schedule.
+ * Everything that a seed determines before the run starts: the world's configuration and its fault
+ * schedule.
  *
  * @param seed the seed of all random choices during the run
  */
@@ -42,7 +43,8 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
    * @param store the compare-and-set store that is the coordinator; empty for a cluster
    * @param keys whether leaders write to the cluster's key-value store, and processes read it
    * @param adminWorkload whether processes also send administrative queries and cleanups
-   * @param logBackpressure whether the Raft log sometimes rejects entries while its node stays the leader
+   * @param logBackpressure whether the Raft log sometimes rejects entries while its node stays the
+   *     leader
    * @param fences the number of fences of each election
    * @param fencingActions whether candidates also run fencing actions against their predecessors
    */
@@ -67,16 +69,12 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
       return LeaseTimings.ofTtl(Duration.ofMillis(ttlMillis));
     }
 
-    /**
-     * The number of the coordinator's machines.
-     */
+    /** The number of the coordinator's machines. */
     int coordinatorMachines() {
       return store.isPresent() ? 1 : nodes;
     }
 
-    /**
-     * The maximum TTL of a session. A restored cluster grants nothing for this long.
-     */
+    /** The maximum TTL of a session. A restored cluster grants nothing for this long. */
     public long maxTtlMillis() {
       return ttlMillis + ttlMillis / 2;
     }
@@ -91,9 +89,7 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
    */
   public record StoreShape(boolean pushesChanges, long pollMillis, boolean staleReads) {}
 
-  /**
-   * Generates the scenario of a seed.
-   */
+  /** Generates the scenario of a seed. */
   public static SimScenario of(long seed) {
     SeededRandom random = SeededRandom.of(seed, "scenario");
     Optional<StoreShape> store = store(seed);
@@ -112,9 +108,14 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
             /* faultPhaseMillis= */ random.between(4, 9) * 1_000,
             store,
             keys,
-            /* adminWorkload= */ keys || (store.isPresent() && SeededRandom.of(seed, "people").chance(PERCENT_WITH_ADMIN_WORKLOAD)),
-            /* logBackpressure= */ keys && SeededRandom.of(seed, "refusals").chance(PERCENT_WITH_LOG_BACKPRESSURE),
-            /* fences= */ SeededRandom.of(seed, "fences").chance(PERCENT_WITH_SEVERAL_FENCES) ? 3 : 1,
+            /* adminWorkload= */ keys
+                || (store.isPresent()
+                    && SeededRandom.of(seed, "people").chance(PERCENT_WITH_ADMIN_WORKLOAD)),
+            /* logBackpressure= */ keys
+                && SeededRandom.of(seed, "refusals").chance(PERCENT_WITH_LOG_BACKPRESSURE),
+            /* fences= */ SeededRandom.of(seed, "fences").chance(PERCENT_WITH_SEVERAL_FENCES)
+                ? 3
+                : 1,
             /* fencingActions= */ SeededRandom.of(seed, "fencing").chance(PERCENT_WITH_FENCING));
     List<SimFault> faults = faults(random, shape);
     if (store.isEmpty()) {
@@ -124,9 +125,7 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     return new SimScenario(seed, shape, faults);
   }
 
-  /**
-   * This fault occupies all nodes for a while, so it is chosen separately from the others.
-   */
+  /** This fault occupies all nodes for a while, so it is chosen separately from the others. */
   private static Optional<SimFault> directoryRollback(SeededRandom random, Shape shape) {
     return random.chance(PERCENT_WITH_DIRECTORY_ROLLBACK)
         ? Optional.of(
@@ -176,9 +175,7 @@ public record SimScenario(long seed, Shape shape, List<SimFault> faults) {
     return faults;
   }
 
-  /**
-   * This scenario without the fault at that index.
-   */
+  /** This scenario without the fault at that index. */
   SimScenario without(int index) {
     List<SimFault> fewer = new ArrayList<>(faults);
     fewer.remove(index);

@@ -11,9 +11,7 @@ import java.util.function.BooleanSupplier;
  * <p>It is single-threaded and reads no clock: the caller enforces any time limit.
  */
 public final class SimSoak {
-  /**
-   * A soak of at least this many seeds must cover every {@link Exercised} constant.
-   */
+  /** A soak of at least this many seeds must cover every {@link Exercised} constant. */
   public static final long FULL_COVERAGE_SEEDS = 10_000;
 
   private final long from;
@@ -31,9 +29,7 @@ public final class SimSoak {
     this.seeds = seeds;
   }
 
-  /**
-   * Runs seeds while {@code keepGoing} returns true. Returns whether seeds remain to be run.
-   */
+  /** Runs seeds while {@code keepGoing} returns true. Returns whether seeds remain to be run. */
   public boolean run(BooleanSupplier keepGoing) {
     while (violated.isEmpty() && done < seeds) {
       if (!keepGoing.getAsBoolean()) {
@@ -47,30 +43,22 @@ public final class SimSoak {
     return false;
   }
 
-  /**
-   * The number of seeds run so far.
-   */
+  /** The number of seeds run so far. */
   public long done() {
     return done;
   }
 
-  /**
-   * The coverage counters of all seeds run so far.
-   */
+  /** The coverage counters of all seeds run so far. */
   public Tally tally() {
     return tally;
   }
 
-  /**
-   * The run that violated an invariant, shrunk to a minimal set of faults.
-   */
+  /** The run that violated an invariant, shrunk to a minimal set of faults. */
   public Optional<SimRun> violated() {
     return violated.map(run -> Shrinker.shrink(run, Mutation.NONE));
   }
 
-  /**
-   * The faults and outcomes that never occurred. Empty below {@link #FULL_COVERAGE_SEEDS}.
-   */
+  /** The faults and outcomes that never occurred. Empty below {@link #FULL_COVERAGE_SEEDS}. */
   public List<Exercised> missing() {
     List<Exercised> missing = new ArrayList<>();
     for (Exercised kind : Exercised.values()) {

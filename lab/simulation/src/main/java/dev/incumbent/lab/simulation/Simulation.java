@@ -15,11 +15,15 @@ import java.util.Optional;
 import java.util.stream.Stream;
 
 /**
- * Runs one scenario in phases: inject its faults; heal them and require a leader (I11); run without faults and require that nothing changes (I12); on a store, crash processes (L-1); read back all keys; close every client.
+ * Runs one scenario in phases: inject its faults; heal them and require a leader (I11); run without
+ * faults and require that nothing changes (I12); on a store, crash processes (L-1); read back all
+ * keys; close every client.
  *
- * <p>Determinism: a scenario gives the same run on every machine and in every JVM. A run starts no threads, and two runs share no state.
+ * <p>Determinism: a scenario gives the same run on every machine and in every JVM. A run starts no
+ * threads, and two runs share no state.
  *
- * <p>Errors: a violated invariant is returned in the result, not thrown. So is an exception from the protocol code.
+ * <p>Errors: a violated invariant is returned in the result, not thrown. So is an exception from
+ * the protocol code.
  */
 public final class Simulation {
   private static final long STEP_NANOS = 50 * Scheduler.MILLI;
@@ -108,15 +112,17 @@ public final class Simulation {
     while (!LivenessCheck.everyElectionHasLeader(world)) {
       if (world.scheduler.now() >= deadlineNanos) {
         throw new ViolationException(
-            "I11", "no leader " + boundMillis + " ms after the heal: " + LivenessCheck.describeElections(world));
+            "I11",
+            "no leader "
+                + boundMillis
+                + " ms after the heal: "
+                + LivenessCheck.describeElections(world));
       }
       world.runUntil(world.scheduler.now() + STEP_NANOS);
     }
   }
 
-  /**
-   * I12: without faults, no leadership ends except by a handover.
-   */
+  /** I12: without faults, no leadership ends except by a handover. */
   private void checkStability() {
     SimScenario.Shape shape = world.scenario.shape();
     world.runUntil(world.scheduler.now() + 4 * shape.ttlMillis() * Scheduler.MILLI);
@@ -125,9 +131,7 @@ public final class Simulation {
     LivenessCheck.checkNoEndsSince(world, ends);
   }
 
-  /**
-   * L-1 on a store: the entries of dead processes block an election only for a bounded time.
-   */
+  /** L-1 on a store: the entries of dead processes block an election only for a bounded time. */
   private void runDeadProcessScenario() {
     SimScenario.Shape shape = world.scenario.shape();
     SeededRandom random = world.random("dead processes");
@@ -139,9 +143,7 @@ public final class Simulation {
     }
   }
 
-  /**
-   * I4: at the end, every process reads every key once more.
-   */
+  /** I4: at the end, every process reads every key once more. */
   private void readBackKeys() {
     if (world.scenario.shape().keys()) {
       List<KeyClient> keyClients =
@@ -151,14 +153,13 @@ public final class Simulation {
               .map(it -> it.application().keys())
               .toList();
       keyClients.forEach(KeyClient::readBack);
-      world.runUntil(world.scheduler.now() + 2 * world.scenario.shape().ttlMillis() * Scheduler.MILLI);
+      world.runUntil(
+          world.scheduler.now() + 2 * world.scenario.shape().ttlMillis() * Scheduler.MILLI);
       keyClients.forEach(KeyClient::checkAllReadsAnswered);
     }
   }
 
-  /**
-   * Closes every client. Each leader must be notified of its end (I8), and the sessions close.
-   */
+  /** Closes every client. Each leader must be notified of its end (I8), and the sessions close. */
   private void closeClients() {
     for (SimProcess process : world.processes) {
       SimClient client = process.client();
@@ -166,7 +167,8 @@ public final class Simulation {
         client.close();
       }
     }
-    world.runUntil(world.scheduler.now() + 2 * world.scenario.shape().ttlMillis() * Scheduler.MILLI);
+    world.runUntil(
+        world.scheduler.now() + 2 * world.scenario.shape().ttlMillis() * Scheduler.MILLI);
     world.invariants.callbacks().checkAllEnded();
   }
 }

@@ -3,9 +3,7 @@ package dev.incumbent.lab.simulation;
 import java.util.EnumMap;
 import java.util.Map;
 
-/**
- * The coverage counters of one or more runs. Not thread-safe.
- */
+/** The coverage counters of one or more runs. Not thread-safe. */
 public final class Tally {
   private final EnumMap<Exercised, Long> counts = new EnumMap<>(Exercised.class);
   private long grants;
@@ -29,30 +27,22 @@ public final class Tally {
     events += other.events;
   }
 
-  /**
-   * How often that fault or outcome occurred.
-   */
+  /** How often that fault or outcome occurred. */
   public long of(Exercised kind) {
     return counts.getOrDefault(kind, 0L);
   }
 
-  /**
-   * The counts of all that occurred, in the enum's order.
-   */
+  /** The counts of all that occurred, in the enum's order. */
   public Map<Exercised, Long> counts() {
     return new EnumMap<>(counts);
   }
 
-  /**
-   * The number of leaderships granted.
-   */
+  /** The number of leaderships granted. */
   public long grants() {
     return grants;
   }
 
-  /**
-   * The number of events simulated.
-   */
+  /** The number of events simulated. */
   public long events() {
     return events;
   }

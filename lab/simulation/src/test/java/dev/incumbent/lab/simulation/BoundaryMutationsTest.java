@@ -7,7 +7,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
 /**
- * The simulation detects each mutation. A row gives the mutation, a seed known to detect it, the number of seeds to search otherwise, and the invariant that must be violated.
+ * The simulation detects each mutation. A row gives the mutation, a seed known to detect it, the
+ * number of seeds to search otherwise, and the invariant that must be violated.
  */
 @Tag("long")
 class BoundaryMutationsTest {
@@ -29,7 +30,8 @@ class BoundaryMutationsTest {
     "STORE_SERVER_ID_IGNORED, 263, 1500, I7",
     "STORE_VERSION_IGNORED, 1, 100, I4"
   })
-  void detectsProtocolMutation(ProtocolMutation mutation, long knownSeed, long maxSeeds, String invariant) {
+  void detectsProtocolMutation(
+      ProtocolMutation mutation, long knownSeed, long maxSeeds, String invariant) {
     assertDetected(mutation, knownSeed, maxSeeds, invariant);
   }
 
@@ -48,7 +50,8 @@ class BoundaryMutationsTest {
     assertDetected(mutation, knownSeed, maxSeeds, invariant);
   }
 
-  private static void assertDetected(Mutation mutation, long knownSeed, long maxSeeds, String invariant) {
+  private static void assertDetected(
+      Mutation mutation, long knownSeed, long maxSeeds, String invariant) {
     SimRun violating = firstViolation(mutation, knownSeed, maxSeeds, invariant);
 
     assertThat(violating.lastLines()).isNotEmpty();
@@ -58,10 +61,9 @@ class BoundaryMutationsTest {
         .hasSizeLessThanOrEqualTo(violating.scenario().faults().size());
   }
 
-  /**
-   * The first run that violates this invariant. The mutation may violate others as well.
-   */
-  private static SimRun firstViolation(Mutation mutation, long knownSeed, long maxSeeds, String invariant) {
+  /** The first run that violates this invariant. The mutation may violate others as well. */
+  private static SimRun firstViolation(
+      Mutation mutation, long knownSeed, long maxSeeds, String invariant) {
     for (long seed : Seeds.from(knownSeed, maxSeeds)) {
       SimRun run = Simulation.run(SimScenario.of(seed), mutation, false);
       if (run.violation()

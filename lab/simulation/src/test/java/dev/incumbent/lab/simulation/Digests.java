@@ -2,9 +2,7 @@ package dev.incumbent.lab.simulation;
 
 import java.util.StringJoiner;
 
-/**
- * Prints the digests of the full traces of a range of seeds, to compare runs across JVMs.
- */
+/** Prints the digests of the full traces of a range of seeds, to compare runs across JVMs. */
 final class Digests {
   private Digests() {}
 

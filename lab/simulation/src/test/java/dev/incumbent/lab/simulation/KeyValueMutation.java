@@ -19,13 +19,9 @@ import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.UnaryOperator;
 
-/**
- * Mutations that each break one guarantee of the cluster's key-value store.
- */
+/** Mutations that each break one guarantee of the cluster's key-value store. */
 enum KeyValueMutation implements Mutation {
-  /**
-   * S-3: a write from any leadership takes effect, as if the current leader had sent it.
-   */
+  /** S-3: a write from any leadership takes effect, as if the current leader had sent it. */
   WITHOUT_CHECK {
     @Override
     public LogEntry logEntry(long term, LogEntry entry, CoordinatorState state) {
@@ -33,9 +29,7 @@ enum KeyValueMutation implements Mutation {
     }
   },
 
-  /**
-   * S-8: a write is acknowledged on arrival.
-   */
+  /** S-8: a write is acknowledged on arrival. */
   IMMEDIATE_ACK {
     @Override
     public List<HostAction> nodeActions(HostEvent event, List<HostAction> actions) {
@@ -53,9 +47,7 @@ enum KeyValueMutation implements Mutation {
     }
   },
 
-  /**
-   * S-8: an acknowledged write is lost.
-   */
+  /** S-8: an acknowledged write is lost. */
   WRITE_LOST {
     @Override
     public LogEntry logEntry(long term, LogEntry entry, CoordinatorState state) {
@@ -63,9 +55,7 @@ enum KeyValueMutation implements Mutation {
     }
   },
 
-  /**
-   * S-9: a retried request takes effect again.
-   */
+  /** S-9: a retried request takes effect again. */
   APPLIED_AGAIN {
     @Override
     public LogEntry logEntry(long term, LogEntry entry, CoordinatorState state) {
@@ -74,14 +64,15 @@ enum KeyValueMutation implements Mutation {
           it ->
               state.answered(it.session(), it.sequence()).isPresent()
                   ? new Command.Sequenced(
-                      it.session(), it.sequence() + SEQUENCE_OFFSET, it.acknowledged(), it.operation())
+                      it.session(),
+                      it.sequence() + SEQUENCE_OFFSET,
+                      it.acknowledged(),
+                      it.operation())
                   : it);
     }
   },
 
-  /**
-   * S-10: a node answers from its local state, and reports the read as linearizable.
-   */
+  /** S-10: a node answers from its local state, and reports the read as linearizable. */
   STALE_READ_CALLED_LINEARIZABLE {
     @Override
     public HostEvent nodeEvent(HostEvent event) {
@@ -98,9 +89,7 @@ enum KeyValueMutation implements Mutation {
     }
   },
 
-  /**
-   * S-10: a stale read understates its age by half a second.
-   */
+  /** S-10: a stale read understates its age by half a second. */
   STALE_READ_UNDERSTATES_AGE {
     @Override
     public List<HostAction> nodeActions(HostEvent event, List<HostAction> actions) {
@@ -108,9 +97,7 @@ enum KeyValueMutation implements Mutation {
     }
   },
 
-  /**
-   * A write with an unknown outcome is reported as rejected.
-   */
+  /** A write with an unknown outcome is reported as rejected. */
   UNKNOWN_AS_REJECTION {
     @Override
     public List<ClientAction> clientActions(List<ClientAction> actions) {
@@ -125,7 +112,8 @@ enum KeyValueMutation implements Mutation {
         entry.commands().stream()
             .map(
                 it ->
-                    it instanceof Command.Sequenced sequenced && sequenced.operation() instanceof Operation.Put
+                    it instanceof Command.Sequenced sequenced
+                            && sequenced.operation() instanceof Operation.Put
                         ? change.apply(sequenced)
                         : it)
             .toList();
@@ -137,7 +125,8 @@ enum KeyValueMutation implements Mutation {
         command.session(), command.sequence(), command.acknowledged(), operation);
   }
 
-  private static Command.Sequenced withCurrentToken(Command.Sequenced command, CoordinatorState state) {
+  private static Command.Sequenced withCurrentToken(
+      Command.Sequenced command, CoordinatorState state) {
     Operation.Put put = (Operation.Put) command.operation();
     Optional<ElectionView.Holder> holder =
         state.election(put.election()).flatMap(ElectionView::holder);

@@ -22,12 +22,11 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Mutations that each break one rule, at the boundary between the production code and the simulation.
+ * Mutations that each break one rule, at the boundary between the production code and the
+ * simulation.
  */
 enum ProtocolMutation implements Mutation {
-  /**
-   * S-3: the fenced storage accepts writes with any token.
-   */
+  /** S-3: the fenced storage accepts writes with any token. */
   FENCE_WITHOUT_CHECK {
     @Override
     public boolean fenceAdmits(boolean admitted) {
@@ -35,9 +34,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * S-11: a node whose data directory was rolled back to a copy is admitted.
-   */
+  /** S-11: a node whose data directory was rolled back to a copy is admitted. */
   COPIED_DIRECTORY_VOTES {
     @Override
     public boolean rejectsCopiedDirectories() {
@@ -45,9 +42,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * S-13: a node gives every client all permissions.
-   */
+  /** S-13: a node gives every client all permissions. */
   CREDENTIALS_IGNORED {
     @Override
     public HostEvent nodeEvent(HostEvent event) {
@@ -57,9 +52,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * Lease rule 1: a node that believes it is the Raft leader acknowledges a renewal on arrival.
-   */
+  /** Lease rule 1: a node that believes it is the Raft leader acknowledges a renewal on arrival. */
   RULE_1_IMMEDIATE_ACK {
     @Override
     public List<HostAction> nodeActions(HostEvent event, List<HostAction> actions) {
@@ -84,9 +77,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * Lease rule 3: an expiry takes effect in whichever term its entry is committed.
-   */
+  /** Lease rule 3: an expiry takes effect in whichever term its entry is committed. */
   RULE_3_ANY_TERM {
     @Override
     public LogEntry logEntry(long term, LogEntry entry, CoordinatorState state) {
@@ -103,9 +94,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * Lease rule 2: a new Raft leader counts leases from before it became ready.
-   */
+  /** Lease rule 2: a new Raft leader counts leases from before it became ready. */
   RULE_2_NO_NEW_TTL {
     @Override
     public long nodeNanos(HostEvent event, long nanos) {
@@ -113,9 +102,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * Lease rule 4: a lost lease is not reported as lost.
-   */
+  /** Lease rule 4: a lost lease is not reported as lost. */
   RULE_4_LOSS_IGNORED {
     @Override
     public List<ClientAction> clientActions(List<ClientAction> actions) {
@@ -128,9 +115,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * Lease rule 5: an acknowledgement extends the deadline despite unprocessed session events.
-   */
+  /** Lease rule 5: an acknowledgement extends the deadline despite unprocessed session events. */
   RULE_5_UNPROCESSED {
     @Override
     public List<ServerMessage> clientMessages(ServerMessage message) {
@@ -143,9 +128,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * S-7: the deadline ignores the safety margin, the renewal's latency and clock drift.
-   */
+  /** S-7: the deadline ignores the safety margin, the renewal's latency and clock drift. */
   DEADLINE_WITHOUT_MARGIN {
     @Override
     public List<ClientAction> clientActions(List<ClientAction> actions) {
@@ -153,9 +136,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * Lease rule 1 on a store: a renewal is acknowledged on arrival.
-   */
+  /** Lease rule 1 on a store: a renewal is acknowledged on arrival. */
   STORE_IMMEDIATE_ACK {
     @Override
     public List<StoreAction> privateNodeActions(StoreEvent event, List<StoreAction> actions) {
@@ -184,9 +165,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * On a store, a write whose reply was lost is treated as definitely rejected.
-   */
+  /** On a store, a write whose reply was lost is treated as definitely rejected. */
   STORE_LOST_REPLY_AS_REJECTION {
     @Override
     public StoreEvent privateNodeEvent(StoreEvent event) {
@@ -197,9 +176,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * S-1 on a store: a release deletes the record, and with it the last token.
-   */
+  /** S-1 on a store: a release deletes the record, and with it the last token. */
   STORE_RELEASE_DELETES_RECORD {
     @Override
     public boolean retainsRecord(StoredRecord record) {
@@ -207,9 +184,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * S-2 on a store: processes do not learn which server answers, and so miss a failover.
-   */
+  /** S-2 on a store: processes do not learn which server answers, and so miss a failover. */
   STORE_SERVER_ID_IGNORED {
     @Override
     public StoreEvent privateNodeEvent(StoreEvent event) {
@@ -231,9 +206,7 @@ enum ProtocolMutation implements Mutation {
     }
   },
 
-  /**
-   * The store writes a record without comparing its version.
-   */
+  /** The store writes a record without comparing its version. */
   STORE_VERSION_IGNORED {
     @Override
     public boolean compareAndSetSucceeds(boolean versionMatches) {

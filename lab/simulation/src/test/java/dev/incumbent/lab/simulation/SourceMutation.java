@@ -13,7 +13,9 @@ import java.util.Optional;
 import javax.tools.ToolProvider;
 
 /**
- * Runs the simulation with a source mutation in one production class. The class is recompiled, and everything runs in a separate class loader. This covers the rules that a {@link Mutation} cannot break from outside.
+ * Runs the simulation with a source mutation in one production class. The class is recompiled, and
+ * everything runs in a separate class loader. This covers the rules that a {@link Mutation} cannot
+ * break from outside.
  */
 final class SourceMutation implements AutoCloseable {
   private static final Path SOURCES = Path.of("..", "..", "core", "src", "main", "java");
@@ -65,9 +67,7 @@ final class SourceMutation implements AutoCloseable {
     return urls.toArray(URL[]::new);
   }
 
-  /**
-   * The message of the violation in that seed's run, if there is one.
-   */
+  /** The message of the violation in that seed's run, if there is one. */
   Optional<String> violation(long seed) throws ReflectiveOperationException {
     Object result = run.invoke(null, seed);
     Optional<?> violation = (Optional<?>) result.getClass().getMethod("violation").invoke(result);

@@ -5,15 +5,13 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/**
- * The simulation detects each of these source mutations within a stated number of seeds.
- */
+/** The simulation detects each of these source mutations within a stated number of seeds. */
 @Tag("long")
 class SourceMutationsTest {
   @TempDir private Path directory;
 
-  private void assertDetected(long knownSeed, long maxSeeds, String invariant, SourceMutation mutation)
-      throws Exception {
+  private void assertDetected(
+      long knownSeed, long maxSeeds, String invariant, SourceMutation mutation) throws Exception {
     try (mutation) {
       for (long seed : Seeds.from(knownSeed, maxSeeds)) {
         if (mutation.violation(seed).filter(it -> it.startsWith(invariant + ":")).isPresent()) {

@@ -1,6 +1,5 @@
 package dev.incumbent.lab.bench.candidate;
 
-import dev.incumbent.output.Output;
 import dev.incumbent.election.CampaignConfig;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
@@ -15,6 +14,7 @@ import dev.incumbent.lab.harness.BusyClients;
 import dev.incumbent.lab.harness.StdinCommands;
 import dev.incumbent.lab.harness.SteadyWriter;
 import dev.incumbent.lease.LeaseTimings;
+import dev.incumbent.output.Output;
 import dev.incumbent.spi.ClientConfig;
 import dev.incumbent.spi.Coordinators;
 import java.time.Duration;

@@ -32,7 +32,8 @@ public final class ServerStart {
     Duration interval = Duration.ofMillis(POLL_MILLIS);
     if (!Readiness.await(server::isAlive, isReady::getAsBoolean, TIMEOUT, interval)) {
       String message = server.name() + " does not serve: " + children.lastWords(server.name());
-      throw new CommandFailedException(ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
+      throw new CommandFailedException(
+          ExitCode.FAILED, Failure.of(FailureCode.UNAVAILABLE, message));
     }
   }
 

@@ -3,7 +3,8 @@ package dev.incumbent.lab.simulation.check;
 import java.util.TreeMap;
 
 /**
- * Checks I8: for each candidate, every start of work is followed by exactly one end, and tokens increase.
+ * Checks I8: for each candidate, every start of work is followed by exactly one end, and tokens
+ * increase.
  */
 public final class CallbackCheck {
   private static final class Candidate {
@@ -17,7 +18,8 @@ public final class CallbackCheck {
     Candidate state = stateOf(process, candidate);
     if (state.leading) {
       throw new ViolationException(
-          "I8", candidate + " is elected with " + token + " while it leads with " + state.lastToken);
+          "I8",
+          candidate + " is elected with " + token + " while it leads with " + state.lastToken);
     }
     if (token <= state.lastToken) {
       throw new ViolationException(
@@ -36,9 +38,7 @@ public final class CallbackCheck {
     state.leading = false;
   }
 
-  /**
-   * Called after all clients have closed: no leadership may still be waiting for its end.
-   */
+  /** Called after all clients have closed: no leadership may still be waiting for its end. */
   public void checkAllEnded() {
     candidates.forEach(
         (name, state) -> {
@@ -49,9 +49,7 @@ public final class CallbackCheck {
         });
   }
 
-  /**
-   * Forgets the candidates of a crashed process, which gets no more callbacks.
-   */
+  /** Forgets the candidates of a crashed process, which gets no more callbacks. */
   public void onCrash(Object process) {
     candidates.keySet().removeIf(name -> name.startsWith(process + " "));
   }

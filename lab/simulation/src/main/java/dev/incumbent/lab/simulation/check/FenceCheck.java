@@ -4,7 +4,9 @@ import java.util.BitSet;
 import java.util.TreeMap;
 
 /**
- * Checks I1 (in its own commit order, the fenced storage accepts writes only from the leadership that claimed it last) and the storage's half of I4 (an acknowledged write took effect, and a rejected one did not).
+ * Checks I1 (in its own commit order, the fenced storage accepts writes only from the leadership
+ * that claimed it last) and the storage's half of I4 (an acknowledged write took effect, and a
+ * rejected one did not).
  */
 public final class FenceCheck {
   private record Claimed(long token, String grant) {}
@@ -13,9 +15,7 @@ public final class FenceCheck {
   private final BitSet committedValues = new BitSet();
   private int lastValue;
 
-  /**
-   * Returns a unique value, which identifies a write.
-   */
+  /** Returns a unique value, which identifies a write. */
   public long nextValue() {
     return ++lastValue;
   }

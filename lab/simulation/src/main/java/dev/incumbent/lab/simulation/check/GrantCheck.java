@@ -8,7 +8,9 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Checks I2 (no token is granted twice), I3 (a later grant has a larger token) and the coordinator's half of C-1 (each grant has one end), in the order of the log or of a record's writes.
+ * Checks I2 (no token is granted twice), I3 (a later grant has a larger token) and the
+ * coordinator's half of C-1 (each grant has one end), in the order of the log or of a record's
+ * writes.
  */
 public final class GrantCheck {
   private static final class ElectionTokens {
@@ -22,7 +24,8 @@ public final class GrantCheck {
 
   void onEvents(List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
-      ElectionTokens tokens = elections.computeIfAbsent(event.election().value(), name -> new ElectionTokens());
+      ElectionTokens tokens =
+          elections.computeIfAbsent(event.election().value(), name -> new ElectionTokens());
       if (event.kind() == ElectionEvent.Kind.GRANTED) {
         onGranted(tokens, event);
       } else if (event.kind() == ElectionEvent.Kind.ENDED) {
@@ -56,15 +59,14 @@ public final class GrantCheck {
     event.reason().ifPresent(endReasons::add);
   }
 
-  /**
-   * The cluster was restored from a backup, whose open leaderships end without an event.
-   */
+  /** The cluster was restored from a backup, whose open leaderships end without an event. */
   void onRestore() {
     elections.values().forEach(tokens -> tokens.heldToken = 0);
   }
 
   /**
-   * The write that removes an election reports no event for the leadership that it ends. The election's tokens stay used.
+   * The write that removes an election reports no event for the leadership that it ends. The
+   * election's tokens stay used.
    */
   void onRemoval(ElectionName election) {
     elections.computeIfAbsent(election.value(), name -> new ElectionTokens()).heldToken = 0;
@@ -76,7 +78,8 @@ public final class GrantCheck {
    * @param heldToken the token of the current leadership; 0 if there is none
    */
   void resetTo(ElectionName election, long lastToken, long heldToken) {
-    ElectionTokens tokens = elections.computeIfAbsent(election.value(), name -> new ElectionTokens());
+    ElectionTokens tokens =
+        elections.computeIfAbsent(election.value(), name -> new ElectionTokens());
     tokens.lastToken = lastToken;
     tokens.heldToken = heldToken;
   }

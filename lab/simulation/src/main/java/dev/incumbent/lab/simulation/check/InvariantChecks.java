@@ -10,7 +10,8 @@ import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 
 /**
- * All invariant checks of one world. The simulated components report to them, and a check throws {@link ViolationException} at the first violation.
+ * All invariant checks of one world. The simulated components report to them, and a check throws
+ * {@link ViolationException} at the first violation.
  */
 public final class InvariantChecks {
   private final Scheduler scheduler;
@@ -63,16 +64,12 @@ public final class InvariantChecks {
     return observers;
   }
 
-  /**
-   * The check of writes to a compare-and-set store.
-   */
+  /** The check of writes to a compare-and-set store. */
   public RecordCheck records() {
     return records;
   }
 
-  /**
-   * The check of reads of elections on a compare-and-set store.
-   */
+  /** The check of reads of elections on a compare-and-set store. */
   public RecordReadCheck recordReads() {
     return recordReads;
   }
@@ -81,9 +78,7 @@ public final class InvariantChecks {
     return keyValues;
   }
 
-  /**
-   * Checks a log entry that was committed and applied.
-   */
+  /** Checks a log entry that was committed and applied. */
   public void onCommit(SimWorld world, ApplyResult applied, CoordinatorState state) {
     grants.onEvents(applied.electionEvents());
     logObservers.onEvents(applied.electionEvents());
@@ -96,9 +91,7 @@ public final class InvariantChecks {
     }
   }
 
-  /**
-   * An entry with an operator's action is exempt: its handover may precede its pause.
-   */
+  /** An entry with an operator's action is exempt: its handover may precede its pause. */
   private static void checkNoHandoverWhilePaused(ApplyResult applied, CoordinatorState state) {
     for (ApplyResult.SessionChange change : applied.sessionEvents()) {
       if (change.event() instanceof SessionEvent.HandoverRequested request
@@ -113,18 +106,14 @@ public final class InvariantChecks {
     return command instanceof Command.Sequenced it && it.operation() instanceof Operation.Operate;
   }
 
-  /**
-   * The cluster was restored from a backup, and now has this state.
-   */
+  /** The cluster was restored from a backup, and now has this state. */
   public void onRestore(CoordinatorState state) {
     grants.onRestore();
     raftTerms.onRestore();
     keyValues.onRestore(state);
   }
 
-  /**
-   * Checks the invariants that must hold after every event.
-   */
+  /** Checks the invariants that must hold after every event. */
   public void check(SimWorld world) {
     leases.check(world, checksLeases, scheduler.now());
   }

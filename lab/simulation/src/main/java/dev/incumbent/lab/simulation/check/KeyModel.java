@@ -14,21 +14,18 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * A reference model of the cluster's key-value store, with each key's history. It is built only from the writes that took effect.
+ * A reference model of the cluster's key-value store, with each key's history. It is built only
+ * from the writes that took effect.
  */
 final class KeyModel {
-  /**
-   * A key's value from that log index on; empty if the key did not exist.
-   */
+  /** A key's value from that log index on; empty if the key did not exist. */
   private record Revision(long index, Optional<Answer.Stored> stored) {}
 
   private final TreeMap<String, List<Revision>> keys = new TreeMap<>();
   private final TreeMap<ElectionName, TreeSet<Long>> holders = new TreeMap<>();
   private final TreeSet<String> writtenValues = new TreeSet<>();
 
-  /**
-   * Includes the key in all later comparisons.
-   */
+  /** Includes the key in all later comparisons. */
   void track(String key) {
     history(key);
   }
@@ -41,16 +38,12 @@ final class KeyModel {
     return new ArrayList<>(List.of(new Revision(index, stored)));
   }
 
-  /**
-   * Call before an entry's writes: they may come from an earlier holder, or one that it grants.
-   */
+  /** Call before an entry's writes: they may come from an earlier holder, or one that it grants. */
   void addHolders(List<ElectionEvent> events) {
     updateHolders(events, ElectionEvent.Kind.GRANTED, Set::add);
   }
 
-  /**
-   * Call after an entry's writes: the leaderships that it ended may no longer write.
-   */
+  /** Call after an entry's writes: the leaderships that it ended may no longer write. */
   void removeHolders(List<ElectionEvent> events) {
     updateHolders(events, ElectionEvent.Kind.ENDED, Set::remove);
   }
@@ -69,9 +62,7 @@ final class KeyModel {
     }
   }
 
-  /**
-   * Applies a write that took effect at that log index.
-   */
+  /** Applies a write that took effect at that log index. */
   void apply(Operation operation, long version, long index) {
     if (operation instanceof Operation.Put put) {
       checkHolder(put.election(), put.token(), operation);
@@ -93,7 +84,8 @@ final class KeyModel {
   private void checkHolder(ElectionName election, FencingToken token, Operation operation) {
     Set<Long> allowed = holders.getOrDefault(election, new TreeSet<>());
     if (!allowed.contains(token.value())) {
-      throw new ViolationException("I1", operation + " took effect, and those who hold are " + allowed);
+      throw new ViolationException(
+          "I1", operation + " took effect, and those who hold are " + allowed);
     }
   }
 
@@ -113,9 +105,7 @@ final class KeyModel {
     return at(key, Long.MAX_VALUE);
   }
 
-  /**
-   * The key's value after the entry at that log index.
-   */
+  /** The key's value after the entry at that log index. */
   Optional<Answer.Stored> at(String key, long index) {
     List<Revision> revisions = keys.getOrDefault(key, List.of());
     for (int i = revisions.size() - 1; i >= 0; i--) {
@@ -126,16 +116,12 @@ final class KeyModel {
     return Optional.empty();
   }
 
-  /**
-   * I4: the state has lost no write, and contains none that never took effect.
-   */
+  /** I4: the state has lost no write, and contains none that never took effect. */
   void checkMatches(CoordinatorState state) {
     checkMatchesAt(state, Long.MAX_VALUE);
   }
 
-  /**
-   * A backup must match the model at the backup's index.
-   */
+  /** A backup must match the model at the backup's index. */
   void checkBackup(CoordinatorState backup) {
     checkMatchesAt(backup, backup.index());
   }
@@ -151,9 +137,7 @@ final class KeyModel {
     }
   }
 
-  /**
-   * Resets the model to a restored state, in which no election has a holder.
-   */
+  /** Resets the model to a restored state, in which no election has a holder. */
   void onRestore(CoordinatorState state) {
     holders.clear();
     writtenValues.clear();

@@ -16,20 +16,21 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * Checks the cluster's key-value store against a {@link KeyModel}, which applies the successful writes in log order.
+ * Checks the cluster's key-value store against a {@link KeyModel}, which applies the successful
+ * writes in log order.
  *
  * <ul>
- * <li>I1: each applied write carries the token of its election's holder.
- * <li>I4: an acknowledged write took effect and stays until it is replaced, a rejected one never takes effect, and one with an unknown outcome does at most once.
- * <li>I6: a linearizable read includes everything committed before it was sent, and a stale read is no older than the age that it reports (S-10).
+ *   <li>I1: each applied write carries the token of its election's holder.
+ *   <li>I4: an acknowledged write took effect and stays until it is replaced, a rejected one never
+ *       takes effect, and one with an unknown outcome does at most once.
+ *   <li>I6: a linearizable read includes everything committed before it was sent, and a stale read
+ *       is no older than the age that it reports (S-10).
  * </ul>
  */
 public final class KeyValueCheck {
   private static final long AGE_SLACK_NANOS = 2 * Scheduler.MILLI;
 
-  /**
-   * A write as its process issued it, and the ids of the requests that carried it.
-   */
+  /** A write as its process issued it, and the ids of the requests that carried it. */
   public static final class Write {
     private final Operation operation;
     private final List<String> requestIds = new ArrayList<>();
@@ -41,9 +42,7 @@ public final class KeyValueCheck {
       this.era = era;
     }
 
-    /**
-     * Compares by identity, because equal operations can be different writes.
-     */
+    /** Compares by identity, because equal operations can be different writes. */
     @SuppressWarnings("ReferenceEquality")
     public boolean isFor(Operation other) {
       return operation == other;
@@ -55,9 +54,7 @@ public final class KeyValueCheck {
     }
   }
 
-  /**
-   * A pending read, with the commit index and the time at which it was issued.
-   */
+  /** A pending read, with the commit index and the time at which it was issued. */
   public record Read(String key, boolean stale, long index, long atNanos, int era) {}
 
   private final Scheduler scheduler;
@@ -82,9 +79,7 @@ public final class KeyValueCheck {
     return new Write(operation, era);
   }
 
-  /**
-   * Records a sent request by session and sequence number.
-   */
+  /** Records a sent request by session and sequence number. */
   public void onSent(Write write, SessionId session, long sequence) {
     String requestId = session + " " + sequence;
     if (writesByRequestId.put(requestId, write) == null) {
@@ -97,9 +92,7 @@ public final class KeyValueCheck {
     return new Read(key, stale, index, scheduler.now(), era);
   }
 
-  /**
-   * Applies a committed entry to the model, and compares the result with the real state.
-   */
+  /** Applies a committed entry to the model, and compares the result with the real state. */
   void onCommit(ApplyResult applied, CoordinatorState state) {
     index = applied.index();
     indexByCommitTime.put(scheduler.now(), index);
@@ -115,9 +108,7 @@ public final class KeyValueCheck {
     model.checkMatches(state);
   }
 
-  /**
-   * A retry must return the same result, and must not take effect again.
-   */
+  /** A retry must return the same result, and must not take effect again. */
   private void onWriteApplied(Command.Sequenced command, long version) {
     String requestId = command.session() + " " + command.sequence();
     Long before = versionsByRequestId.putIfAbsent(requestId, version);
@@ -155,7 +146,10 @@ public final class KeyValueCheck {
   }
 
   private Optional<Long> writtenVersion(Write write) {
-    return write.requestIds.stream().filter(versionsByRequestId::containsKey).map(versionsByRequestId::get).findFirst();
+    return write.requestIds.stream()
+        .filter(versionsByRequestId::containsKey)
+        .map(versionsByRequestId::get)
+        .findFirst();
   }
 
   public void onReply(Read read, ServerMessage.ReadAnswer answer) {
@@ -173,16 +167,12 @@ public final class KeyValueCheck {
     }
   }
 
-  /**
-   * The number of restores so far. Replies to calls from an earlier era are not checked.
-   */
+  /** The number of restores so far. Replies to calls from an earlier era are not checked. */
   public int era() {
     return era;
   }
 
-  /**
-   * A backup that was requested in the current era must match the model at its index.
-   */
+  /** A backup that was requested in the current era must match the model at its index. */
   public void checkBackup(CoordinatorState backup, int requestedInEra) {
     if (requestedInEra == era) {
       model.checkBackup(backup);
@@ -190,7 +180,8 @@ public final class KeyValueCheck {
   }
 
   /**
-   * Allows for two errors: the answer is later than the request, and a drifting clock measures its age.
+   * Allows for two errors: the answer is later than the request, and a drifting clock measures its
+   * age.
    */
   private void checkReportedAge(Read read, ServerMessage.ReadAnswer answer, long ageNanos) {
     long oldestAllowedNanos = read.atNanos - ageNanos - ageNanos / 100 - AGE_SLACK_NANOS;

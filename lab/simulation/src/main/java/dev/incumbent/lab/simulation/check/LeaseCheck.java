@@ -19,14 +19,13 @@ import org.jspecify.annotations.Nullable;
 /**
  * Checks I7 and I9.
  *
- * <p>I7: two leaderships of one election are never valid at the same time if the older one is {@code AFTER_LEASE}, and no session expires while its client's lease is valid.
+ * <p>I7: two leaderships of one election are never valid at the same time if the older one is
+ * {@code AFTER_LEASE}, and no session expires while its client's lease is valid.
  *
  * <p>I9: a leader gets its stop signal by its deadline, whatever the coordinator does.
  */
 public final class LeaseCheck {
-  /**
-   * How late a running process may get the signal, since simultaneous events run in some order.
-   */
+  /** How late a running process may get the signal, since simultaneous events run in some order. */
   static final long SLACK_NANOS = 2 * Scheduler.MILLI;
 
   /**
@@ -34,7 +33,8 @@ public final class LeaseCheck {
    *
    * @param leadsOn whether its work is running and has had no stop signal
    */
-  public record Seen(String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
+  public record Seen(
+      String election, long token, Revocation revocation, boolean valid, boolean leadsOn) {}
 
   private final List<SimLeadership> valid = new ArrayList<>();
 
@@ -56,9 +56,7 @@ public final class LeaseCheck {
     }
   }
 
-  /**
-   * I7: no session that this entry expires may have a valid lease at its client.
-   */
+  /** I7: no session that this entry expires may have a valid lease at its client. */
   static void checkExpiries(SimWorld world, ApplyResult applied, CoordinatorState state) {
     for (Command command : applied.entry().commands()) {
       if (command instanceof Command.ExpireSession expiry
@@ -68,9 +66,7 @@ public final class LeaseCheck {
     }
   }
 
-  /**
-   * I7: if the expiring session is this client's, the client must have no valid lease.
-   */
+  /** I7: if the expiring session is this client's, the client must have no valid lease. */
   static void checkExpiry(@Nullable SimClient client, SessionId session) {
     if (client != null
         && client.session().equals(Optional.of(session))
@@ -89,9 +85,7 @@ public final class LeaseCheck {
     }
   }
 
-  /**
-   * Both leaderships are valid now, which is legal only if the older is {@code ON_SUSPICION}.
-   */
+  /** Both leaderships are valid now, which is legal only if the older is {@code ON_SUSPICION}. */
   static void checkOverlapAllowed(Seen one, Seen other) {
     Seen older = one.token() < other.token() ? one : other;
     if (one.token() != other.token() && older.revocation() == Revocation.AFTER_LEASE) {
@@ -99,13 +93,13 @@ public final class LeaseCheck {
     }
   }
 
-  private static void checkDeadline(
-      SimLeadership leadership, SimProcess process, long nowNanos) {
+  private static void checkDeadline(SimLeadership leadership, SimProcess process, long nowNanos) {
     Optional<RenewedLease> lease = leadership.lease();
     if (leadership.isLeading()
         && lease.isPresent()
         && nowNanos - process.machine().runningSinceNanos() > SLACK_NANOS) {
-      checkStopped(leadership.seen(), process.machine().clock().nanos() - lease.get().deadlineNanos());
+      checkStopped(
+          leadership.seen(), process.machine().clock().nanos() - lease.get().deadlineNanos());
     }
   }
 

@@ -7,7 +7,8 @@ import dev.incumbent.lab.simulation.client.SimProcess;
 import java.util.List;
 
 /**
- * Checks what must hold once all faults have healed: every election gets a leader (I11), and then keeps it (I12).
+ * Checks what must hold once all faults have healed: every election gets a leader (I11), and then
+ * keeps it (I12).
  */
 public final class LivenessCheck {
   private LivenessCheck() {}
@@ -26,9 +27,7 @@ public final class LivenessCheck {
     return true;
   }
 
-  /**
-   * The coordinator's view of every election, for the message of a violation.
-   */
+  /** The coordinator's view of every election, for the message of a violation. */
   public static String describeElections(SimWorld world) {
     StringBuilder text = new StringBuilder();
     for (int i = 0; i < world.scenario.shape().elections(); i++) {
@@ -37,9 +36,7 @@ public final class LivenessCheck {
     return text.toString();
   }
 
-  /**
-   * After the first {@code ends} ends, a leadership may have ended only by a handover.
-   */
+  /** After the first {@code ends} ends, a leadership may have ended only by a handover. */
   public static void checkNoEndsSince(SimWorld world, int ends) {
     List<EndReason> all = world.invariants.grants().endReasons();
     checkOnlyHandovers(all.subList(ends, all.size()));

@@ -5,9 +5,7 @@ import java.util.List;
 import java.util.TreeMap;
 import java.util.TreeSet;
 
-/**
- * Checks I13 on a cluster, where the log puts all events in one order.
- */
+/** Checks I13 on a cluster, where the log puts all events in one order. */
 final class LogObserverCheck implements ObserverCheck {
   private final TreeSet<ElectionEvent.Position> positions = new TreeSet<>();
   private final TreeMap<String, ElectionEvent.Position> lastSeen = new TreeMap<>();

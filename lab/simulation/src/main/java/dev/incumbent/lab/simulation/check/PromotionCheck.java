@@ -15,12 +15,11 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks S-4: work starts only after its leadership has claimed every fence, its own and its predecessors', and has then run each mandatory fencing action on each predecessor, oldest first.
+ * Checks S-4: work starts only after its leadership has claimed every fence, its own and its
+ * predecessors', and has then run each mandatory fencing action on each predecessor, oldest first.
  */
 public final class PromotionCheck {
-  /**
-   * The steps of one grant's promotion, in the order in which they took effect.
-   */
+  /** The steps of one grant's promotion, in the order in which they took effect. */
   private record CompletedSteps(GrantId grant, List<String> steps) {}
 
   private final TreeMap<String, CompletedSteps> byToken = new TreeMap<>();
@@ -54,10 +53,9 @@ public final class PromotionCheck {
     return "fences " + predecessor.token() + " by " + action;
   }
 
-  /**
-   * The leadership's work starts, so exactly the expected steps must have completed.
-   */
-  public void onWorkStarted(ClientAction.Grant grant, Collection<String> fences, List<FencingStep> actions) {
+  /** The leadership's work starts, so exactly the expected steps must have completed. */
+  public void onWorkStarted(
+      ClientAction.Grant grant, Collection<String> fences, List<FencingStep> actions) {
     TreeSet<String> claimed = new TreeSet<>(fences);
     claimed.addAll(grant.fencesToClaim());
     List<String> expected = new ArrayList<>();

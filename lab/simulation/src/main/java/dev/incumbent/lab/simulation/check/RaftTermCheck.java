@@ -3,7 +3,8 @@ package dev.incumbent.lab.simulation.check;
 import java.util.TreeMap;
 
 /**
- * Checks I10: at most one node announces itself as the Raft leader of a term, and a node's terms never decrease.
+ * Checks I10: at most one node announces itself as the Raft leader of a term, and a node's terms
+ * never decrease.
  */
 public final class RaftTermCheck {
   private final TreeMap<Long, String> leaderByTerm = new TreeMap<>();
@@ -20,9 +21,7 @@ public final class RaftTermCheck {
     }
   }
 
-  /**
-   * A restored cluster starts its terms again.
-   */
+  /** A restored cluster starts its terms again. */
   void onRestore() {
     leaderByTerm.clear();
     lastTermByNode.clear();

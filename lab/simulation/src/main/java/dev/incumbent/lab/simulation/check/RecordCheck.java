@@ -20,14 +20,17 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks the writes to a compare-and-set store, in the order in which they take effect: I2, I3 and C-1 (through {@link GrantCheck}); the stricter half of I7 (a holder does not expire while its client's lease is valid); and I4 (a write replaces only a state that its writer knew).
+ * Checks the writes to a compare-and-set store, in the order in which they take effect: I2, I3 and
+ * C-1 (through {@link GrantCheck}); the stricter half of I7 (a holder does not expire while its
+ * client's lease is valid); and I4 (a write replaces only a state that its writer knew).
  *
- * <p>After a record is deleted or rolled back, S-1 and S-2 promise less, and this class requires exactly that: a process grants only tokens above the largest that it has seen, and grants nothing while a lease that it has seen may still be valid. After a failover to another server, S-2 holds for every process that had read the record before.
+ * <p>After a record is deleted or rolled back, S-1 and S-2 promise less, and this class requires
+ * exactly that: a process grants only tokens above the largest that it has seen, and grants nothing
+ * while a lease that it has seen may still be valid. After a failover to another server, S-2 holds
+ * for every process that had read the record before.
  */
 public final class RecordCheck {
-  /**
-   * A lease that a rollback removed from a record, and the processes that had seen it there.
-   */
+  /** A lease that a rollback removed from a record, and the processes that had seen it there. */
   private record LostLease(
       ElectionName election, Optional<RecordState.Lease> lease, List<SimClient> witnesses) {
     long token() {
@@ -46,9 +49,7 @@ public final class RecordCheck {
     }
   }
 
-  /**
-   * Caches the last write, to avoid decoding it again.
-   */
+  /** Caches the last write, to avoid decoding it again. */
   private record Decoded(StoredRecord stored, RecordState state) {}
 
   private final GrantCheck grants;
@@ -67,9 +68,7 @@ public final class RecordCheck {
     return observers;
   }
 
-  /**
-   * Checks a write that has taken effect.
-   */
+  /** Checks a write that has taken effect. */
   public void onWrite(SimWorld world, SimStore.Write write, Optional<StoredRecord> replaced) {
     RecordState before = state(write.election(), replaced);
     RecordState after = SimStore.decode(write.election(), write.next());
@@ -101,9 +100,7 @@ public final class RecordCheck {
     return stored.map(it -> SimStore.decode(name, it)).orElseGet(() -> RecordState.none(name));
   }
 
-  /**
-   * Whether the writer knew the state that it replaced.
-   */
+  /** Whether the writer knew the state that it replaced. */
   private static boolean descendsFrom(RecordState before, RecordState after) {
     return before
         .lastMark()
@@ -129,9 +126,7 @@ public final class RecordCheck {
     observers.startBranch(after);
   }
 
-  /**
-   * The token that was held before these events; 0 if none was.
-   */
+  /** The token that was held before these events; 0 if none was. */
   private static long heldTokenBefore(RecordState after, List<ElectionEvent> events) {
     for (ElectionEvent event : events) {
       if (event.kind() == ElectionEvent.Kind.ENDED) {
@@ -178,9 +173,7 @@ public final class RecordCheck {
     LeaseCheck.checkExpiry(holder, event.session());
   }
 
-  /**
-   * The record is about to be rolled back or deleted. No process is notified.
-   */
+  /** The record is about to be rolled back or deleted. No process is notified. */
   public void onRollback(
       SimWorld world,
       ElectionName name,
@@ -203,7 +196,8 @@ public final class RecordCheck {
   /**
    * @param allReadersNotice whether every process that had read the record detects the rollback
    */
-  private void recordLostLease(SimWorld world, ElectionName name, StoredRecord stored, boolean allReadersNotice) {
+  private void recordLostLease(
+      SimWorld world, ElectionName name, StoredRecord stored, boolean allReadersNotice) {
     Optional<RecordState.Lease> lease = SimStore.decode(name, stored).lease();
     List<SimClient> witnesses = new ArrayList<>();
     for (SimProcess process : world.processes) {
@@ -217,9 +211,7 @@ public final class RecordCheck {
     lostLeases.add(new LostLease(name, lease, witnesses));
   }
 
-  /**
-   * Once the holder has written its lease into the record again, every process can see it.
-   */
+  /** Once the holder has written its lease into the record again, every process can see it. */
   private void forgetRewrittenLeases(SimStore.Write write, RecordState after) {
     Optional<SessionId> writer = write.writer().client().session();
     if (after.lease().map(RecordState.Lease::session).equals(writer)) {
@@ -227,9 +219,7 @@ public final class RecordCheck {
     }
   }
 
-  /**
-   * Whether a rollback exempts these two leaderships from I7.
-   */
+  /** Whether a rollback exempts these two leaderships from I7. */
   boolean allowsOverlap(SimLeadership one, SimLeadership other) {
     return wasLostUnseen(one, other.client()) || wasLostUnseen(other, one.client());
   }
@@ -239,9 +229,7 @@ public final class RecordCheck {
         && wasLostUnseen(new ElectionName(holder.election()), holder.token().value(), other);
   }
 
-  /**
-   * Whether a rollback removed that lease before the other process had seen it.
-   */
+  /** Whether a rollback removed that lease before the other process had seen it. */
   private boolean wasLostUnseen(ElectionName election, long token, SimClient other) {
     return lostLeases.stream()
         .anyMatch(

@@ -8,21 +8,20 @@ import java.util.List;
 import java.util.TreeMap;
 
 /**
- * Checks I13 on a store, where events are ordered only within each record. The positions that an observer receives are local to its process, so events are matched by content. An observer can therefore be at several places, and each event must be the successor of at least one of them.
+ * Checks I13 on a store, where events are ordered only within each record. The positions that an
+ * observer receives are local to its process, so events are matched by content. An observer can
+ * therefore be at several places, and each event must be the successor of at least one of them.
  *
- * <p>A rollback starts a new branch of the record's history. An observer may follow that branch without a resync only if its last event is also in it.
+ * <p>A rollback starts a new branch of the record's history. An observer may follow that branch
+ * without a resync only if its last event is also in it.
  */
 final class RecordObserverCheck implements ObserverCheck {
-  /**
-   * The events of one record between two rollbacks.
-   */
+  /** The events of one record between two rollbacks. */
   private static final class Branch {
     private final TreeMap<ElectionEvent.Position, ElectionEvent> events = new TreeMap<>();
   }
 
-  /**
-   * A possible position of an observer.
-   */
+  /** A possible position of an observer. */
   private record Place(Branch branch, ElectionEvent event) {
     boolean isNext(ElectionEvent received) {
       var next = branch.events.higherEntry(event.position());
@@ -51,9 +50,7 @@ final class RecordObserverCheck implements ObserverCheck {
     events.forEach(event -> branch.events.put(event.position(), event));
   }
 
-  /**
-   * Starts a branch with the events that this state retains. Later writes extend it.
-   */
+  /** Starts a branch with the events that this state retains. Later writes extend it. */
   void startBranch(RecordState state) {
     Branch branch = new Branch();
     long compactedUpTo = compactedUpTo(state);
@@ -111,9 +108,7 @@ final class RecordObserverCheck implements ObserverCheck {
         .forEach(event -> found.add(new Place(branch, event)));
   }
 
-  /**
-   * Whether two events have the same content, ignoring their positions.
-   */
+  /** Whether two events have the same content, ignoring their positions. */
   private static boolean isSameEvent(ElectionEvent one, ElectionEvent other) {
     return one.kind() == other.kind()
         && one.candidate().equals(other.candidate())

@@ -12,14 +12,14 @@ import java.util.TreeMap;
 import java.util.TreeSet;
 
 /**
- * Checks I6 for reads of elections on a store. A linearizable answer includes every write that took effect before the read was sent, and any other answer is no older than the age that it reports (S-10). The check skips a record that was rolled back, and stops after an undeclared stale read.
+ * Checks I6 for reads of elections on a store. A linearizable answer includes every write that took
+ * effect before the read was sent, and any other answer is no older than the age that it reports
+ * (S-10). The check skips a record that was rolled back, and stops after an undeclared stale read.
  */
 public final class RecordReadCheck {
   private static final long AGE_SLACK_NANOS = 2 * Scheduler.MILLI;
 
-  /**
-   * A pending read of one election, with its start time and the record's index at that time.
-   */
+  /** A pending read of one election, with its start time and the record's index at that time. */
   private record Asked(ElectionName election, long atNanos, long index) {}
 
   private final Scheduler scheduler;
@@ -41,9 +41,7 @@ public final class RecordReadCheck {
     writesTo(after.name()).put(scheduler.now(), after.index());
   }
 
-  /**
-   * The store returned stale data although it declares that it never does.
-   */
+  /** The store returned stale data although it declares that it never does. */
   public void onUndeclaredStaleRead() {
     staleReadInjected = true;
   }

@@ -11,7 +11,8 @@ import dev.incumbent.lab.simulation.Tally;
 import java.util.TreeMap;
 
 /**
- * Checks I4 for one process on a store: a request that is acknowledged was written to the record, and one that is definitely rejected was not.
+ * Checks I4 for one process on a store: a request that is acknowledged was written to the record,
+ * and one that is definitely rejected was not.
  */
 public final class ReplyCheck {
   private static final class TrackedRequest {
@@ -38,9 +39,7 @@ public final class ReplyCheck {
     }
   }
 
-  /**
-   * Records that a write of this process took effect.
-   */
+  /** Records that a write of this process took effect. */
   void onWrite(RecordState after) {
     for (TrackedRequest tracked : requests.values()) {
       ClientMessage.Request request = tracked.request;
@@ -58,9 +57,12 @@ public final class ReplyCheck {
     TrackedRequest tracked = requests.get(response.sequence());
     boolean succeeded = !(response.result() instanceof OperationResult.Failed);
     if (tracked != null && succeeded && !tracked.written && !tracked.rolledBack) {
-      throw new ViolationException("I4", tracked.request + " is answered as done and was not written");
+      throw new ViolationException(
+          "I4", tracked.request + " is answered as done and was not written");
     }
-    if (tracked != null && succeeded && tracked.request.operation() instanceof Operation.RaiseFloor) {
+    if (tracked != null
+        && succeeded
+        && tracked.request.operation() instanceof Operation.RaiseFloor) {
       tally.count(Exercised.FLOOR_RAISED);
     }
   }
@@ -72,9 +74,7 @@ public final class ReplyCheck {
     }
   }
 
-  /**
-   * A record was rolled back, so earlier writes may be gone.
-   */
+  /** A record was rolled back, so earlier writes may be gone. */
   void onRollback() {
     requests.values().forEach(tracked -> tracked.rolledBack = true);
   }

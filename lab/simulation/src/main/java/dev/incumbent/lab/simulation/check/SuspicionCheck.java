@@ -12,7 +12,8 @@ import dev.incumbent.session.SessionId;
 import java.util.HashSet;
 
 /**
- * Checks L-3 from one node's inputs: a Raft leader suspects a session that has not renewed in its term only after 2 s, and only if it has not heard from the previous Raft leader either.
+ * Checks L-3 from one node's inputs: a Raft leader suspects a session that has not renewed in its
+ * term only after 2 s, and only if it has not heard from the previous Raft leader either.
  */
 public final class SuspicionCheck {
   private final HashSet<SessionId> renewed = new HashSet<>();
@@ -23,7 +24,8 @@ public final class SuspicionCheck {
 
   public void onEvent(SimNode node, HostEvent event, long nowNanos) {
     if (event instanceof HostEvent.LeaderKnown known) {
-      previousLeader = known.leader().filter(it -> !it.equals(node.address())).orElse(previousLeader);
+      previousLeader =
+          known.leader().filter(it -> !it.equals(node.address())).orElse(previousLeader);
     } else if (event instanceof HostEvent.BecameReady) {
       renewed.clear();
       readyNanos = nowNanos;
@@ -37,7 +39,8 @@ public final class SuspicionCheck {
     } else if (event instanceof HostEvent.PeerConnected it && isPreviousLeader(it.node())) {
       previousAliveUntilNanos = nowNanos;
     }
-    maySuspect |= nowNanos - readyNanos >= 2_000 * Scheduler.MILLI && nowNanos - previousAliveUntilNanos >= 0;
+    maySuspect |=
+        nowNanos - readyNanos >= 2_000 * Scheduler.MILLI && nowNanos - previousAliveUntilNanos >= 0;
   }
 
   private boolean isPreviousLeader(String node) {

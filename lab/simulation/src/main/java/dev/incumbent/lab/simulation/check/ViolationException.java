@@ -1,8 +1,6 @@
 package dev.incumbent.lab.simulation.check;
 
-/**
- * Reports a violated invariant, with its id and what was observed.
- */
+/** Reports a violated invariant, with its id and what was observed. */
 public final class ViolationException extends RuntimeException {
   private static final long serialVersionUID = 1L;
 
@@ -13,9 +11,7 @@ public final class ViolationException extends RuntimeException {
     this.invariant = invariant;
   }
 
-  /**
-   * The invariant's id, such as {@code I7}.
-   */
+  /** The invariant's id, such as {@code I7}. */
   public String invariant() {
     return invariant;
   }

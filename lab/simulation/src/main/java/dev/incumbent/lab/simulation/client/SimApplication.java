@@ -28,24 +28,17 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 
 /**
- * The application in one process: its candidacies, one per election, their leaderships, and its connections to the fenced storage.
+ * The application in one process: its candidacies, one per election, their leaderships, and its
+ * connections to the fenced storage.
  */
 public final class SimApplication {
-  /**
-   * How a process takes part in elections.
-   */
+  /** How a process takes part in elections. */
   public enum Role {
-    /**
-     * Campaigns in every election, and rejoins it whenever a candidacy ends.
-     */
+    /** Campaigns in every election, and rejoins it whenever a candidacy ends. */
     CANDIDATE,
-    /**
-     * Campaigns once in the first election, and only if that is vacant.
-     */
+    /** Campaigns once in the first election, and only if that is vacant. */
     CALLER,
-    /**
-     * Does not campaign.
-     */
+    /** Does not campaign. */
     OPERATOR
   }
 
@@ -80,16 +73,12 @@ public final class SimApplication {
     fencingSteps = SimFencingAction.steps(world, client);
   }
 
-  /**
-   * An election's name as it is stored. The second has an accent, and so two Unicode forms.
-   */
+  /** An election's name as it is stored. The second has an accent, and so two Unicode forms. */
   public static ElectionName electionName(int index) {
     return new ElectionName((index == 1 ? "\u00e9" : "e") + (index + 1));
   }
 
-  /**
-   * The name as this process spells it. Every second process uses the decomposed form.
-   */
+  /** The name as this process spells it. Every second process uses the decomposed form. */
   private ElectionName electionAsSpelled(int index) {
     List<ElectionName> forms = electionName(index).forms();
     return forms.get(number % forms.size());
@@ -109,9 +98,7 @@ public final class SimApplication {
     return fences;
   }
 
-  /**
-   * The fencing actions to run on each predecessor, in order.
-   */
+  /** The fencing actions to run on each predecessor, in order. */
   List<FencingStep> fencingSteps() {
     return fencingSteps;
   }
@@ -128,16 +115,12 @@ public final class SimApplication {
     return observer;
   }
 
-  /**
-   * Its client of the cluster's key-value store.
-   */
+  /** Its client of the cluster's key-value store. */
   public KeyClient keys() {
     return keys;
   }
 
-  /**
-   * Stops its candidates from rejoining their elections.
-   */
+  /** Stops its candidates from rejoining their elections. */
   void close() {
     closing = true;
   }
@@ -221,23 +204,17 @@ public final class SimApplication {
     return onSuspicion ? Revocation.ON_SUSPICION : Revocation.AFTER_LEASE;
   }
 
-  /**
-   * The leaderships that have not ended.
-   */
+  /** The leaderships that have not ended. */
   public List<SimLeadership> leaderships() {
     return leaderships;
   }
 
-  /**
-   * Whether it leads that election, with work that is running and has had no stop signal.
-   */
+  /** Whether it leads that election, with work that is running and has had no stop signal. */
   public boolean leads(String election) {
     return leaderships.stream().anyMatch(it -> it.isLeading() && it.election().equals(election));
   }
 
-  /**
-   * Whether it has that leadership, and its lease is valid by the clock alone.
-   */
+  /** Whether it has that leadership, and its lease is valid by the clock alone. */
   public boolean isValidByClock(ElectionName election, long token) {
     return leaderships.stream()
         .filter(it -> it.election().equals(election.value()) && it.token().value() == token)
@@ -269,9 +246,7 @@ public final class SimApplication {
     leaderships.remove(leadership);
   }
 
-  /**
-   * A candidacy has ended. The candidate rejoins the election, immediately or after a backoff.
-   */
+  /** A candidacy has ended. The candidate rejoins the election, immediately or after a backoff. */
   void onCandidacyFinished(long candidacy) {
     Integer election = candidacies.remove(candidacy);
     if (election != null && !closing && role == Role.CANDIDATE) {
@@ -280,9 +255,7 @@ public final class SimApplication {
     }
   }
 
-  /**
-   * The open candidacies by id, each with the index of its election.
-   */
+  /** The open candidacies by id, each with the index of its election. */
   public SortedMap<Long, Integer> candidacies() {
     return candidacies;
   }
@@ -291,9 +264,7 @@ public final class SimApplication {
     requestPipes.get(client.random().index(requestPipes.size())).send(request);
   }
 
-  /**
-   * Sends a reply from the fenced storage back to this process.
-   */
+  /** Sends a reply from the fenced storage back to this process. */
   public void replyFromStorage(Runnable answer) {
     replyPipes.get(client.random().index(replyPipes.size())).send(answer);
   }

@@ -18,7 +18,8 @@ import java.util.TreeSet;
 import java.util.function.Consumer;
 
 /**
- * A process's pending changes and reads. It reports those of keys, and their results, to the invariant checks.
+ * A process's pending changes and reads. It reports those of keys, and their results, to the
+ * invariant checks.
  */
 public final class SimCalls {
   private record PendingWrite(KeyValueCheck.Write tracked, Consumer<OperationResult> callback) {}
@@ -52,20 +53,20 @@ public final class SimCalls {
     return !changes.isEmpty();
   }
 
-  /**
-   * Writes or deletes a key, and passes the result to {@code callback}.
-   */
-  public void write(SimClient client, Operation operation, String key, Consumer<OperationResult> callback) {
+  /** Writes or deletes a key, and passes the result to {@code callback}. */
+  public void write(
+      SimClient client, Operation operation, String key, Consumer<OperationResult> callback) {
     long call = nextCallId();
-    writes.put(call, new PendingWrite(world.invariants.keyValues().startWrite(operation, key), callback));
+    writes.put(
+        call, new PendingWrite(world.invariants.keyValues().startWrite(operation, key), callback));
     client.deliver(new ClientEvent.Change(call, operation));
   }
 
-  /**
-   * Sends a read, and passes the answer to {@code callback}; empty if the read failed.
-   */
+  /** Sends a read, and passes the answer to {@code callback}; empty if the read failed. */
   public void read(
-      SimClient client, ClientEvent.Ask ask, Consumer<Optional<ServerMessage.ReadAnswer>> callback) {
+      SimClient client,
+      ClientEvent.Ask ask,
+      Consumer<Optional<ServerMessage.ReadAnswer>> callback) {
     Optional<KeyValueCheck.Read> tracked =
         ask.query() instanceof Query.Key key
             ? Optional.of(world.invariants.keyValues().startRead(key.key(), ask.stale()))
@@ -74,9 +75,7 @@ public final class SimCalls {
     client.deliver(ask);
   }
 
-  /**
-   * Records a sent request by session and sequence number, which identify it in the log.
-   */
+  /** Records a sent request by session and sequence number, which identify it in the log. */
   void onSent(ClientMessage.Request request) {
     for (PendingWrite write : writes.values()) {
       if (write.tracked.isFor(request.operation())) {

@@ -19,9 +19,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 
-/**
- * The client of one incarnation of a process. It hosts the production {@link ClientProtocol}.
- */
+/** The client of one incarnation of a process. It hosts the production {@link ClientProtocol}. */
 public final class SimClient {
   private final SimWorld world;
   private final SimMachine machine;
@@ -87,9 +85,7 @@ public final class SimClient {
     deliver(new ClientEvent.Close());
   }
 
-  /**
-   * Delivers an event to the protocol now, or when the machine resumes.
-   */
+  /** Delivers an event to the protocol now, or when the machine resumes. */
   public void deliver(ClientEvent event) {
     machine.after(0, () -> handle(event));
   }
@@ -108,7 +104,8 @@ public final class SimClient {
     if (wakeAt.isEmpty()) {
       return;
     }
-    long realNanos = Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+    long realNanos =
+        Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
     if (realNanos != scheduledWakeUpNanos) {
       scheduledWakeUpNanos = realNanos;
       long wakeUp = ++wakeUpCount;
@@ -135,9 +132,7 @@ public final class SimClient {
     return transport;
   }
 
-  /**
-   * The session that it last opened or renewed.
-   */
+  /** The session that it last opened or renewed. */
   public Optional<SessionId> session() {
     return session;
   }

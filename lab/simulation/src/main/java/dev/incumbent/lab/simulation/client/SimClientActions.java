@@ -7,9 +7,7 @@ import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.Optional;
 
-/**
- * Performs the protocol's actions, as the real client's threads do.
- */
+/** Performs the protocol's actions, as the real client's threads do. */
 final class SimClientActions implements ClientAction.Cases<Boolean> {
   private final SimWorld world;
   private final SimClient client;
@@ -128,12 +126,14 @@ final class SimClientActions implements ClientAction.Cases<Boolean> {
 
   @Override
   public Boolean stop(ClientAction.Stop action) {
-    return application.withLeadership(action.candidacy(), action.token(), it -> it.stop(action.cause()));
+    return application.withLeadership(
+        action.candidacy(), action.token(), it -> it.stop(action.cause()));
   }
 
   @Override
   public Boolean ended(ClientAction.Ended action) {
-    return application.withLeadership(action.candidacy(), action.token(), it -> it.onEnded(action.reason()));
+    return application.withLeadership(
+        action.candidacy(), action.token(), it -> it.onEnded(action.reason()));
   }
 
   @Override

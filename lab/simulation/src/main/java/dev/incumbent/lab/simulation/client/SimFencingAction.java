@@ -11,7 +11,9 @@ import java.time.Duration;
 import java.util.List;
 
 /**
- * A candidate's two fencing actions, which reach its predecessors through the storage. The mandatory one aborts a predecessor's open transactions, and the best-effort one stands for a notification. Both fail occasionally until the faults have healed.
+ * A candidate's two fencing actions, which reach its predecessors through the storage. The
+ * mandatory one aborts a predecessor's open transactions, and the best-effort one stands for a
+ * notification. Both fail occasionally until the faults have healed.
  */
 final class SimFencingAction implements FencingAction {
   private static final int FAILURE_PERCENT = 10;

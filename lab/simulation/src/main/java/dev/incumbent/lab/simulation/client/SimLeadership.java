@@ -18,7 +18,8 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One leadership in its process. It claims its fences, and then runs its work until it gets the stop signal or finds that its lease has expired.
+ * One leadership in its process. It claims its fences, and then runs its work until it gets the
+ * stop signal or finds that its lease has expired.
  */
 public final class SimLeadership {
   private final SimWorld world;
@@ -67,9 +68,7 @@ public final class SimLeadership {
     promotion.start();
   }
 
-  /**
-   * Its lease; empty once that is lost.
-   */
+  /** Its lease; empty once that is lost. */
   public Optional<RenewedLease> lease() {
     return lease.peek().renewed();
   }
@@ -80,19 +79,16 @@ public final class SimLeadership {
   }
 
   public LeaseCheck.Seen seen() {
-    return new LeaseCheck.Seen(election(), token().value(), revocation, isValidByClock(), isLeading());
+    return new LeaseCheck.Seen(
+        election(), token().value(), revocation, isValidByClock(), isLeading());
   }
 
-  /**
-   * Whether its lease is valid by the clock alone. It has no side effect, so the checks use it.
-   */
+  /** Whether its lease is valid by the clock alone. It has no side effect, so the checks use it. */
   public boolean isValidByClock() {
     return lease.peek().remainingNanos(client.machine().clock().read()) > 0;
   }
 
-  /**
-   * Whether its work is running and has had no stop signal.
-   */
+  /** Whether its work is running and has had no stop signal. */
   public boolean isLeading() {
     return workStarted && !workReturned && stopCause == null;
   }
@@ -109,9 +105,7 @@ public final class SimLeadership {
     return lease.remainingNanos(client.machine().clock().read());
   }
 
-  /**
-   * The time left to start new work: 0 after the stop signal.
-   */
+  /** The time left to start new work: 0 after the stop signal. */
   long nanosUntilStop() {
     return stopCause == null ? remainingNanos() : 0;
   }
@@ -119,7 +113,8 @@ public final class SimLeadership {
   void onPromotionEnded(Optional<Failure> failure) {
     client.deliver(
         failure
-            .<ClientEvent>map(cause -> new ClientEvent.ClaimFailed(promote.candidacy(), token(), cause))
+            .<ClientEvent>map(
+                cause -> new ClientEvent.ClaimFailed(promote.candidacy(), token(), cause))
             .orElseGet(() -> new ClientEvent.Claimed(promote.candidacy(), token())));
   }
 
@@ -129,7 +124,10 @@ public final class SimLeadership {
       return;
     }
     workStarted = true;
-    world.invariants.promotions().onWorkStarted(promote.grant(), fences(), client.application().fencingSteps());
+    world
+        .invariants
+        .promotions()
+        .onWorkStarted(promote.grant(), fences(), client.application().fencingSteps());
     world.invariants.callbacks().onElected(client, candidate() + "@" + election(), token().value());
     work.start();
     if (world.scenario.shape().keys()) {
@@ -149,7 +147,8 @@ public final class SimLeadership {
 
   /** As {@code Leadership.giveUp} does: reports first, and is invalid immediately. */
   public void giveUp() {
-    client.deliver(new ClientEvent.GaveUp(promote.candidacy(), token(), "the store lost the claim"));
+    client.deliver(
+        new ClientEvent.GaveUp(promote.candidacy(), token(), "the store lost the claim"));
     stop(Cause.LOST);
   }
 

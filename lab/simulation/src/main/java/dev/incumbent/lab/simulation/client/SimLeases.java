@@ -7,12 +7,11 @@ import dev.incumbent.core.session.RenewedLease;
 import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
-/**
- * A client's leases by session generation, as application threads read them.
- */
+/** A client's leases by session generation, as application threads read them. */
 public final class SimLeases {
   /**
-   * Holds a {@link GenerationLease}. It needs no synchronization, since the simulation has one thread.
+   * Holds a {@link GenerationLease}. It needs no synchronization, since the simulation has one
+   * thread.
    */
   static final class SimLease {
     private GenerationLease lease;
@@ -23,29 +22,24 @@ public final class SimLeases {
       this.onSeenExpired = onSeenExpired;
     }
 
-    /**
-     * The lease as it is. Unlike {@link #remainingNanos}, this never marks it as lost.
-     */
+    /** The lease as it is. Unlike {@link #remainingNanos}, this never marks it as lost. */
     GenerationLease peek() {
       return lease;
     }
 
-    /**
-     * A private copy for a leadership whose deadline is frozen. Renewals do not extend it.
-     */
+    /** A private copy for a leadership whose deadline is frozen. Renewals do not extend it. */
     SimLease frozen() {
       return new SimLease(lease, () -> {});
     }
 
-    /**
-     * A private lease for a leadership that has ended.
-     */
+    /** A private lease for a leadership that has ended. */
     static SimLease lost() {
       return new SimLease(GenerationLease.LOST, () -> {});
     }
 
     /**
-     * The remaining time as an application thread sees it. Seeing it expired marks the lease as lost.
+     * The remaining time as an application thread sees it. Seeing it expired marks the lease as
+     * lost.
      */
     long remainingNanos(ClockReading now) {
       boolean wasLost = lease.isLost();
@@ -68,9 +62,7 @@ public final class SimLeases {
     return byGeneration.get(generation);
   }
 
-  /**
-   * Whether any lease is valid by the clocks alone.
-   */
+  /** Whether any lease is valid by the clocks alone. */
   public boolean anyValid() {
     ClockReading now = client.machine().clock().read();
     return byGeneration.values().stream().anyMatch(it -> it.lease.remainingNanos(now) > 0);

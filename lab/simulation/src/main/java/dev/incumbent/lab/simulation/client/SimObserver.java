@@ -6,9 +6,7 @@ import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.lab.simulation.SimWorld;
 import java.util.List;
 
-/**
- * One process's observer of all elections. It reports what it receives to the check of I13.
- */
+/** One process's observer of all elections. It reports what it receives to the check of I13. */
 public final class SimObserver {
   private final SimWorld world;
   private final SimClient client;
@@ -23,17 +21,13 @@ public final class SimObserver {
     client.deliver(new ClientEvent.Observe(++observerId, List.of()));
   }
 
-  /**
-   * Closes the observer, and starts a new one.
-   */
+  /** Closes the observer, and starts a new one. */
   public void restart() {
     client.deliver(new ClientEvent.Unobserve(observerId));
     start();
   }
 
-  /**
-   * Simulates an observer that falls so far behind that its queue overflows.
-   */
+  /** Simulates an observer that falls so far behind that its queue overflows. */
   public void overflow() {
     client.deliver(new ClientEvent.ObserverOverflowed(observerId));
   }

@@ -4,9 +4,7 @@ import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.runtime.SimMachine;
 import org.jspecify.annotations.Nullable;
 
-/**
- * An application process, across its crashes and restarts. Each start creates a new client.
- */
+/** An application process, across its crashes and restarts. Each start creates a new client. */
 public final class SimProcess {
   private final SimWorld world;
   private final int number;

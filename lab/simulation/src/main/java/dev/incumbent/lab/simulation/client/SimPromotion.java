@@ -12,7 +12,8 @@ import java.util.Optional;
 import java.util.function.Consumer;
 
 /**
- * Hosts the production {@link PromotionProtocol}. Each claim and fencing action is a round trip over the network to the fenced storage.
+ * Hosts the production {@link PromotionProtocol}. Each claim and fencing action is a round trip
+ * over the network to the fenced storage.
  */
 final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
   private final SimWorld world;
@@ -54,7 +55,8 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
                 world.storage.claim(
                     step.fence(),
                     step.claim(),
-                    refusal -> client.application().replyFromStorage(() -> reply.receive(refusal))));
+                    refusal ->
+                        client.application().replyFromStorage(() -> reply.receive(refusal))));
     reply.timeOutAfter(step.claim().remaining().get());
     return true;
   }
@@ -93,9 +95,7 @@ final class SimPromotion implements PromotionProtocol.Cases<Boolean> {
     return true;
   }
 
-  /**
-   * Completes one step with its reply or its timeout, whichever comes first.
-   */
+  /** Completes one step with its reply or its timeout, whichever comes first. */
   private final class StepReply<T> {
     private final Consumer<T> onReply;
     private final Runnable onTimeout;

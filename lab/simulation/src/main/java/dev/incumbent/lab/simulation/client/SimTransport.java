@@ -4,9 +4,7 @@ import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.lab.simulation.cluster.SimStream;
 import java.util.List;
 
-/**
- * One client's connections to its coordinator. They end with the client's process.
- */
+/** One client's connections to its coordinator. They end with the client's process. */
 public interface SimTransport {
   void connect(long connection, String address);
 
@@ -14,9 +12,7 @@ public interface SimTransport {
 
   void send(long connection, ClientMessage message);
 
-  /**
-   * Whether the client still receives messages on that connection.
-   */
+  /** Whether the client still receives messages on that connection. */
   boolean isOpen(long connection);
 
   /**
@@ -26,9 +22,7 @@ public interface SimTransport {
    */
   void onCrash(boolean peersNotice);
 
-  /**
-   * Its network streams; empty for a private node, which needs none.
-   */
+  /** Its network streams; empty for a private node, which needs none. */
   default List<SimStream> streams() {
     return List.of();
   }

@@ -13,9 +13,7 @@ import dev.incumbent.lab.simulation.runtime.Scheduler;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Injects the faults of a cluster's nodes, streams and log.
- */
+/** Injects the faults of a cluster's nodes, streams and log. */
 final class ClusterFaults implements SimCoordinator.Faults {
   private final SimWorld world;
   private final RaftGroup group;
@@ -23,9 +21,7 @@ final class ClusterFaults implements SimCoordinator.Faults {
   private final CompoundFaults compoundFaults;
   private final DirectoryRollback directoryRollback;
 
-  /**
-   * The last backup that was restored. A later restore may use it again.
-   */
+  /** The last backup that was restored. A later restore may use it again. */
   private @Nullable CoordinatorState backup;
 
   ClusterFaults(SimWorld world, RaftGroup group, FaultInjector injector) {

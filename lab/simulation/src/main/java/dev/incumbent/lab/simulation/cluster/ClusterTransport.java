@@ -7,9 +7,7 @@ import dev.incumbent.lab.simulation.client.SimTransport;
 import java.util.List;
 import java.util.TreeMap;
 
-/**
- * A client's streams to the nodes of a cluster.
- */
+/** A client's streams to the nodes of a cluster. */
 final class ClusterTransport implements SimTransport {
   private static final long STREAM_IDS_PER_CLIENT = 1_000_000;
 

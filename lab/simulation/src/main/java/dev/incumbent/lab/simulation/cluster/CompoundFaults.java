@@ -11,7 +11,8 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Combinations of faults that occur together in production, but that independent random choices would rarely produce.
+ * Combinations of faults that occur together in production, but that independent random choices
+ * would rarely produce.
  */
 final class CompoundFaults {
   private final SimWorld world;
@@ -33,7 +34,8 @@ final class CompoundFaults {
   }
 
   /**
-   * Partitions off the Raft leader together with a process, for long enough that the majority elects another leader, which expires the sessions that it does not hear from.
+   * Partitions off the Raft leader together with a process, for long enough that the majority
+   * elects another leader, which expires the sessions that it does not hear from.
    */
   private void isolateLeader(SimProcess process, SimFault fault) {
     RaftMember leader = group.leader();
@@ -41,7 +43,8 @@ final class CompoundFaults {
       return;
     }
     world.tally.count(Exercised.LEADER_ISOLATED);
-    SimFault partition = withDuration(fault, fault.millis() + 2 * world.scenario.shape().ttlMillis());
+    SimFault partition =
+        withDuration(fault, fault.millis() + 2 * world.scenario.shape().ttlMillis());
     for (SimMachine other : otherMachines(leader.machine(), process.machine())) {
       injector.partition(leader.machine(), other, partition);
       injector.partition(process.machine(), other, partition);
@@ -49,7 +52,9 @@ final class CompoundFaults {
   }
 
   /**
-   * Partitions off a process until its session is due to expire. Just then the Raft leader's disk stalls with entries pending, the node is re-elected, and the old entries reach the log in the new term.
+   * Partitions off a process until its session is due to expire. Just then the Raft leader's disk
+   * stalls with entries pending, the node is re-elected, and the old entries reach the log in the
+   * new term.
    */
   private void stallLog(SimProcess process, SimFault fault) {
     long ttlNanos = world.scenario.shape().ttlMillis() * Scheduler.MILLI;

@@ -9,15 +9,18 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Rolls a node's data directory back to a copy taken since its last start, while the other nodes that have its later entries are down (S-11).
+ * Rolls a node's data directory back to a copy taken since its last start, while the other nodes
+ * that have its later entries are down (S-11).
  *
  * <ol>
- * <li>The directory is copied. A minority of the other nodes crashes, and the rest continue.
- * <li>Later all nodes lose power. The minority restarts, and so does the node, on the copy.
- * <li>Later still, the rest restart.
+ *   <li>The directory is copied. A minority of the other nodes crashes, and the rest continue.
+ *   <li>Later all nodes lose power. The minority restarts, and so does the node, on the copy.
+ *   <li>Later still, the rest restart.
  * </ol>
  *
- * <p>Every peer has seen a start marker that the copy lacks, so any peer that answers rejects the node, which stays down until its newest directory is back. If it were admitted, it would form a majority that lacks acknowledged entries, which the invariant checks must detect.
+ * <p>Every peer has seen a start marker that the copy lacks, so any peer that answers rejects the
+ * node, which stays down until its newest directory is back. If it were admitted, it would form a
+ * majority that lacks acknowledged entries, which the invariant checks must detect.
  */
 final class DirectoryRollback {
   private static final long MINORITY_CRASH_NANOS = 100 * Scheduler.MILLI;
@@ -32,9 +35,7 @@ final class DirectoryRollback {
     this.group = group;
   }
 
-  /**
-   * Injects the fault at most once per run, and only if all nodes are running.
-   */
+  /** Injects the fault at most once per run, and only if all nodes are running. */
   void inject(SimFault fault) {
     List<RaftMember> others = new ArrayList<>(group.members());
     RaftMember copied = others.remove(fault.target() % others.size());
@@ -55,7 +56,9 @@ final class DirectoryRollback {
           rollBack(copied, copiedLength);
           lagging.forEach(this::start);
         });
-    afterUnlessHealed(MINORITY_CRASH_NANOS + 4 * fault.millis() * Scheduler.MILLI, () -> upToDate.forEach(this::start));
+    afterUnlessHealed(
+        MINORITY_CRASH_NANOS + 4 * fault.millis() * Scheduler.MILLI,
+        () -> upToDate.forEach(this::start));
   }
 
   private void afterUnlessHealed(long nanos, Runnable task) {
@@ -89,16 +92,12 @@ final class DirectoryRollback {
     }
   }
 
-  /**
-   * Whether the node's peers accept its data directory.
-   */
+  /** Whether the node's peers accept its data directory. */
   boolean mayStart(RaftMember member) {
     return member != rejected;
   }
 
-  /**
-   * Puts the newest directory back.
-   */
+  /** Puts the newest directory back. */
   void heal() {
     rejected = null;
   }

@@ -9,7 +9,9 @@ import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Makes the Raft log reject entries for a while, as it does when its queue is full or memory is short, while its node stays the leader of the same term. This is most likely for an entry that expires a session.
+ * Makes the Raft log reject entries for a while, as it does when its queue is full or memory is
+ * short, while its node stays the leader of the same term. This is most likely for an entry that
+ * expires a session.
  */
 final class LogBackpressure {
   private static final int PERCENT_AT_AN_EXPIRY = 50;
@@ -26,9 +28,7 @@ final class LogBackpressure {
     enabled = world.scenario.shape().logBackpressure();
   }
 
-  /**
-   * Whether the node's log rejects this entry now.
-   */
+  /** Whether the node's log rejects this entry now. */
   boolean rejects(RaftMember member, LogEntry entry) {
     if (!enabled || world.faultFree) {
       return false;

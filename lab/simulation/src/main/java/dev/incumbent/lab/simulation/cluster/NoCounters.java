@@ -2,9 +2,7 @@ package dev.incumbent.lab.simulation.cluster;
 
 import dev.incumbent.spi.Counters;
 
-/**
- * Discards a node's metrics. The simulation keeps its own counters.
- */
+/** Discards a node's metrics. The simulation keeps its own counters. */
 enum NoCounters implements Counters {
   INSTANCE;
 

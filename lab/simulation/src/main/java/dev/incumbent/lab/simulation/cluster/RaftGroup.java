@@ -17,13 +17,18 @@ import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A model of Raft as the nodes observe it: one shared log, and leaders that are elected and deposed, possibly without knowing it.
+ * A model of Raft as the nodes observe it: one shared log, and leaders that are elected and
+ * deposed, possibly without knowing it.
  *
  * <ul>
- * <li>A leader has a quorum while it is running and connected, in both directions, to a majority of running nodes.
- * <li>An entry is committed if its leader has a quorum one round trip after it was submitted.
- * <li>A new leader is elected one election timeout after the last one lost its quorum. Its log is at least as long as those of a majority, and so has every committed entry. Any prefix of the uncommitted entries may survive.
- * <li>A deposed leader learns of that from its successor, or steps down by itself later. Until then it accepts entries, which are lost.
+ *   <li>A leader has a quorum while it is running and connected, in both directions, to a majority
+ *       of running nodes.
+ *   <li>An entry is committed if its leader has a quorum one round trip after it was submitted.
+ *   <li>A new leader is elected one election timeout after the last one lost its quorum. Its log is
+ *       at least as long as those of a majority, and so has every committed entry. Any prefix of
+ *       the uncommitted entries may survive.
+ *   <li>A deposed leader learns of that from its successor, or steps down by itself later. Until
+ *       then it accepts entries, which are lost.
  * </ul>
  */
 final class RaftGroup {
@@ -95,9 +100,7 @@ final class RaftGroup {
     connectivityChanged();
   }
 
-  /**
-   * Starts a node. Its applied state starts from the last snapshot on its disk.
-   */
+  /** Starts a node. Its applied state starts from the last snapshot on its disk. */
   void start(RaftMember member) {
     member.clearVolatileState();
     member.node().start(log.initial());
@@ -114,9 +117,7 @@ final class RaftGroup {
     connectivityChanged();
   }
 
-  /**
-   * Submits an entry. A stalled log appends it later, in whichever term the node leads by then.
-   */
+  /** Submits an entry. A stalled log appends it later, in whichever term the node leads by then. */
   void submit(SimNode node, LogEntry entry) {
     RaftMember member = member(node);
     long stallNanos = member.stalledUntilNanos - world.scheduler.now();
@@ -150,7 +151,8 @@ final class RaftGroup {
   }
 
   private void fail(RaftMember member, LogEntry entry, boolean definitelyNotCommitted) {
-    HostEvent failed = new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), definitelyNotCommitted);
+    HostEvent failed =
+        new HostEvent.SubmitFailed(entry.randomHigh(), entry.randomLow(), definitelyNotCommitted);
     member.machine().after(0, () -> member.node().deliver(failed));
   }
 
@@ -158,9 +160,7 @@ final class RaftGroup {
     return members.stream().filter(it -> it.node() == node).findAny().orElseThrow();
   }
 
-  /**
-   * Commits the pending entries that are replicated, in order, while the leader has a quorum.
-   */
+  /** Commits the pending entries that are replicated, in order, while the leader has a quorum. */
   private void commitReplicated() {
     RaftMember current = leader;
     while (current != null && hasQuorum(current) && !pending.isEmpty()) {
@@ -171,9 +171,7 @@ final class RaftGroup {
     }
   }
 
-  /**
-   * An entry from an earlier term is committed only with the new leader's first entry.
-   */
+  /** An entry from an earlier term is committed only with the new leader's first entry. */
   private boolean canCommitInTerm(RaftMember current) {
     return pending.element().term == current.leaderTerm
         || pending.stream().anyMatch(it -> it.replicated && it.term == term);
@@ -213,9 +211,7 @@ final class RaftGroup {
     return world.network.areConnected(a.machine(), b.machine());
   }
 
-  /**
-   * Lets reachable followers catch up, or schedules an election if no leader has a quorum.
-   */
+  /** Lets reachable followers catch up, or schedules an election if no leader has a quorum. */
   void connectivityChanged() {
     RaftMember current = leader;
     if (current != null && current.leaderTerm == term && hasQuorum(current)) {
@@ -228,7 +224,8 @@ final class RaftGroup {
       commitReplicated();
     } else if (!electionScheduled) {
       electionScheduled = true;
-      world.scheduler.after(random.between(MIN_TIMEOUT_NANOS, MAX_TIMEOUT_NANOS), this::onElectionTimeout);
+      world.scheduler.after(
+          random.between(MIN_TIMEOUT_NANOS, MAX_TIMEOUT_NANOS), this::onElectionTimeout);
     }
     notifier.notifyMembers();
   }
@@ -242,17 +239,13 @@ final class RaftGroup {
     connectivityChanged();
   }
 
-  /**
-   * Forces an election although the leader is healthy, as a spurious timeout does.
-   */
+  /** Forces an election although the leader is healthy, as a spurious timeout does. */
   void failOver() {
     elect();
     connectivityChanged();
   }
 
-  /**
-   * Re-elects the leader in a new term if it is eligible. New entries no longer stall.
-   */
+  /** Re-elects the leader in a new term if it is eligible. New entries no longer stall. */
   void reelect(RaftMember current) {
     if (hasQuorum(current) && current.syncedLength >= log.length()) {
       current.stalledUntilNanos = 0;
@@ -280,11 +273,14 @@ final class RaftGroup {
   }
 
   /**
-   * Whether a majority would vote for it. A node votes only for a log that is at least as long as its own.
+   * Whether a majority would vote for it. A node votes only for a log that is at least as long as
+   * its own.
    */
   private boolean isElectable(RaftMember member) {
     long votes =
-        members.stream().filter(it -> it.syncedLength <= member.syncedLength && isAvailableTo(it, member)).count();
+        members.stream()
+            .filter(it -> it.syncedLength <= member.syncedLength && isAvailableTo(it, member))
+            .count();
     return hasQuorum(member) && votes * 2 > members.size();
   }
 
@@ -310,9 +306,7 @@ final class RaftGroup {
     }
   }
 
-  /**
-   * Replaces all nodes, which are lost permanently, by new ones that start from a backup.
-   */
+  /** Replaces all nodes, which are lost permanently, by new ones that start from a backup. */
   void restore(CoordinatorState backup) {
     pending = new ArrayDeque<>();
     leader = null;

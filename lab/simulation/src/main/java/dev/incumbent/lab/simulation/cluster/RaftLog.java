@@ -11,12 +11,11 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * The committed entries, with the result of applying each. The production state machine applies each entry once for all nodes, because it is deterministic.
+ * The committed entries, with the result of applying each. The production state machine applies
+ * each entry once for all nodes, because it is deterministic.
  */
 final class RaftLog {
-  /**
-   * One committed entry and the state after it. {@code applied} is empty for a leader's no-op.
-   */
+  /** One committed entry and the state after it. {@code applied} is empty for a leader's no-op. */
   record Committed(List<ApplyResult> applied, CoordinatorState state) {}
 
   private final CoordinatorStateMachine machine;
@@ -29,9 +28,7 @@ final class RaftLog {
     initial = machine.state();
   }
 
-  /**
-   * The number of committed entries.
-   */
+  /** The number of committed entries. */
   long length() {
     return entries.size();
   }
@@ -59,24 +56,18 @@ final class RaftLog {
     return applied;
   }
 
-  /**
-   * Appends the no-op with which a new leader starts its term.
-   */
+  /** Appends the no-op with which a new leader starts its term. */
   void appendNoOp() {
     entries.add(new Committed(List.of(), machine.state()));
   }
 
-  /**
-   * Discards the entries after that position, although they were committed.
-   */
+  /** Discards the entries after that position, although they were committed. */
   void truncateAfter(long position) {
     machine.restore(stateAt(position));
     entries.subList((int) position, entries.size()).clear();
   }
 
-  /**
-   * Starts an empty log for a new cluster, from a backup of that state.
-   */
+  /** Starts an empty log for a new cluster, from a backup of that state. */
   void restore(CoordinatorState snapshot, long nowMillis) {
     // Every backup counts as taken at the start of the run, at wall-clock time 0.
     Backup backup = new Backup(new Backup.Origin(SimWorld.CLUSTER_ID, 0), snapshot);

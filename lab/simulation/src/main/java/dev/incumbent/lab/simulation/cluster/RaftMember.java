@@ -5,34 +5,25 @@ import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.ArrayList;
 import java.util.List;
 
-/**
- * One node's state in the Raft model.
- */
+/** One node's state in the Raft model. */
 final class RaftMember {
   private final SimNode node;
 
-  /**
-   * The number of log entries that are synced to its disk.
-   */
+  /** The number of log entries that are synced to its disk. */
   long syncedLength;
 
-  /**
-   * The number of entries that it has applied, or is scheduled to apply, since it started.
-   */
+  /** The number of entries that it has applied, or is scheduled to apply, since it started. */
   long appliedLength;
 
-  /**
-   * When the last of those entries is applied.
-   */
+  /** When the last of those entries is applied. */
   long appliedAtNanos;
 
-  /**
-   * The term that it believes it leads; 0 if none.
-   */
+  /** The term that it believes it leads; 0 if none. */
   long leaderTerm;
 
   /**
-   * The entries submitted to it that it has not committed. When it steps down, they fail with an unknown outcome.
+   * The entries submitted to it that it has not committed. When it steps down, they fail with an
+   * unknown outcome.
    */
   final List<LogEntry> unanswered = new ArrayList<>();
 
@@ -41,9 +32,7 @@ final class RaftMember {
   boolean notifiedQuorum;
   long applyLagNanos;
 
-  /**
-   * Until when its log delays the entries submitted in this term.
-   */
+  /** Until when its log delays the entries submitted in this term. */
   long stalledUntilNanos;
 
   RaftMember(SimNode node) {
@@ -58,9 +47,7 @@ final class RaftMember {
     return node.machine();
   }
 
-  /**
-   * Discards everything that is not on disk.
-   */
+  /** Discards everything that is not on disk. */
   void clearVolatileState() {
     leaderTerm = 0;
     unanswered.clear();

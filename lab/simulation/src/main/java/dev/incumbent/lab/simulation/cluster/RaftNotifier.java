@@ -8,9 +8,7 @@ import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.Optional;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Delivers the events of the Raft model to the nodes, each after its own delay.
- */
+/** Delivers the events of the Raft model to the nodes, each after its own delay. */
 final class RaftNotifier {
   private static final long QUORUM_LOST_NANOS = 450 * Scheduler.MILLI;
   private static final int SNAPSHOT_GAP = 30;
@@ -25,9 +23,7 @@ final class RaftNotifier {
     this.random = random;
   }
 
-  /**
-   * Makes a member apply the committed entries on its disk, or a snapshot if it is far behind.
-   */
+  /** Makes a member apply the committed entries on its disk, or a snapshot if it is far behind. */
   void catchUp(RaftMember member, boolean isLeader) {
     if (member.syncedLength - member.appliedLength > SNAPSHOT_GAP && !isLeader) {
       installSnapshot(member, member.syncedLength);
@@ -35,7 +31,8 @@ final class RaftNotifier {
     }
     while (member.appliedLength < member.syncedLength) {
       RaftLog.Committed next = group.log().get(++member.appliedLength);
-      long lagNanos = isLeader ? random.between(0, Scheduler.MILLI) : random.between(1, 50) * Scheduler.MILLI;
+      long lagNanos =
+          isLeader ? random.between(0, Scheduler.MILLI) : random.between(1, 50) * Scheduler.MILLI;
       scheduleApply(member, lagNanos);
       next.applied()
           .forEach(
@@ -56,9 +53,7 @@ final class RaftNotifier {
     member.appliedAtNanos = Math.max(member.appliedAtNanos, atNanos);
   }
 
-  /**
-   * Replaces the member's state by a snapshot at that position.
-   */
+  /** Replaces the member's state by a snapshot at that position. */
   void installSnapshot(RaftMember member, long position) {
     world.tally.count(Exercised.SNAPSHOT);
     member.appliedLength = position;
@@ -91,9 +86,7 @@ final class RaftNotifier {
     member.leaderTerm = term;
   }
 
-  /**
-   * Notifies a deposed leader after a delay, unless it has regained its quorum by then.
-   */
+  /** Notifies a deposed leader after a delay, unless it has regained its quorum by then. */
   void depose(RaftMember member, long term) {
     boolean hearsSoon = group.leader() != null && group.hasQuorum(member);
     long delayMillis = hearsSoon ? random.between(1, 100) : random.between(100, 3_000);
@@ -125,9 +118,7 @@ final class RaftNotifier {
     }
   }
 
-  /**
-   * Notifies each running node of the leader and the quorum, as far as it can observe them.
-   */
+  /** Notifies each running node of the leader and the quorum, as far as it can observe them. */
   void notifyMembers() {
     for (RaftMember member : group.members()) {
       if (member.machine().isRunning()) {
@@ -172,9 +163,7 @@ final class RaftNotifier {
             });
   }
 
-  /**
-   * No node can win the election, so each node that cannot hear a leader forgets it.
-   */
+  /** No node can win the election, so each node that cannot hear a leader forgets it. */
   void onFailedElection() {
     RaftMember leader = group.leader();
     for (RaftMember member : group.members()) {

@@ -15,9 +15,7 @@ import java.util.Arrays;
 import java.util.Iterator;
 import java.util.List;
 
-/**
- * Serializes backups as a node does, and reads them as an operator's tools do.
- */
+/** Serializes backups as a node does, and reads them as an operator's tools do. */
 public final class SimBackups {
   /** Small, so that a backup of a small world has several pieces. */
   private static final int PIECE_BYTES = 512;

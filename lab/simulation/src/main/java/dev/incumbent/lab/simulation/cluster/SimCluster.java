@@ -11,9 +11,7 @@ import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.List;
 import java.util.Optional;
 
-/**
- * The built-in cluster as a coordinator: production nodes on a model of Raft.
- */
+/** The built-in cluster as a coordinator: production nodes on a model of Raft. */
 public final class SimCluster implements SimCoordinator {
   private final SimWorld world;
   private final RaftGroup group;

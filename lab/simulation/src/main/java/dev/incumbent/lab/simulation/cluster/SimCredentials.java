@@ -23,7 +23,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * Checks S-13. In every tenth cluster, each process has an administrator's credential in its own name. Throughout the faults, a stranger sends the nodes requests that its credential does not permit. A node must deny each in the same step, and the other invariants must hold as usual.
+ * Checks S-13. In every tenth cluster, each process has an administrator's credential in its own
+ * name. Throughout the faults, a stranger sends the nodes requests that its credential does not
+ * permit. A node must deny each in the same step, and the other invariants must hold as usual.
  */
 public final class SimCredentials {
   private static final Principal STRANGER =
@@ -78,7 +80,8 @@ public final class SimCredentials {
     var unused = send(node, new ClientMessage.Hello(WireFormat.VERSION, Optional.empty()));
     requireDenied(node, new ClientMessage.Read(1, new Query.Backup(), true));
     SessionId ownSession = new SessionOwner(STRANGER.name()).newSession(random);
-    Operation pause = new Operation.Operate(SimApplication.electionName(0), new OperatorAct.Pause());
+    Operation pause =
+        new Operation.Operate(SimApplication.electionName(0), new OperatorAct.Pause());
     requireDenied(node, new ClientMessage.Request(ownSession, 1, 0, pause));
     Optional.ofNullable(world.processes.get(random.index(world.processes.size())).client())
         .flatMap(SimClient::session)

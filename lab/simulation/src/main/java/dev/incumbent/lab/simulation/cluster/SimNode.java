@@ -21,7 +21,8 @@ import java.util.TreeMap;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One cluster node. It hosts the production {@link SessionHost}, and performs its actions as a real node does.
+ * One cluster node. It hosts the production {@link SessionHost}, and performs its actions as a real
+ * node does.
  */
 public final class SimNode {
   private final SimWorld world;
@@ -59,14 +60,16 @@ public final class SimNode {
     return machine + ":1";
   }
 
-  /**
-   * Starts the node with only its durable state.
-   */
+  /** Starts the node with only its durable state. */
   void start(StateView initial) {
     machine.start();
     HostPorts ports =
         new HostPorts(
-            random, machine.clock()::wallMillis, NoCounters.INSTANCE, this::view, SimBackups::pieces);
+            random,
+            machine.clock()::wallMillis,
+            NoCounters.INSTANCE,
+            this::view,
+            SimBackups::pieces);
     HostConfig config =
         new HostConfig(name(), SimWorld.CLUSTER_ID, WireFormat.VERSION, HostLimits.defaults());
     host = new SessionHost(config, ports, initial);
@@ -90,16 +93,12 @@ public final class SimNode {
     peers.onCrash(peersNotice);
   }
 
-  /**
-   * Delivers an event to the host now.
-   */
+  /** Delivers an event to the host now. */
   void deliver(HostEvent original) {
     var unused = handle(original);
   }
 
-  /**
-   * Delivers an event to the host now, and returns the actions that it performed.
-   */
+  /** Delivers an event to the host now, and returns the actions that it performed. */
   List<HostAction> handle(HostEvent original) {
     SessionHost running = host;
     if (running == null) {
@@ -115,9 +114,7 @@ public final class SimNode {
     return performed;
   }
 
-  /**
-   * Omits the state, whose {@code toString} is an identity hash that would change the digest.
-   */
+  /** Omits the state, whose {@code toString} is an identity hash that would change the digest. */
   private static String describe(HostEvent event) {
     if (event instanceof HostEvent.EntryApplied applied) {
       return "EntryApplied[" + applied.applied() + "]";
@@ -127,7 +124,8 @@ public final class SimNode {
 
   void onStreamOpened(SimStream stream) {
     streams.put(stream.id(), stream);
-    deliver(new HostEvent.StreamOpened(stream.id(), SimCredentials.of(world, stream.processName())));
+    deliver(
+        new HostEvent.StreamOpened(stream.id(), SimCredentials.of(world, stream.processName())));
   }
 
   void onStreamClosed(SimStream stream, boolean byClient) {

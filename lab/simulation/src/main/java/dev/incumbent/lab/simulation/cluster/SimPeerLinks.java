@@ -10,7 +10,8 @@ import java.util.List;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One node's streams to other nodes: its outgoing stream to the Raft leader, and the incoming streams of its followers.
+ * One node's streams to other nodes: its outgoing stream to the Raft leader, and the incoming
+ * streams of its followers.
  */
 final class SimPeerLinks {
   private final SimWorld world;
@@ -24,9 +25,7 @@ final class SimPeerLinks {
     this.self = self;
   }
 
-  /**
-   * A stream on which the connecting node sends, and the accepting node replies.
-   */
+  /** A stream on which the connecting node sends, and the accepting node replies. */
   private final class Link {
     private final SimNode to;
     private final SimNetwork.Pipe requests;
@@ -77,9 +76,7 @@ final class SimPeerLinks {
     }
   }
 
-  /**
-   * Connects to the new Raft leader, unless it is unknown (null) or this node itself.
-   */
+  /** Connects to the new Raft leader, unless it is unknown (null) or this node itself. */
   void setLeader(@Nullable SimNode known) {
     SimNode other = known == self ? null : known;
     if (other == leader) {
@@ -105,7 +102,8 @@ final class SimPeerLinks {
     if (message instanceof PeerMessage.Confirmed) {
       for (Link link : incoming) {
         if (link.from().name().equals(node)) {
-          link.replies.send(() -> link.from().deliver(new HostEvent.PeerReceived(self.name(), message)));
+          link.replies.send(
+              () -> link.from().deliver(new HostEvent.PeerReceived(self.name(), message)));
         }
       }
     } else if (outgoing != null && outgoing.established && outgoing.to.name().equals(node)) {
@@ -146,9 +144,7 @@ final class SimPeerLinks {
     }
   }
 
-  /**
-   * The node crashed. Its peers notice immediately, or later from their keepalive probes.
-   */
+  /** The node crashed. Its peers notice immediately, or later from their keepalive probes. */
   void onCrash(boolean peersNotice) {
     long delayNanos = peersNotice ? world.network.delayNanos() : 8_000 * Scheduler.MILLI;
     for (Link link : incoming) {

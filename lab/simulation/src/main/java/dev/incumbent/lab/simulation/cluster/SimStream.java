@@ -11,7 +11,9 @@ import dev.incumbent.lab.simulation.runtime.Scheduler;
 import dev.incumbent.lab.simulation.runtime.SimNetwork;
 
 /**
- * A client's stream to a node. It is ordered in both directions until either side closes it or crashes. The other side learns of the end after all earlier messages or, if nothing signals it, much later from its own keepalive probes.
+ * A client's stream to a node. It is ordered in both directions until either side closes it or
+ * crashes. The other side learns of the end after all earlier messages or, if nothing signals it,
+ * much later from its own keepalive probes.
  */
 public final class SimStream {
   private static final long CLIENT_PROBE_NANOS = 8_000 * Scheduler.MILLI;
@@ -37,7 +39,9 @@ public final class SimStream {
     if (node.machine().isUp()) {
       upstream.send(() -> node.onStreamOpened(this));
     } else if (world.network.areConnected(client.machine(), node.machine())) {
-      client.machine().after(world.network.delayNanos(), () -> disconnectClient("connection refused"));
+      client
+          .machine()
+          .after(world.network.delayNanos(), () -> disconnectClient("connection refused"));
     }
   }
 
@@ -71,9 +75,7 @@ public final class SimStream {
     downstream.send(() -> client.receive(connection, message));
   }
 
-  /**
-   * The client closes the stream, and the node is notified.
-   */
+  /** The client closes the stream, and the node is notified. */
   void closeByClient() {
     if (clientOpen) {
       clientOpen = false;
@@ -82,17 +84,13 @@ public final class SimStream {
     }
   }
 
-  /**
-   * The node closes the stream, after the messages that it has already sent.
-   */
+  /** The node closes the stream, after the messages that it has already sent. */
   void closeByNode() {
     downstream.send(() -> disconnectClient("the node ended the stream"));
     node.machine().after(0, () -> node.onStreamClosed(this, false));
   }
 
-  /**
-   * The client's process crashed.
-   */
+  /** The client's process crashed. */
   void onClientCrash(boolean peerNotices) {
     clientOpen = false;
     downstream.close();
@@ -103,9 +101,7 @@ public final class SimStream {
     }
   }
 
-  /**
-   * The node's process crashed.
-   */
+  /** The node's process crashed. */
   void onNodeCrash(boolean peerNotices) {
     upstream.close();
     if (peerNotices) {
@@ -115,12 +111,11 @@ public final class SimStream {
     }
   }
 
-  /**
-   * The network resets the stream. Each side notices immediately, or at its next probe.
-   */
+  /** The network resets the stream. Each side notices immediately, or at its next probe. */
   void reset(boolean seenByClient, boolean seenByNode) {
     world.tally.count(Exercised.RESET);
-    node.machine().after(seenByNode ? 0 : NODE_PROBE_NANOS, () -> node.onStreamClosed(this, seenByNode));
+    node.machine()
+        .after(seenByNode ? 0 : NODE_PROBE_NANOS, () -> node.onStreamClosed(this, seenByNode));
     client
         .machine()
         .after(seenByClient ? 0 : CLIENT_PROBE_NANOS, () -> disconnectClient("connection reset"));

@@ -30,7 +30,9 @@ public record LabRun(
     Testbed testbed = algorithm.testbed(seed, fenced, failure);
     ElectionTrace trace = testbed.trace();
     long atMillis = SeededRandom.of(seed, "failure").between(10_000, 11_000);
-    trace.scheduler().at(atMillis * Scheduler.MILLI, () -> failure.inject(testbed, lastElected(trace)));
+    trace
+        .scheduler()
+        .at(atMillis * Scheduler.MILLI, () -> failure.inject(testbed, lastElected(trace)));
     testbed.run();
     return checked(algorithm.termName(), Testbed.CANDIDATES, Quorums.SINGLE, trace);
   }

@@ -49,7 +49,8 @@ final class ModelTestbed implements Testbed {
   /** Adds a node at a site. Its id is the number of nodes before it. */
   ModelTestbed add(int site, BiFunction<ModelTestbed, Integer, ModelNode> factory) {
     int id = hosts.size();
-    SimMachine machine = new SimMachine(id, "n" + (id + 1), scheduler, new SimClock(scheduler, 0, 0, 0));
+    SimMachine machine =
+        new SimMachine(id, "n" + (id + 1), scheduler, new SimClock(scheduler, 0, 0, 0));
     hosts.add(new Host(factory.apply(this, id), site, machine, new Work(id)));
     return this;
   }

@@ -52,8 +52,7 @@ final class ProductionTestbed implements Testbed {
    * @param withinRateBound false if the failure breaks the assumption about clock rates, which
    *     turns off the simulator's invariants that depend on it
    */
-  ProductionTestbed(
-      long seed, Revocation revocation, boolean fenced, boolean withinRateBound) {
+  ProductionTestbed(long seed, Revocation revocation, boolean fenced, boolean withinRateBound) {
     this.fenced = fenced;
     SimScenario.Shape shape =
         new SimScenario.Shape(

@@ -11,9 +11,7 @@ import java.util.ArrayList;
 import java.util.List;
 import org.jspecify.annotations.Nullable;
 
-/**
- * Injects the faults of a scenario's schedule, and heals them.
- */
+/** Injects the faults of a scenario's schedule, and heals them. */
 public final class FaultInjector {
   private final SimWorld world;
   private final SimOperator operators;
@@ -52,9 +50,7 @@ public final class FaultInjector {
     }
   }
 
-  /**
-   * Runs a task after the fault's duration, unless all faults were healed before.
-   */
+  /** Runs a task after the fault's duration, unless all faults were healed before. */
   public void whenFaultEnds(SimFault fault, Runnable task) {
     world.scheduler.after(
         fault.millis() * Scheduler.MILLI,
@@ -70,9 +66,7 @@ public final class FaultInjector {
     return all.get(index % all.size());
   }
 
-  /**
-   * The coordinator's machines, followed by those of the processes.
-   */
+  /** The coordinator's machines, followed by those of the processes. */
   private List<SimMachine> machines() {
     List<SimMachine> all = new ArrayList<>(world.coordinator.machines());
     world.processes.forEach(process -> all.add(process.machine()));
@@ -122,9 +116,7 @@ public final class FaultInjector {
     world.coordinator.connectivityChanged();
   }
 
-  /**
-   * Cuts both directions of a link, except in a quarter of the faults, which cut only one.
-   */
+  /** Cuts both directions of a link, except in a quarter of the faults, which cut only one. */
   public void partition(SimMachine one, SimMachine other, SimFault fault) {
     cut(one, other, fault);
     if (fault.detail() % 4 > 0) {
@@ -171,9 +163,7 @@ public final class FaultInjector {
     }
   }
 
-  /**
-   * Heals every fault, restarts what is down, and resumes paused elections.
-   */
+  /** Heals every fault, restarts what is down, and resumes paused elections. */
   public void healAll() {
     healed = true;
     world.network.setMaxDelay(3 * Scheduler.MILLI);

@@ -13,14 +13,13 @@ import dev.incumbent.lab.simulation.client.SimClient;
 import dev.incumbent.lab.simulation.client.SimProcess;
 import dev.incumbent.lab.simulation.runtime.Scheduler;
 
-/**
- * The operator actions of a fault schedule, each sent through the client of some process.
- */
+/** The operator actions of a fault schedule, each sent through the client of some process. */
 final class SimOperator {
   private static final int RESUME_RETRIES = 8;
 
   /**
-   * One floor in this many is so high that it would exhaust the tokens permanently. The coordinator must reject it, or the election never has a leader again.
+   * One floor in this many is so high that it would exhaust the tokens permanently. The coordinator
+   * must reject it, or the election never has a leader again.
    */
   private static final int MISTYPED_FLOOR_ONE_IN = 4;
 
@@ -90,7 +89,10 @@ final class SimOperator {
     CandidateName successor = new CandidateName("c" + successorNumber);
     world.tally.count(Exercised.HANDOVER);
     if (fault.detail() % 2 == 0) {
-      client.application().calls().change(client, new Operation.RequestHandover(election, successor));
+      client
+          .application()
+          .calls()
+          .change(client, new Operation.RequestHandover(election, successor));
       return;
     }
     long call = client.application().calls().nextCallId();
@@ -109,7 +111,8 @@ final class SimOperator {
   }
 
   /**
-   * Resumes every paused election, and retries each second for a while. A request fails immediately while there is no quorum yet (S-10), and has an unknown outcome if its session has ended.
+   * Resumes every paused election, and retries each second for a while. A request fails immediately
+   * while there is no quorum yet (S-10), and has an unknown outcome if its session has ended.
    */
   void resumeAll() {
     resumeOnce();
@@ -137,9 +140,7 @@ final class SimOperator {
     return world.coordinator.election(election).filter(it -> it.conditions().paused()).isPresent();
   }
 
-  /**
-   * Every process sends the request, because any one of them may be disconnected.
-   */
+  /** Every process sends the request, because any one of them may be disconnected. */
   private void resumeOnce() {
     for (SimProcess process : world.processes) {
       SimClient client = process.client();

@@ -3,12 +3,11 @@ package dev.incumbent.lab.simulation.runtime;
 import java.util.PriorityQueue;
 
 /**
- * Virtual time. Runs tasks one at a time in the order of their times, and tasks with equal times in the order in which they were scheduled.
+ * Virtual time. Runs tasks one at a time in the order of their times, and tasks with equal times in
+ * the order in which they were scheduled.
  */
 public final class Scheduler {
-  /**
-   * One millisecond in nanoseconds, the unit of virtual time.
-   */
+  /** One millisecond in nanoseconds, the unit of virtual time. */
   public static final long MILLI = 1_000_000;
 
   private record Task(long atNanos, long sequence, Runnable action) implements Comparable<Task> {
@@ -28,9 +27,7 @@ public final class Scheduler {
     return now;
   }
 
-  /**
-   * The number of tasks that have run.
-   */
+  /** The number of tasks that have run. */
   public long executedCount() {
     return executedCount;
   }
@@ -43,9 +40,7 @@ public final class Scheduler {
     at(now + nanos, action);
   }
 
-  /**
-   * Runs every task that is due by that time.
-   */
+  /** Runs every task that is due by that time. */
   public void runUntil(long nanos) {
     boolean more = true;
     while (more) {
@@ -53,9 +48,7 @@ public final class Scheduler {
     }
   }
 
-  /**
-   * Runs the next task unless it is due after {@code untilNanos}. Returns whether a task ran.
-   */
+  /** Runs the next task unless it is due after {@code untilNanos}. Returns whether a task ran. */
   public boolean step(long untilNanos) {
     Task next = queue.peek();
     if (next == null || next.atNanos > untilNanos) {

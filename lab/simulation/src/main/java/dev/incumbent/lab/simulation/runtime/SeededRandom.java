@@ -3,7 +3,8 @@ package dev.incumbent.lab.simulation.runtime;
 import dev.incumbent.time.RandomSource;
 
 /**
- * Random numbers derived from the seed (SplitMix64). Each component of a world has its own stream. Scripted runs use the subclass {@link MidpointRandom}.
+ * Random numbers derived from the seed (SplitMix64). Each component of a world has its own stream.
+ * Scripted runs use the subclass {@link MidpointRandom}.
  */
 public class SeededRandom implements RandomSource {
   private static final long GOLDEN_GAMMA = 0x9E3779B97F4A7C15L;
@@ -15,7 +16,8 @@ public class SeededRandom implements RandomSource {
   }
 
   /**
-   * An independent stream that depends only on the seed and the label. Renaming a label therefore changes the run of every seed.
+   * An independent stream that depends only on the seed and the label. Renaming a label therefore
+   * changes the run of every seed.
    */
   public static SeededRandom of(long seed, String label) {
     return new SeededRandom(mix(seed * GOLDEN_GAMMA + label.hashCode()));
@@ -27,9 +29,7 @@ public class SeededRandom implements RandomSource {
     return mix(state);
   }
 
-  /**
-   * A value from {@code low} to {@code high}, inclusive.
-   */
+  /** A value from {@code low} to {@code high}, inclusive. */
   public long between(long low, long high) {
     return low + nextLong(high - low + 1);
   }

@@ -3,7 +3,8 @@ package dev.incumbent.lab.simulation.runtime;
 import dev.incumbent.core.session.ClockReading;
 
 /**
- * One machine's clocks: a monotonic clock with its own origin and rate, and a wall clock that can jump. "Real" time is the scheduler's.
+ * One machine's clocks: a monotonic clock with its own origin and rate, and a wall clock that can
+ * jump. "Real" time is the scheduler's.
  */
 public final class SimClock {
   private static final long MILLION = 1_000_000;
@@ -32,9 +33,7 @@ public final class SimClock {
     return realNanos + realNanos / MILLION * ppm + realNanos % MILLION * ppm / MILLION;
   }
 
-  /**
-   * The earliest real time at which the monotonic clock reads at least {@code nanos}.
-   */
+  /** The earliest real time at which the monotonic clock reads at least {@code nanos}. */
   public long realTimeAt(long nanos) {
     long elapsed = nanos - origin;
     long realNanos = elapsed - (long) ((double) elapsed * ppm / (MILLION + ppm));

@@ -3,7 +3,8 @@ package dev.incumbent.lab.simulation.runtime;
 import java.util.ArrayDeque;
 
 /**
- * The machine of one process or node. While it is paused, its tasks queue up in order. When it crashes, its pending tasks are dropped.
+ * The machine of one process or node. While it is paused, its tasks queue up in order. When it
+ * crashes, its pending tasks are dropped.
  */
 public final class SimMachine {
   private final int number;
@@ -35,16 +36,12 @@ public final class SimMachine {
     return up;
   }
 
-  /**
-   * Whether it is up and not paused.
-   */
+  /** Whether it is up and not paused. */
   public boolean isRunning() {
     return up && !paused;
   }
 
-  /**
-   * When it last started or resumed.
-   */
+  /** When it last started or resumed. */
   public long runningSinceNanos() {
     return runningSinceNanos;
   }
@@ -67,9 +64,7 @@ public final class SimMachine {
     paused = up;
   }
 
-  /**
-   * Ends a pause, starting with the tasks that arrived during it.
-   */
+  /** Ends a pause, starting with the tasks that arrived during it. */
   public void resume() {
     if (!paused) {
       return;
@@ -81,9 +76,7 @@ public final class SimMachine {
     }
   }
 
-  /**
-   * Runs a task now, or when the machine resumes. Drops it if the machine is down.
-   */
+  /** Runs a task now, or when the machine resumes. Drops it if the machine is down. */
   void run(Runnable task) {
     if (paused) {
       deferred.add(task);
@@ -92,9 +85,7 @@ public final class SimMachine {
     }
   }
 
-  /**
-   * Runs a task after that much real time, unless the machine crashes first.
-   */
+  /** Runs a task after that much real time, unless the machine crashes first. */
   public void after(long nanos, Runnable task) {
     at(scheduler.now() + nanos, task);
   }

@@ -5,7 +5,9 @@ import java.util.ArrayList;
 import java.util.List;
 
 /**
- * Ordered one-way pipes between machines, and the directions that are cut. A message sent across a cut is buffered, and arrives in order when the cut heals, as with TCP until one side closes the connection.
+ * Ordered one-way pipes between machines, and the directions that are cut. A message sent across a
+ * cut is buffered, and arrives in order when the cut heals, as with TCP until one side closes the
+ * connection.
  */
 public final class SimNetwork {
   private final Scheduler scheduler;
@@ -20,9 +22,7 @@ public final class SimNetwork {
     cut = new boolean[machines][machines];
   }
 
-  /**
-   * One direction of a connection between two machines.
-   */
+  /** One direction of a connection between two machines. */
   public final class Pipe {
     private final SimMachine from;
     private final SimMachine to;
@@ -35,9 +35,7 @@ public final class SimNetwork {
       this.to = to;
     }
 
-    /**
-     * Runs {@code onArrival} on the receiving machine, unless the pipe is closed first.
-     */
+    /** Runs {@code onArrival} on the receiving machine, unless the pipe is closed first. */
     public void send(Runnable onArrival) {
       if (closed) {
         return;
@@ -56,9 +54,7 @@ public final class SimNetwork {
       }
     }
 
-    /**
-     * Closes the pipe, and drops the messages in flight.
-     */
+    /** Closes the pipe, and drops the messages in flight. */
     public void close() {
       if (!closed) {
         closed = true;
@@ -82,9 +78,7 @@ public final class SimNetwork {
     return pipe;
   }
 
-  /**
-   * A random message latency. One message in 64 takes 20 times as long.
-   */
+  /** A random message latency. One message in 64 takes 20 times as long. */
   public long delayNanos() {
     long nanos = random.between(Scheduler.MILLI / 10, maxDelayNanos);
     return random.nextLong(64) == 0 ? nanos * 20 : nanos;
@@ -98,9 +92,7 @@ public final class SimNetwork {
     return cut[from.number()][to.number()];
   }
 
-  /**
-   * Whether neither direction is cut.
-   */
+  /** Whether neither direction is cut. */
   public boolean areConnected(SimMachine a, SimMachine b) {
     return !isCut(a, b) && !isCut(b, a);
   }

@@ -7,7 +7,9 @@ import java.util.Locale;
 import java.util.function.Supplier;
 
 /**
- * The event log of a run. It keeps the last lines for the report of a violation, and hashes all lines into a digest by which two runs are compared. A line's text is built lazily, because a clean soak never needs it.
+ * The event log of a run. It keeps the last lines for the report of a violation, and hashes all
+ * lines into a digest by which two runs are compared. A line's text is built lazily, because a
+ * clean soak never needs it.
  */
 public final class Trace {
   private static final int KEPT_LINES = 60;
@@ -28,9 +30,7 @@ public final class Trace {
     this.full = full;
   }
 
-  /**
-   * Records one line. {@code text} must return the same whenever it is evaluated.
-   */
+  /** Records one line. {@code text} must return the same whenever it is evaluated. */
   public void record(Object source, int kind, Supplier<String> text) {
     hash(scheduler.now());
     hash(kind);
@@ -58,7 +58,11 @@ public final class Trace {
         .map(
             line ->
                 String.format(
-                    Locale.ROOT, "%10.3f ms %s %s", line.atNanos / 1e6, line.source, line.text.get()))
+                    Locale.ROOT,
+                    "%10.3f ms %s %s",
+                    line.atNanos / 1e6,
+                    line.source,
+                    line.text.get()))
         .toList();
   }
 }

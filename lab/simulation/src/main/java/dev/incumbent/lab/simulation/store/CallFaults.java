@@ -7,33 +7,19 @@ import dev.incumbent.lab.simulation.runtime.SimMachine;
 import java.util.EnumMap;
 import java.util.TreeMap;
 
-/**
- * The faults that currently affect calls to the store, and when each of them ends.
- */
+/** The faults that currently affect calls to the store, and when each of them ends. */
 final class CallFaults {
-  /**
-   * The outcome of a call. {@code STALE} applies to reads, and the other faults to writes.
-   */
+  /** The outcome of a call. {@code STALE} applies to reads, and the other faults to writes. */
   enum Outcome {
-    /**
-     * The call is executed and answered.
-     */
+    /** The call is executed and answered. */
     NORMAL,
-    /**
-     * The write takes effect, but its reply is lost.
-     */
+    /** The write takes effect, but its reply is lost. */
     REPLY_LOST,
-    /**
-     * The write gets no reply, and takes effect later or never.
-     */
+    /** The write gets no reply, and takes effect later or never. */
     LATE,
-    /**
-     * The write is not executed, and is answered with a version conflict.
-     */
+    /** The write is not executed, and is answered with a version conflict. */
     CONFLICT,
-    /**
-     * The read returns the version before the last change.
-     */
+    /** The read returns the version before the last change. */
     STALE
   }
 
@@ -47,9 +33,7 @@ final class CallFaults {
     this.world = world;
   }
 
-  /**
-   * For that long, half of the process's calls have that outcome.
-   */
+  /** For that long, half of the process's calls have that outcome. */
   void inject(SimMachine process, Outcome outcome, long millis) {
     untilNanos
         .computeIfAbsent(process.number(), number -> new EnumMap<>(Outcome.class))
@@ -61,9 +45,7 @@ final class CallFaults {
     slowUntilNanos = nanosAfter(millis);
   }
 
-  /**
-   * For that long, every call is rejected immediately.
-   */
+  /** For that long, every call is rejected immediately. */
   void rejectCalls(long millis) {
     rejectUntilNanos = nanosAfter(millis);
   }
@@ -99,11 +81,10 @@ final class CallFaults {
     return Outcome.NORMAL;
   }
 
-  /**
-   * The store's latency before it executes a call, and again before it replies.
-   */
+  /** The store's latency before it executes a call, and again before it replies. */
   long delayNanos(SeededRandom random) {
-    long maxDelayNanos = isBefore(slowUntilNanos) ? maxDelayMillis * Scheduler.MILLI : Scheduler.MILLI;
+    long maxDelayNanos =
+        isBefore(slowUntilNanos) ? maxDelayMillis * Scheduler.MILLI : Scheduler.MILLI;
     return random.between(Scheduler.MILLI / 20, maxDelayNanos);
   }
 }

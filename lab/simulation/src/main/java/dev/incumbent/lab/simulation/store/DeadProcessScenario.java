@@ -20,21 +20,20 @@ import java.util.Optional;
 import java.util.function.BooleanSupplier;
 
 /**
- * Crashes processes so that their entries stay in a record, and checks the time bound of L-1. It runs on a store after all faults have healed, so nothing else can explain a delay.
+ * Crashes processes so that their entries stay in a record, and checks the time bound of L-1. It
+ * runs on a store after all faults have healed, so nothing else can explain a delay.
  *
- * <p>Each schedule starts with a holder, and a standby in a crash loop. Then the holder crashes, and only one kind of process is left to clean up: a live standby, short-lived callers, or an operator.
+ * <p>Each schedule starts with a holder, and a standby in a crash loop. Then the holder crashes,
+ * and only one kind of process is left to clean up: a live standby, short-lived callers, or an
+ * operator.
  */
 public final class DeadProcessScenario {
   private static final long STEP_MILLIS = 10;
 
-  /**
-   * The allowance for the store calls and messages of one step.
-   */
+  /** The allowance for the store calls and messages of one step. */
   private static final long SLACK_MILLIS = 250;
 
-  /**
-   * On a store with stale reads, half of the polls are stale, so more of them are needed.
-   */
+  /** On a store with stale reads, half of the polls are stale, so more of them are needed. */
   private static final int POLLS_IF_STALE = 12;
 
   private final SimWorld world;
@@ -110,12 +109,13 @@ public final class DeadProcessScenario {
   private void standbyTakesOver() {
     joinAsStandby();
     FencingToken deadToken = crashHolder();
-    await("a standby's takeover", takeoverBoundMillis() + lockDelayMillis(), () -> hasLeaderAfter(deadToken));
+    await(
+        "a standby's takeover",
+        takeoverBoundMillis() + lockDelayMillis(),
+        () -> hasLeaderAfter(deadToken));
   }
 
-  /**
-   * Each caller exits as soon as it is rejected, and the next one starts a little later.
-   */
+  /** Each caller exits as soon as it is rejected, and the next one starts a little later. */
   private void callersTakeOver(long skewMillis) {
     world.tally.count(Exercised.SHORT_LIVED_CALLERS);
     FencingToken deadToken = crashHolder();
@@ -145,9 +145,7 @@ public final class DeadProcessScenario {
     await("the end of a revoked leadership", takeoverBoundMillis(), () -> token().isEmpty());
   }
 
-  /**
-   * A removal is rejected during a lock delay, so the operator retries it.
-   */
+  /** A removal is rejected during a lock delay, so the operator retries it. */
   private void operatorRemoves() {
     world.tally.count(Exercised.OPERATOR_ALONE);
     crashHolder();
@@ -165,7 +163,8 @@ public final class DeadProcessScenario {
   }
 
   /**
-   * The bound of L-1: the lease, two turns however many waiters are dead, and the polls that detect it.
+   * The bound of L-1: the lease, two turns however many waiters are dead, and the polls that detect
+   * it.
    */
   private long takeoverBoundMillis() {
     return shape.ttlMillis() + 2 * turnMillis() + pollsMillis();
@@ -180,7 +179,8 @@ public final class DeadProcessScenario {
   }
 
   private long pollsMillis() {
-    long pollMillis = Math.max(store.pollMillis(), store.pushesChanges() ? shape.ttlMillis() / 4 : 0);
+    long pollMillis =
+        Math.max(store.pollMillis(), store.pushesChanges() ? shape.ttlMillis() / 4 : 0);
     return pollMillis * (store.staleReads() ? POLLS_IF_STALE : 1) + SLACK_MILLIS;
   }
 

@@ -28,17 +28,15 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The private node of a process whose coordinator is a store. It hosts the production {@link RecordCoordinator}, and performs its actions as the real client's thread does. It runs in the client's process, so the two cannot be partitioned, and crash together.
+ * The private node of a process whose coordinator is a store. It hosts the production {@link
+ * RecordCoordinator}, and performs its actions as the real client's thread does. It runs in the
+ * client's process, so the two cannot be partitioned, and crash together.
  */
 public final class PrivateNode implements SimTransport {
-  /**
-   * The last version and the largest token that the host has seen of a record.
-   */
+  /** The last version and the largest token that the host has seen of a record. */
   private record SeenRecord(long version, long largestToken) {}
 
-  /**
-   * The election that a store call is for, and the record that it writes, if any.
-   */
+  /** The election that a store call is for, and the record that it writes, if any. */
   private record CallTarget(ElectionName election, Optional<StoredRecord> written) {}
 
   private final SimWorld world;
@@ -87,17 +85,13 @@ public final class PrivateNode implements SimTransport {
     return replies;
   }
 
-  /**
-   * Whether that is the version of the record that the host saw last.
-   */
+  /** Whether that is the version of the record that the host saw last. */
   public boolean lastSaw(ElectionName name, long version) {
     SeenRecord last = seen.get(name);
     return last != null && last.version() == version;
   }
 
-  /**
-   * Whether the host has ever seen the record, or seen that it does not exist.
-   */
+  /** Whether the host has ever seen the record, or seen that it does not exist. */
   public boolean hasSeen(ElectionName name) {
     return seen.containsKey(name);
   }
@@ -148,9 +142,7 @@ public final class PrivateNode implements SimTransport {
     calls.onCrash();
   }
 
-  /**
-   * Delivers an event to the host now, or when the machine resumes.
-   */
+  /** Delivers an event to the host now, or when the machine resumes. */
   private void deliver(StoreEvent event) {
     machine.after(0, () -> handle(event));
   }
@@ -166,9 +158,7 @@ public final class PrivateNode implements SimTransport {
     scheduleWakeUp();
   }
 
-  /**
-   * I12: the host must not keep asking to be woken while no time passes.
-   */
+  /** I12: the host must not keep asking to be woken while no time passes. */
   private void checkNotSpinning() {
     eventsThisInstant = lastEventNanos == world.scheduler.now() ? eventsThisInstant + 1 : 0;
     lastEventNanos = world.scheduler.now();
@@ -193,7 +183,8 @@ public final class PrivateNode implements SimTransport {
     if (wakeAt.isEmpty()) {
       return;
     }
-    long realNanos = Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
+    long realNanos =
+        Math.max(machine.clock().realTimeAt(wakeAt.getAsLong()), world.scheduler.now());
     if (realNanos != scheduledWakeUpNanos) {
       scheduledWakeUpNanos = realNanos;
       long wakeUp = ++wakeUpCount;
@@ -242,7 +233,9 @@ public final class PrivateNode implements SimTransport {
           new SimStoreCalls.Call(
               call,
               false,
-              () -> new StoreEvent.Read(call, store.readPossiblyStale(name), Optional.of(store.server())),
+              () ->
+                  new StoreEvent.Read(
+                      call, store.readPossiblyStale(name), Optional.of(store.server())),
               () ->
                   new StoreEvent.Read(
                       call, store.readPrevious(name), Optional.of(store.server()))));

@@ -18,7 +18,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * A compare-and-set store as the coordinator, with one versioned record per election. It keeps every acknowledged write until a fault deletes a record or rolls it back.
+ * A compare-and-set store as the coordinator, with one versioned record per election. It keeps
+ * every acknowledged write until a fault deletes a record or rolls it back.
  *
  * <p>Each process has its own {@link PrivateNode}, and processes interact only through this store.
  */
@@ -114,9 +115,7 @@ public final class SimStore implements SimCoordinator {
     return RecordState.decode(name, stored.body());
   }
 
-  /**
-   * The identity of the server that answers. It changes at a failover.
-   */
+  /** The identity of the server that answers. It changes at a failover. */
   String server() {
     return "server " + server;
   }
@@ -125,9 +124,7 @@ public final class SimStore implements SimCoordinator {
     return Optional.ofNullable(records.get(name));
   }
 
-  /**
-   * Reads a record. If the store declares stale reads, half of them return an earlier version.
-   */
+  /** Reads a record. If the store declares stale reads, half of them return an earlier version. */
   Optional<StoredRecord> readPossiblyStale(ElectionName name) {
     boolean stale = world.scenario.shape().store().orElseThrow().staleReads();
     if (!stale || readRandom.chance(50)) {
@@ -136,12 +133,12 @@ public final class SimStore implements SimCoordinator {
     world.tally.count(Exercised.RECORDS_STALE);
     List<Change> history = changes.stream().filter(it -> it.election().equals(name)).toList();
     int versionsBack = (int) readRandom.between(1, readRandom.chance(80) ? 4 : 1 + history.size());
-    return history.size() < versionsBack ? read(name) : history.get(history.size() - versionsBack).before();
+    return history.size() < versionsBack
+        ? read(name)
+        : history.get(history.size() - versionsBack).before();
   }
 
-  /**
-   * Returns the record as it was before its last change.
-   */
+  /** Returns the record as it was before its last change. */
   Optional<StoredRecord> readPrevious(ElectionName name) {
     for (int i = changes.size() - 1; i >= 0; i--) {
       if (changes.get(i).election().equals(name)) {
@@ -158,9 +155,7 @@ public final class SimStore implements SimCoordinator {
         .toList();
   }
 
-  /**
-   * Compares and writes atomically. Returns whether the record was written.
-   */
+  /** Compares and writes atomically. Returns whether the record was written. */
   boolean compareAndSet(Write write) {
     ElectionName name = write.election();
     Optional<StoredRecord> before = read(name);
@@ -192,9 +187,7 @@ public final class SimStore implements SimCoordinator {
     watchers.remove(calls);
   }
 
-  /**
-   * Deletes a record from outside the protocol.
-   */
+  /** Deletes a record from outside the protocol. */
   void delete(ElectionName name) {
     if (read(name).isPresent()) {
       world.invariants.records().onRollback(world, name, read(name), Optional.empty(), false);
@@ -203,17 +196,13 @@ public final class SimStore implements SimCoordinator {
     }
   }
 
-  /**
-   * Fails over to a replica that has only the first {@code replicated} changes.
-   */
+  /** Fails over to a replica that has only the first {@code replicated} changes. */
   void failOver(int replicated) {
     server++;
     rollBack(changes.size() - replicated, true);
   }
 
-  /**
-   * Rolls back the last {@code changeCount} changes, across all records.
-   */
+  /** Rolls back the last {@code changeCount} changes, across all records. */
   void restore(int changeCount) {
     rollBack(changeCount, false);
   }

@@ -20,7 +20,8 @@ import java.util.function.Consumer;
 import java.util.function.Supplier;
 
 /**
- * One process's calls to the store, over several connections. As in a real client, each call completes exactly once, with a reply or a timeout. A call that timed out may still take effect.
+ * One process's calls to the store, over several connections. As in a real client, each call
+ * completes exactly once, with a reply or a timeout. A call that timed out may still take effect.
  */
 final class SimStoreCalls {
   private static final int CONNECTIONS = 3;
@@ -32,7 +33,11 @@ final class SimStoreCalls {
    * @param execute performs the call at the store, and returns its reply
    * @param executeStale returns the reply if a fault makes the call a stale read
    */
-  record Call(long number, boolean isWrite, Supplier<StoreEvent> execute, Supplier<StoreEvent> executeStale) {}
+  record Call(
+      long number,
+      boolean isWrite,
+      Supplier<StoreEvent> execute,
+      Supplier<StoreEvent> executeStale) {}
 
   private final SimWorld world;
   private final SimStore store;
@@ -55,17 +60,13 @@ final class SimStoreCalls {
     store.watch(this);
   }
 
-  /**
-   * The process crashed. The requests that it has sent still arrive.
-   */
+  /** The process crashed. The requests that it has sent still arrive. */
   void onCrash() {
     store.unwatch(this);
     replyPipes.forEach(SimNetwork.Pipe::close);
   }
 
-  /**
-   * Sends a change notification if the store supports them. One in ten is lost.
-   */
+  /** Sends a change notification if the store supports them. One in ten is lost. */
   void notifyOfChange(ElectionName name) {
     SimScenario.StoreShape shape = world.scenario.shape().store().orElseThrow();
     if (shape.pushesChanges() && !store.random().chance(10)) {
@@ -79,12 +80,12 @@ final class SimStoreCalls {
     int connection = store.random().index(CONNECTIONS);
     requestPipes.get(connection).send(() -> onArrival(call, outcome, connection));
     long deadlineNanos = process.clock().nanos() + timeoutNanos();
-    process.at(process.clock().realTimeAt(deadlineNanos), () -> complete(call, noReply(call, "no answer in time")));
+    process.at(
+        process.clock().realTimeAt(deadlineNanos),
+        () -> complete(call, noReply(call, "no answer in time")));
   }
 
-  /**
-   * The same timeout as a real client's.
-   */
+  /** The same timeout as a real client's. */
   private long timeoutNanos() {
     long quarterTtl = world.scenario.shape().timings().ttl().toNanos() / 4;
     return Math.max(MIN_TIMEOUT_NANOS, quarterTtl);
@@ -105,9 +106,7 @@ final class SimStoreCalls {
     answer.ifPresent(it -> store.machine().after(delayNanos, () -> answer(call, connection, it)));
   }
 
-  /**
-   * Executes a call with that outcome. Returns its reply, or empty if there is none.
-   */
+  /** Executes a call with that outcome. Returns its reply, or empty if there is none. */
   private Optional<StoreEvent> executeWithOutcome(Call call, Outcome outcome) {
     return switch (outcome) {
       case NORMAL -> Optional.of(call.execute().get());
@@ -163,9 +162,7 @@ final class SimStoreCalls {
     replyPipes.get(connection).send(() -> complete(call, answer));
   }
 
-  /**
-   * Completes a call. A reply that arrives after the timeout is dropped.
-   */
+  /** Completes a call. A reply that arrives after the timeout is dropped. */
   private void complete(Call call, StoreEvent answer) {
     if (pending.remove(call.number())) {
       replyHandler.accept(answer);

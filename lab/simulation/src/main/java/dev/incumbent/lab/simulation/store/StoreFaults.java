@@ -9,12 +9,11 @@ import dev.incumbent.lab.simulation.fault.FaultInjector;
 import dev.incumbent.lab.simulation.fault.SimFault;
 import dev.incumbent.lab.simulation.store.CallFaults.Outcome;
 
-/**
- * Injects the faults of a compare-and-set store, and of the calls to it.
- */
+/** Injects the faults of a compare-and-set store, and of the calls to it. */
 final class StoreFaults implements SimCoordinator.Faults {
   /**
-   * The limit on rollbacks in one run. Each may require a holder to raise the floor, which is allowed three times an hour.
+   * The limit on rollbacks in one run. Each may require a holder to raise the floor, which is
+   * allowed three times an hour.
    */
   private static final int MAX_ROLLBACKS = 3;
 
@@ -54,9 +53,7 @@ final class StoreFaults implements SimCoordinator.Faults {
     store.callFaults().slowDown(maxDelayMillis, fault.millis());
   }
 
-  /**
-   * The store either rejects every call or does not answer.
-   */
+  /** The store either rejects every call or does not answer. */
   private void makeUnavailable(SimFault fault) {
     world.tally.count(Exercised.RECORDS_UNAVAILABLE);
     if (fault.detail() % 2 == 0) {
@@ -74,7 +71,8 @@ final class StoreFaults implements SimCoordinator.Faults {
   }
 
   /**
-   * Sometimes also crashes every process that had seen the record, so only the fences know its tokens.
+   * Sometimes also crashes every process that had seen the record, so only the fences know its
+   * tokens.
    */
   private void delete(SimFault fault) {
     if (reserveRollback()) {
@@ -87,9 +85,7 @@ final class StoreFaults implements SimCoordinator.Faults {
     }
   }
 
-  /**
-   * Rolls back either the last few writes, as a lossy failover does, or many of them.
-   */
+  /** Rolls back either the last few writes, as a lossy failover does, or many of them. */
   private void restore(SimFault fault) {
     if (reserveRollback()) {
       world.tally.count(Exercised.RECORDS_RESTORED);
@@ -98,9 +94,7 @@ final class StoreFaults implements SimCoordinator.Faults {
     }
   }
 
-  /**
-   * Partitions off the replica, alone or with some of the processes, and then fails over to it.
-   */
+  /** Partitions off the replica, alone or with some of the processes, and then fails over to it. */
   private void partitionAndFailOver(SimFault fault) {
     if (reserveRollback()) {
       int replicated = store.changeCount();
@@ -116,7 +110,8 @@ final class StoreFaults implements SimCoordinator.Faults {
   }
 
   /**
-   * Partitions the store from the processes on the replica's side, or with {@code fromReplica} from the others.
+   * Partitions the store from the processes on the replica's side, or with {@code fromReplica} from
+   * the others.
    */
   private void cutOff(SimFault fault, boolean fromReplica) {
     for (int i = 0; i < world.processes.size(); i++) {

@@ -21,7 +21,9 @@ import java.util.List;
 import java.util.Optional;
 
 /**
- * The administrative requests of one process: status queries, backups, metadata updates, scheduled handovers, and cleanups of fences, predecessors and elections. None of them may violate an invariant or disturb an unrelated leader.
+ * The administrative requests of one process: status queries, backups, metadata updates, scheduled
+ * handovers, and cleanups of fences, predecessors and elections. None of them may violate an
+ * invariant or disturb an unrelated leader.
  */
 public final class AdminWorkload {
   private static final ElectionName SPARE = new ElectionName("spare");
@@ -49,11 +51,14 @@ public final class AdminWorkload {
   }
 
   private void scheduleCleanup() {
-    client.machine().after(cleanupRandom.between(50, 400) * Scheduler.MILLI, this::createOrRemoveSpare);
+    client
+        .machine()
+        .after(cleanupRandom.between(50, 400) * Scheduler.MILLI, this::createOrRemoveSpare);
   }
 
   /**
-   * Campaigns in an unused election, or removes it. The client immediately releases a grant for which it has no candidate.
+   * Campaigns in an unused election, or removes it. The client immediately releases a grant for
+   * which it has no candidate.
    */
   private void createOrRemoveSpare() {
     if (world.faultFree) {
@@ -87,7 +92,9 @@ public final class AdminWorkload {
   private void step() {
     switch (random.index(10)) {
       case 0 -> query(new Query.Elections("", random.chance(50) ? "" : "e1", limit()), false);
-      case 1 -> query(new Query.Election(SimApplication.electionName(random.index(3))), random.chance(50));
+      case 1 ->
+          query(
+              new Query.Election(SimApplication.electionName(random.index(3))), random.chance(50));
       case 2 -> query(new Query.Notable(limit()), random.chance(50));
       case 3 -> query(new Query.NodeStatus(), random.chance(50));
       case 4 -> query(new Query.Backup(), random.chance(30));
@@ -100,9 +107,7 @@ public final class AdminWorkload {
     scheduleStep();
   }
 
-  /**
-   * A page size. It is sometimes 0, which must be rejected.
-   */
+  /** A page size. It is sometimes 0, which must be rejected. */
   private int limit() {
     return (int) random.between(0, 3);
   }
@@ -115,9 +120,7 @@ public final class AdminWorkload {
     calls.read(client, new ClientEvent.Ask(calls.nextCallId(), query, stale, node), answer -> {});
   }
 
-  /**
-   * Changes the metadata that observers see.
-   */
+  /** Changes the metadata that observers see. */
   private void updateMetadata() {
     if (!client.application().candidacies().isEmpty()) {
       long candidacy = client.application().candidacies().firstKey();
@@ -127,9 +130,7 @@ public final class AdminWorkload {
     }
   }
 
-  /**
-   * Schedules a handover to a random candidate, but only while faults are still injected.
-   */
+  /** Schedules a handover to a random candidate, but only while faults are still injected. */
   private void scheduleHandover() {
     if (!world.faultFree && !client.application().candidacies().isEmpty()) {
       long candidacy = client.application().candidacies().firstKey();
@@ -137,15 +138,18 @@ public final class AdminWorkload {
       long millis = random.between(1, 2 * world.scenario.shape().ttlMillis());
       world.tally.count(Exercised.HANDOVER_LATER);
       long call = client.application().calls().nextCallId();
-      client.deliver(new ClientEvent.HandOver(call, candidacy, successor, millis * Scheduler.MILLI));
+      client.deliver(
+          new ClientEvent.HandOver(call, candidacy, successor, millis * Scheduler.MILLI));
     }
   }
 
   /**
-   * Retires a fence, forgets a past leader or confirms its death. Retiring is safe here, because every leader claims this fence anyway.
+   * Retires a fence, forgets a past leader or confirms its death. Retiring is safe here, because
+   * every leader claims this fence anyway.
    */
   private void cleanUpHistory() {
-    ElectionName election = SimApplication.electionName(random.index(world.scenario.shape().elections()));
+    ElectionName election =
+        SimApplication.electionName(random.index(world.scenario.shape().elections()));
     List<ElectionView.Past> past =
         world.coordinator.election(election).map(ElectionView::history).orElse(List.of());
     if (!past.isEmpty()) {

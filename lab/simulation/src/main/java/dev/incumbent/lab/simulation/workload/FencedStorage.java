@@ -17,19 +17,18 @@ import java.util.function.Consumer;
 import org.jspecify.annotations.Nullable;
 
 /**
- * The fenced storage that leaders write to, with one scope per fence. A write is either atomic with its token check, or a transaction. A claim waits for open transactions, and aborts them if they take too long.
+ * The fenced storage that leaders write to, with one scope per fence. A write is either atomic with
+ * its token check, or a transaction. A claim waits for open transactions, and aborts them if they
+ * take too long.
  *
- * <p>A claim is answered through the caller's {@code reply}, which sends the answer back over the network.
+ * <p>A claim is answered through the caller's {@code reply}, which sends the answer back over the
+ * network.
  */
 public final class FencedStorage {
-  /**
-   * How long a claim waits for open transactions before it aborts them.
-   */
+  /** How long a claim waits for open transactions before it aborts them. */
   private static final long EVICT_AFTER_NANOS = 60 * Scheduler.MILLI;
 
-  /**
-   * A write that has passed its token check, but is not committed yet.
-   */
+  /** A write that has passed its token check, but is not committed yet. */
   final class Transaction {
     private final Scope scope;
     private final FencingToken token;
@@ -44,9 +43,7 @@ public final class FencedStorage {
       this.value = value;
     }
 
-    /**
-     * Commits the write, unless it was aborted. Returns whether it took effect.
-     */
+    /** Commits the write, unless it was aborted. Returns whether it took effect. */
     boolean commit() {
       world.listener.onWrite(token, ended);
       if (ended) {
@@ -71,9 +68,7 @@ public final class FencedStorage {
 
   private record WaitingClaim(Claim claim, Consumer<Optional<Failure>> reply) {}
 
-  /**
-   * The state of one fence.
-   */
+  /** The state of one fence. */
   private final class Scope {
     private final String fence;
     private final List<Transaction> transactions = new ArrayList<>();
@@ -156,9 +151,7 @@ public final class FencedStorage {
     scope(fence).claim(claim, reply);
   }
 
-  /**
-   * Checks the token and writes atomically. Returns the failure if the write was rejected.
-   */
+  /** Checks the token and writes atomically. Returns the failure if the write was rejected. */
   public Optional<Failure> write(String fence, FencingToken token, GrantId grant, long value) {
     Scope scope = scope(fence);
     if (!scope.admits(token, grant)) {
@@ -171,10 +164,9 @@ public final class FencedStorage {
     return Optional.empty();
   }
 
-  /**
-   * Checks the token, and opens a transaction that claims wait for. Returns null if rejected.
-   */
-  @Nullable Transaction beginTransaction(String fence, FencingToken token, GrantId grant, long value) {
+  /** Checks the token, and opens a transaction that claims wait for. Returns null if rejected. */
+  @Nullable Transaction beginTransaction(
+      String fence, FencingToken token, GrantId grant, long value) {
     Scope scope = scope(fence);
     if (!scope.admits(token, grant)) {
       world.tally.count(Exercised.STALE_WRITE_REFUSED);
@@ -186,12 +178,12 @@ public final class FencedStorage {
     return transaction;
   }
 
-  /**
-   * Aborts the open transactions of that grant.
-   */
+  /** Aborts the open transactions of that grant. */
   public void abortTransactions(GrantId grant) {
     for (Scope scope : scopes.values()) {
-      List.copyOf(scope.transactions).stream().filter(it -> it.grant.equals(grant)).forEach(Transaction::end);
+      List.copyOf(scope.transactions).stream()
+          .filter(it -> it.grant.equals(grant))
+          .forEach(Transaction::end);
     }
   }
 }

@@ -20,7 +20,8 @@ import java.util.Optional;
 import java.util.TreeMap;
 
 /**
- * One process's client of the cluster's key-value store. It reads random keys, sends the leader's writes, and remembers the versions that it has seen.
+ * One process's client of the cluster's key-value store. It reads random keys, sends the leader's
+ * writes, and remembers the versions that it has seen.
  */
 public final class KeyClient {
   static final int KEYS_PER_ELECTION = 2;
@@ -68,16 +69,12 @@ public final class KeyClient {
     return election + "/" + number;
   }
 
-  /**
-   * The last version seen of a key; 0 if the key does not exist.
-   */
+  /** The last version seen of a key; 0 if the key does not exist. */
   long knownVersion(String key) {
     return versions.getOrDefault(key, 0L);
   }
 
-  /**
-   * Returns a unique value, which identifies a write.
-   */
+  /** Returns a unique value, which identifies a write. */
   String nextValue() {
     return client + " " + client.application().calls().nextCallId();
   }
@@ -131,9 +128,7 @@ public final class KeyClient {
         });
   }
 
-  /**
-   * Reads every key once more, linearizably, so that a node's local state cannot answer.
-   */
+  /** Reads every key once more, linearizably, so that a node's local state cannot answer. */
   public void readBack() {
     for (String key : allKeys()) {
       unansweredReads++;
@@ -150,12 +145,11 @@ public final class KeyClient {
     }
   }
 
-  /**
-   * I11: without faults, reads are answered.
-   */
+  /** I11: without faults, reads are answered. */
   public void checkAllReadsAnswered() {
     if (unansweredReads > 0) {
-      throw new ViolationException("I11", unansweredReads + " last reads of " + client + " got no answer");
+      throw new ViolationException(
+          "I11", unansweredReads + " last reads of " + client + " got no answer");
     }
   }
 }

@@ -13,7 +13,9 @@ import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.OptionalLong;
 
 /**
- * A leader's writes to the cluster's key-value store: puts and deletes under its token, with and without an expected version. It writes once more after its stop, which must be rejected if the leadership has ended.
+ * A leader's writes to the cluster's key-value store: puts and deletes under its token, with and
+ * without an expected version. It writes once more after its stop, which must be rejected if the
+ * leadership has ended.
  */
 public final class KeyWriter {
   private static final Bytes TOO_LARGE = Bytes.copyOf(new byte[64 * 1024 + 1]);
@@ -52,7 +54,8 @@ public final class KeyWriter {
   private void write() {
     KeyClient keys = client.application().keys();
     // Occasionally use a key of the first election, which may be another election's.
-    String election = random.chance(90) ? leadership.election() : SimApplication.electionName(0).value();
+    String election =
+        random.chance(90) ? leadership.election() : SimApplication.electionName(0).value();
     String key = KeyClient.key(election, (int) random.between(1, KeyClient.KEYS_PER_ELECTION));
     OptionalLong version =
         random.chance(40) ? OptionalLong.of(keys.knownVersion(key)) : OptionalLong.empty();

@@ -11,7 +11,9 @@ import dev.incumbent.lab.simulation.runtime.SeededRandom;
 import java.util.List;
 
 /**
- * A leader's work: it repeatedly checks that its leadership is valid, and then writes to the fenced storage. Its process may be paused between the check and the write, and sometimes it does not stop in time.
+ * A leader's work: it repeatedly checks that its leadership is valid, and then writes to the fenced
+ * storage. Its process may be paused between the check and the write, and sometimes it does not
+ * stop in time.
  */
 public final class LeaderWork {
   private final SimWorld world;
@@ -53,16 +55,12 @@ public final class LeaderWork {
     }
   }
 
-  /**
-   * In every tenth seed, work occasionally gives up a valid leadership.
-   */
+  /** In every tenth seed, work occasionally gives up a valid leadership. */
   private boolean givesUp() {
     return !world.faultFree && world.scenario.seed() % 10 == 7 && random.nextLong(40) == 0;
   }
 
-  /**
-   * Sends the write without checking again, whatever has happened since the check.
-   */
+  /** Sends the write without checking again, whatever has happened since the check. */
   private void write() {
     FencingToken token = leadership.token();
     GrantId grant = leadership.promote().grant().grant();
@@ -82,7 +80,8 @@ public final class LeaderWork {
   }
 
   private void writeInTransaction(String fence, FencingToken token, GrantId grant, long value) {
-    FencedStorage.Transaction transaction = world.storage.beginTransaction(fence, token, grant, value);
+    FencedStorage.Transaction transaction =
+        world.storage.beginTransaction(fence, token, grant, value);
     if (transaction == null) {
       client.application().replyFromStorage(() -> onReply(value, false));
       return;
@@ -94,7 +93,8 @@ public final class LeaderWork {
             () ->
                 client
                     .machine()
-                    .after(random.between(0, 30) * Scheduler.MILLI, () -> commit(transaction, value)));
+                    .after(
+                        random.between(0, 30) * Scheduler.MILLI, () -> commit(transaction, value)));
     // Like a database, the storage aborts the transaction of a client that has gone silent.
     world.storage.machine().after(4_000 * Scheduler.MILLI, transaction::end);
   }
@@ -116,9 +116,7 @@ public final class LeaderWork {
     }
   }
 
-  /**
-   * Handles the stop signal. The work returns after a delay, which is long if it is stuck.
-   */
+  /** Handles the stop signal. The work returns after a delay, which is long if it is stuck. */
   public void stop() {
     if (!stopping) {
       stopping = true;

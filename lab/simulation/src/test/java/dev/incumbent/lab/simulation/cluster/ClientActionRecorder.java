@@ -9,9 +9,7 @@ import java.util.Locale;
 import java.util.StringJoiner;
 import java.util.function.Predicate;
 
-/**
- * Writes a transcript line for each notable action of a client's protocol.
- */
+/** Writes a transcript line for each notable action of a client's protocol. */
 final class ClientActionRecorder implements ClientAction.Cases<Boolean> {
   private final Transcript transcript;
   private final SimClient client;
@@ -20,10 +18,14 @@ final class ClientActionRecorder implements ClientAction.Cases<Boolean> {
 
   /**
    * @param frozen whether a leadership's deadline is frozen
-   * @param leaderBecameReady whether these actions respond to a Raft leader that announced it is ready
+   * @param leaderBecameReady whether these actions respond to a Raft leader that announced it is
+   *     ready
    */
   ClientActionRecorder(
-      Transcript transcript, SimClient client, Predicate<FencingToken> frozen, boolean leaderBecameReady) {
+      Transcript transcript,
+      SimClient client,
+      Predicate<FencingToken> frozen,
+      boolean leaderBecameReady) {
     this.transcript = transcript;
     this.client = client;
     this.frozen = frozen;
@@ -35,9 +37,7 @@ final class ClientActionRecorder implements ClientAction.Cases<Boolean> {
     return true;
   }
 
-  /**
-   * The tokens of the leaderships whose deadlines follow the session's lease.
-   */
+  /** The tokens of the leaderships whose deadlines follow the session's lease. */
   private String tokens() {
     StringJoiner tokens = new StringJoiner(" ");
     client.application().leaderships().stream()

@@ -139,15 +139,14 @@ class RaftLeaderLossTest {
     }
   }
 
-  /**
-   * TCP retransmits a packet after one round trip plus 200 ms.
-   */
+  /** TCP retransmits a packet after one round trip plus 200 ms. */
   @Test
   void aLostPacketAtARoundTripOf150MillisDeposesNoLeader() {
     start(1, new TranscriptRecorder(new Transcript(() -> 0), (moment, process) -> {}));
     world.network.setMaxDelay(150 * Scheduler.MILLI);
     SimNode node = group.leader().node();
-    node.streams().forEach(it -> node.deliver(new HostEvent.RoundTrip(it.id(), 150 * Scheduler.MILLI)));
+    node.streams()
+        .forEach(it -> node.deliver(new HostEvent.RoundTrip(it.id(), 150 * Scheduler.MILLI)));
     advance(20_000);
 
     world.network.cut(holder.machine(), node.machine());
@@ -157,7 +156,8 @@ class RaftLeaderLossTest {
     assertStillLeading();
 
     world.network.cut(holder.machine(), node.machine());
-    assertThat(millisUntil(() -> !world.invariants.grants().endReasons().isEmpty())).isLessThan(1_500);
+    assertThat(millisUntil(() -> !world.invariants.grants().endReasons().isEmpty()))
+        .isLessThan(1_500);
   }
 
   @Test
@@ -202,9 +202,12 @@ class RaftLeaderLossTest {
     List<SimFault> faults = new ArrayList<>();
     for (long atMillis = 2_000; atMillis < 15_000; atMillis += random.between(100, 7_000)) {
       SimFault.Kind kind = kinds.get(random.index(kinds.size()));
-      faults.add(new SimFault(atMillis, kind, random.index(64), random.index(64), random.between(20, 8_000)));
+      faults.add(
+          new SimFault(
+              atMillis, kind, random.index(64), random.index(64), random.between(20, 8_000)));
       if (kind != SimFault.Kind.LEADER_ISOLATED) {
-        faults.add(new SimFault(atMillis + random.between(1, 100), SimFault.Kind.FAILOVER, 0, 0, 0));
+        faults.add(
+            new SimFault(atMillis + random.between(1, 100), SimFault.Kind.FAILOVER, 0, 0, 0));
       }
     }
     return scenario(seed, faults);
@@ -232,7 +235,9 @@ class RaftLeaderLossTest {
   }
 
   private void assertStillLeading() {
-    assertThat(world.invariants.grants().endReasons()).as("seed " + world.scenario.seed()).isEmpty();
+    assertThat(world.invariants.grants().endReasons())
+        .as("seed " + world.scenario.seed())
+        .isEmpty();
     assertThat(leads(holder)).as("seed " + world.scenario.seed()).isTrue();
   }
 

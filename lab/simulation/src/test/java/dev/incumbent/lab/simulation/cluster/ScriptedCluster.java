@@ -21,16 +21,16 @@ import java.util.Objects;
 import java.util.Optional;
 
 /**
- * A cluster world that a script controls. It has the same components as a seeded run, and checks the same invariants after each event, but has no faults except those in the script. Clocks agree, every message has the same latency, and every random range yields its midpoint.
+ * A cluster world that a script controls. It has the same components as a seeded run, and checks
+ * the same invariants after each event, but has no faults except those in the script. Clocks agree,
+ * every message has the same latency, and every random range yields its midpoint.
  *
  * <p>Processes are named {@code p1}, {@code p2}, …, and nodes {@code n1}, {@code n2}, …
  *
  * <p>A violated invariant throws {@link ViolationException}.
  */
 public final class ScriptedCluster {
-  /**
-   * The TTL of each session, which is the default.
-   */
+  /** The TTL of each session, which is the default. */
   public static final long TTL_MILLIS = 5_000;
 
   private record Trigger(Moment moment, String process, long fromMillis, Runnable action) {}
@@ -88,23 +88,17 @@ public final class ScriptedCluster {
     transcript.line("SCRIPT", "", text);
   }
 
-  /**
-   * Schedules an action at that time.
-   */
+  /** Schedules an action at that time. */
   public void at(long millis, Runnable action) {
     world.scheduler.at(millis * Scheduler.MILLI, action);
   }
 
-  /**
-   * Schedules an action for the first such moment of a process from that time on.
-   */
+  /** Schedules an action for the first such moment of a process from that time on. */
   public void at(Moment moment, String process, long fromMillis, Runnable action) {
     triggers.add(new Trigger(moment, process, fromMillis, action));
   }
 
-  /**
-   * Runs until that time, and returns the transcript.
-   */
+  /** Runs until that time, and returns the transcript. */
   public List<String> play(long untilMillis) {
     world.start();
     world.runUntil(untilMillis * Scheduler.MILLI);
@@ -136,51 +130,39 @@ public final class ScriptedCluster {
     return name.startsWith("n") ? node(name).machine() : process(name).machine();
   }
 
-  /**
-   * Kills a process. The other ends of its streams see them close.
-   */
+  /** Kills a process. The other ends of its streams see them close. */
   public void crash(String process) {
     narrate(process + " is killed");
     process(process).crash(true);
   }
 
-  /**
-   * Restarts a process.
-   */
+  /** Restarts a process. */
   public void restart(String process) {
     narrate(process + " is started again");
     process(process).start();
   }
 
-  /**
-   * Pauses a process or a node.
-   */
+  /** Pauses a process or a node. */
   public void pause(String name) {
     narrate(name + " stands still");
     machine(name).pause();
     group.connectivityChanged();
   }
 
-  /**
-   * Resumes a process or a node, starting with the messages that arrived during the pause.
-   */
+  /** Resumes a process or a node, starting with the messages that arrived during the pause. */
   public void resume(String name) {
     narrate(name + " goes on");
     machine(name).resume();
     group.connectivityChanged();
   }
 
-  /**
-   * Partitions two groups of machines from each other.
-   */
+  /** Partitions two groups of machines from each other. */
   public void cut(List<String> these, List<String> from) {
     narrate("nothing passes between " + join(these) + " and " + join(from));
     setLinks(these, from, false);
   }
 
-  /**
-   * Heals the partition between two groups of machines.
-   */
+  /** Heals the partition between two groups of machines. */
   public void heal(List<String> these, List<String> from) {
     narrate("everything passes between " + join(these) + " and " + join(from));
     setLinks(these, from, true);
@@ -209,9 +191,7 @@ public final class ScriptedCluster {
     return Arrays.asList(List.of(machine, other), List.of(other, machine));
   }
 
-  /**
-   * Resets a process's stream to the Raft leader, which drops the messages in flight.
-   */
+  /** Resets a process's stream to the Raft leader, which drops the messages in flight. */
   public void resetAtLeader(String process) {
     RaftMember leader = Objects.requireNonNull(group.leader());
     narrate("the stream between " + process + " and " + leader.node().name() + " is reset");
@@ -220,17 +200,13 @@ public final class ScriptedCluster {
         .forEach(stream -> stream.reset(true, true));
   }
 
-  /**
-   * Makes a process's work ignore its stop signal for a TTL and a half.
-   */
+  /** Makes a process's work ignore its stop signal for a TTL and a half. */
   public void hangWork(String process) {
     narrate("the work of " + process + " hangs: it will return late");
     client(process).application().setStuck(true);
   }
 
-  /**
-   * An operator revokes the current leadership, through a process's client.
-   */
+  /** An operator revokes the current leadership, through a process's client. */
   public void revoke(String viaProcess) {
     narrate("an operator revokes the leadership, through " + viaProcess);
     group
@@ -246,26 +222,21 @@ public final class ScriptedCluster {
     client(viaProcess).application().calls().change(client(viaProcess), revoke);
   }
 
-  /**
-   * An operator requests a planned handover, through a process's client.
-   */
+  /** An operator requests a planned handover, through a process's client. */
   public void handOver(String viaProcess, String to) {
     narrate("an operator asks for a hand-over to " + to + ", through " + viaProcess);
-    Operation request = new Operation.RequestHandover(SimApplication.electionName(0), new CandidateName(to));
+    Operation request =
+        new Operation.RequestHandover(SimApplication.electionName(0), new CandidateName(to));
     client(viaProcess).application().calls().change(client(viaProcess), request);
   }
 
-  /**
-   * Takes a backup.
-   */
+  /** Takes a backup. */
   public void backUp() {
     narrate("a backup is made");
     backup = Optional.of(group.log().state());
   }
 
-  /**
-   * Destroys every node, and starts new ones from the backup.
-   */
+  /** Destroys every node, and starts new ones from the backup. */
   public void restore() {
     narrate("every node is lost");
     group.members().forEach(member -> group.crash(member, true));
@@ -284,9 +255,7 @@ public final class ScriptedCluster {
                 transcript.line("history", past.token(), past.candidate() + " " + past.reason()));
   }
 
-  /**
-   * Closes a process's client.
-   */
+  /** Closes a process's client. */
   public void closeClient(String process) {
     narrate(process + " closes its client");
     client(process).close();

@@ -10,14 +10,14 @@ import java.util.TreeMap;
 import java.util.function.LongSupplier;
 
 /**
- * The transcript of a scripted run. Each event has one line, with its virtual time in milliseconds, its actor, its token and a description.
+ * The transcript of a scripted run. Each event has one line, with its virtual time in milliseconds,
+ * its actor, its token and a description.
  *
- * <p>Routine events are listed if only a few occur between two other events, and are counted otherwise.
+ * <p>Routine events are listed if only a few occur between two other events, and are counted
+ * otherwise.
  */
 final class Transcript {
-  /**
-   * The events that recur throughout a run.
-   */
+  /** The events that recur throughout a run. */
   enum Routine {
     RENEWS("renews"),
     ACKNOWLEDGED("is acknowledged"),
@@ -49,7 +49,8 @@ final class Transcript {
   }
 
   void routine(Object actor, Object token, Routine routine, String suffix) {
-    buffered.add(new RoutineLine(actor.toString(), routine, format(actor, token, routine.text + suffix)));
+    buffered.add(
+        new RoutineLine(actor.toString(), routine, format(actor, token, routine.text + suffix)));
   }
 
   private String format(Object actor, Object token, String text) {

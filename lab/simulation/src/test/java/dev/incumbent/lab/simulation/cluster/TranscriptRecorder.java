@@ -20,9 +20,7 @@ import java.util.List;
 import java.util.Set;
 import java.util.function.BiConsumer;
 
-/**
- * Writes the transcript of a scripted run, and notifies the script of each {@link Moment}.
- */
+/** Writes the transcript of a scripted run, and notifies the script of each {@link Moment}. */
 final class TranscriptRecorder implements WorldListener {
   private final Transcript transcript;
   private final BiConsumer<Moment, String> moments;
@@ -44,7 +42,8 @@ final class TranscriptRecorder implements WorldListener {
   @Override
   public void onEvent(SimClient client, ClientEvent event, List<ClientAction> actions) {
     recordEvent(client.machine(), event);
-    ClientActionRecorder lines = new ClientActionRecorder(transcript, client, frozen::contains, announcesReadyLeader(event));
+    ClientActionRecorder lines =
+        new ClientActionRecorder(transcript, client, frozen::contains, announcesReadyLeader(event));
     for (ClientAction action : actions) {
       action.match(lines);
       if (action instanceof ClientAction.Freeze freeze) {

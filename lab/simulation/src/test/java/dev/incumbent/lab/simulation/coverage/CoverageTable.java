@@ -14,12 +14,11 @@ import org.w3c.dom.Node;
 import org.xml.sax.InputSource;
 
 /**
- * Summarizes JaCoCo's XML report: the line and branch coverage of each package that was reached, and the protocol methods that never ran. {@code coverage.sh} runs it as a single source file.
+ * Summarizes JaCoCo's XML report: the line and branch coverage of each package that was reached,
+ * and the protocol methods that never ran. {@code coverage.sh} runs it as a single source file.
  */
 final class CoverageTable {
-  /**
-   * The packages that contain only protocol code, relative to {@code dev/incumbent}.
-   */
+  /** The packages that contain only protocol code, relative to {@code dev/incumbent}. */
   private static final List<String> PROTOCOL =
       List.of(
           "core/machine",
@@ -29,9 +28,7 @@ final class CoverageTable {
           "core/session",
           "lease");
 
-  /**
-   * Lambdas are not listed, since they count as lines of their enclosing method.
-   */
+  /** Lambdas are not listed, since they count as lines of their enclosing method. */
   private static final String LAMBDA = "lambda$";
 
   private static final String ROOT = "dev/incumbent/";

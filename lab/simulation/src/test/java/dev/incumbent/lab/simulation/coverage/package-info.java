@@ -1,6 +1,4 @@
-/**
- * The table that shows how much of the protocol code the simulation runs.
- */
+/** The table that shows how much of the protocol code the simulation runs. */
 @NullMarked
 package dev.incumbent.lab.simulation.coverage;
 

@@ -185,7 +185,8 @@ enum Scene {
       process that was cut off campaigns, and waits (L-2).""") {
     @Override
     void script(ScriptedCluster cluster) {
-      cluster.at(3_000, () -> cluster.cut(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
+      cluster.at(
+          3_000, () -> cluster.cut(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
       cluster.at(
           13_000, () -> cluster.heal(List.of("n3", "n4", "p1"), List.of("n1", "n2", "n5", "p2")));
     }

@@ -15,7 +15,8 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.EnumSource;
 
 /**
- * Compares each scenario with its transcript. To regenerate the files, run {@code ./verify -pl lab/simulation -am -Dscenarios.write=true}.
+ * Compares each scenario with its transcript. To regenerate the files, run {@code ./verify -pl
+ * lab/simulation -am -Dscenarios.write=true}.
  */
 class ScenesTest {
   private static final Path FILES = Path.of("..", "..", "core", "src", "test", "resources");
@@ -34,9 +35,7 @@ class ScenesTest {
     return lines;
   }
 
-  /**
-   * Fails at the first line that differs, and reports both versions.
-   */
+  /** Fails at the first line that differs, and reports both versions. */
   private static void compare(List<String> written, List<String> played) {
     for (int i = 0; i < Math.max(written.size(), played.size()); i++) {
       String expected = i < written.size() ? written.get(i) : "(the end)";
