@@ -5,7 +5,7 @@
 
   <groupId>dev.incumbent</groupId>
   <artifactId>incumbent-parent</artifactId>
-  <version>0.1.0-SNAPSHOT</version>
+  <version>0.5.0</version>
   <packaging>pom</packaging>
 
   <name>Incumbent</name>
