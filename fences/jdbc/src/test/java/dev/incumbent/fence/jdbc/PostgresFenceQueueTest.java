@@ -32,7 +32,7 @@ final class PostgresFenceQueueTest {
   private static final TokenSpace SHIP = new TokenSpace("cluster-1", new ElectionName("ship"));
   private static final String INSERT = "INSERT INTO shipment DEFAULT VALUES";
 
-  /** The check of 65062365, which takes no advisory lock. */
+  /** The check of version 0.4, which takes no advisory lock. */
   private static final String OLD_CHECK =
       "SELECT FROM incumbent_fence WHERE scope = 'ship' FOR SHARE";
 

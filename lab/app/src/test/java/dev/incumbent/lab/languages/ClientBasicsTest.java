@@ -35,7 +35,7 @@ class ClientBasicsTest {
     check(program.install(directory));
   }
 
-  /** The files in {@code released} are those of 65062365, which users have copied. */
+  /** The files in {@code released} are those of version 0.4, which users have copied. */
   @ParameterizedTest
   @EnumSource
   void aCopyOfTheReleasedClientKeepsWorking(ClientPrograms program) throws Exception {
