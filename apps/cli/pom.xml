@@ -211,6 +211,8 @@
                   <manifestEntries>
                     <Implementation-Title>Incumbent</Implementation-Title>
                     <Implementation-Version>${project.version}</Implementation-Version>
+                    <!-- Only in this jar, which no module compiles against: a new commit recompiles nothing. -->
+                    <Source-Commit>${source.commit}</Source-Commit>
                     <Automatic-Module-Name>${module.name}</Automatic-Module-Name>
                     <Multi-Release>true</Multi-Release>
                     <!-- What may lie beside it. -->
@@ -325,6 +327,44 @@
                   </excludes>
                 </filter>
               </filters>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
+      <!-- Sets source.commit from a source archive or a checkout, or else to nothing. The first value wins. -->
+      <plugin>
+        <artifactId>maven-antrun-plugin</artifactId>
+        <version>${maven-antrun-plugin.version}</version>
+        <executions>
+          <execution>
+            <id>source-commit</id>
+            <phase>prepare-package</phase>
+            <goals>
+              <goal>run</goal>
+            </goals>
+            <configuration>
+              <exportAntProperties>true</exportAntProperties>
+              <target>
+                <property file="${project.basedir}/commit.properties" />
+                <condition property="source.commit" value="${archived.commit}">
+                  <matches string="${archived.commit}" pattern="^[0-9a-f]+$" />
+                </condition>
+                <!-- With the directory given, git does not look for a repository around this one. -->
+                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                    outputproperty="git.head" errorproperty="git.error" resultproperty="git.exit">
+                  <arg line="--git-dir=.git rev-parse --verify HEAD" />
+                </exec>
+                <exec executable="git" dir="${project.basedir}/../.." failifexecutionfails="false"
+                    outputproperty="git.changes" errorproperty="git.error" resultproperty="git.exit">
+                  <arg line="--git-dir=.git --no-optional-locks status --porcelain --untracked-files=no" />
+                </exec>
+                <condition property="git.suffix" value="" else="-dirty">
+                  <equals arg1="${git.changes}" arg2="" />
+                </condition>
+                <condition property="source.commit" value="${git.head}${git.suffix}" else="">
+                  <equals arg1="${git.exit}" arg2="0" />
+                </condition>
+              </target>
             </configuration>
           </execution>
         </executions>
@@ -560,7 +600,6 @@
           <!-- After the plugins above, because it runs the jar. -->
           <plugin>
             <artifactId>maven-antrun-plugin</artifactId>
-            <version>${maven-antrun-plugin.version}</version>
             <executions>
               <execution>
                 <id>completion</id>

@@ -62,7 +62,8 @@ final class SeededBuild {
     return new Result(maven.exitValue(), Files.readString(log));
   }
 
-  private static ProcessBuilder command(String... arguments) {
+  /** The Maven of the running build, offline. */
+  static ProcessBuilder command(String... arguments) {
     List<String> command = new ArrayList<>();
     command.add(Path.of(property("maven.home"), "bin", "mvn").toString());
     command.addAll(List.of("--offline", "--batch-mode"));

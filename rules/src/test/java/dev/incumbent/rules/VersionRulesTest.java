@@ -1,0 +1,94 @@
+package dev.incumbent.rules;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.util.List;
+import java.util.regex.Pattern;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Everything states the POM's version, and only one table names the commits of releases. */
+class VersionRulesTest {
+  static final String VERSION = ProjectFiles.read("pom.xml").split("</?version>", 3)[1];
+
+  private static final String UPGRADING = "docs/operations/upgrading.md";
+  private static final List<String> PAGES =
+      ProjectFiles.list().stream().filter(file -> file.endsWith(".md")).toList();
+
+  /** A version in a file name, in coordinates or in a Maven dependency, or the README's status. */
+  private static final Pattern STATED =
+      Pattern.compile(
+          "(?:incumbent[a-z-]*(?:[-_: ]|@v|</artifactId>\\s*<version>)|Status\\s+Version )"
+              + "(\\d+\\.\\d+\\.\\d+(?:-SNAPSHOT)?)");
+
+  private static final Pattern RELEASE_ROW =
+      Pattern.compile("(?m)^\\| [\\d.]+ \\| `([0-9a-f]{7})[0-9a-f]*` \\|");
+
+  @ParameterizedTest
+  @CsvSource({
+    "languages/python/incumbent.py, __version__ = \"@\"",
+    "languages/go/incumbent.go, const Version = \"@\"",
+    "languages/node/incumbent.mjs, const VERSION = \"@\"",
+    "languages/node/package.json, \"version\": \"@\"",
+    "apps/cli/src/dist/kubernetes/incumbent.yaml, image: localhost/incumbent:@"
+  })
+  void theClientsAndTheManifestHaveTheVersion(String file, String line) {
+    assertThat(ProjectFiles.read(file).lines().map(it -> it.replaceAll("[,;]$| *#.*", "")))
+        .as(file)
+        .anyMatch(it -> it.endsWith(line.replace("@", VERSION)));
+  }
+
+  @Test
+  void theManualStatesNoOtherVersion() {
+    assertThat(stated(ProjectFiles.read("README.md"))).contains(VERSION);
+    assertThat(PAGES)
+        .filteredOn(page -> !page.equals(UPGRADING))
+        .allSatisfy(
+            page -> assertThat(stated(ProjectFiles.read(page))).as(page).isSubsetOf(VERSION));
+  }
+
+  @Test
+  void theChangelogHasTheVersion() {
+    assertThat(ProjectFiles.read("CHANGELOG.md").lines()).contains("## " + VERSION);
+  }
+
+  @ParameterizedTest
+  @ValueSource(
+      strings = {
+        "tar -xzf incumbent-9.8.7.tar.gz",
+        "apt install ./incumbent_9.8.7_all.deb",
+        "dev.incumbent:incumbent-fence-jdbc:9.8.7",
+        "-require incumbent@v9.8.7",
+        "<artifactId>incumbent-bom</artifactId>\n  <version>9.8.7</version>",
+        "## Status\nVersion 9.8.7."
+      })
+  void findsEachWayToStateAVersion(String text) {
+    assertThat(stated(text)).containsExactly("9.8.7");
+  }
+
+  @Test
+  void onlyTheTableOfVersionsHasTheirCommits() {
+    List<String> commits =
+        RELEASE_ROW.matcher(ProjectFiles.read(UPGRADING)).results().map(it -> it.group(1)).toList();
+    assertThat(commits).hasSizeGreaterThanOrEqualTo(4);
+
+    for (String commit : commits) {
+      List<String> mentions =
+          PAGES.stream()
+              .flatMap(
+                  page ->
+                      ProjectFiles.read(page)
+                          .lines()
+                          .filter(line -> line.contains(commit))
+                          .map(line -> page))
+              .toList();
+      assertThat(mentions).as("the lines that name %s", commit).containsExactly(UPGRADING);
+    }
+  }
+
+  private static List<String> stated(String text) {
+    return STATED.matcher(text).results().map(it -> it.group(1)).toList();
+  }
+}
