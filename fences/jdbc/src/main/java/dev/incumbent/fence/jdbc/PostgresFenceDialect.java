@@ -151,8 +151,8 @@ final class PostgresFenceDialect implements FenceDialect {
    *
    * <p>Each holder is checked again just before its turn: by then it may serve another scope.
    *
-   * <p>A holder that also queues has locked the row first, as 0.4 does. The row shows only one
-   * such holder at a time, and they can reconnect faster, so all queued writers are ended with it.
+   * <p>A holder that also queues has locked the row first, as 0.4 does. The row shows only one such
+   * holder at a time, and they can reconnect faster, so all queued writers are ended with it.
    */
   private static final String END_HOLDERS =
       """

@@ -8,7 +8,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.stream.Stream;
 
 /**
  * Hosts on a bridge that is connected to nothing else. They share a directory with the packages.
@@ -24,18 +23,27 @@ final class Network implements AutoCloseable {
   Network(Path scratch) throws Exception {
     this.scratch = scratch;
     shared = Files.createDirectory(scratch.resolve("shared"));
-    share("incumbent_.*_all\\.deb");
-    share("incumbent-[0-9].*\\.tar\\.gz");
+    for (Path built : List.of(debianPackage(), tarball())) {
+      Files.copy(built, shared.resolve(built.getFileName()));
+    }
     bridge = new Host("bridge", scratch, shared);
     bridge.run("ip link add name br0 type bridge; ip link set br0 up");
   }
 
-  private void share(String pattern) throws IOException {
-    try (Stream<Path> files = Files.list(ROOT.resolve("target"))) {
-      List<Path> built = files.filter(it -> it.getFileName().toString().matches(pattern)).toList();
-      assertThat(built).as("target/%s, which ./verify packages builds", pattern).hasSize(1);
-      Files.copy(built.get(0), shared.resolve(built.get(0).getFileName()));
-    }
+  static Path debianPackage() throws IOException {
+    return built("incumbent_%s_all.deb");
+  }
+
+  static Path tarball() throws IOException {
+    return built("incumbent-%s.tar.gz");
+  }
+
+  /** Names the version, because {@code target} can still hold the files of another one. */
+  private static Path built(String name) throws IOException {
+    String pom = Files.readString(ROOT.resolve("pom.xml"));
+    Path file = ROOT.resolve("target").resolve(name.replace("%s", pom.split("</?version>", 3)[1]));
+    assertThat(file).as("a file that ./verify packages builds").isRegularFile();
+    return file;
   }
 
   /** Adds a host. No two hosts get the same address. */

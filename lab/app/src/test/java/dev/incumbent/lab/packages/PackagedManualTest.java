@@ -29,7 +29,7 @@ final class PackagedManualTest {
 
   @Test
   void theTarballHasNoDeadLink() throws Exception {
-    unpack("tar -xzf incumbent-[0-9]*.tar.gz --strip-components=1 -C \"$0\"");
+    unpack("tar -xzf \"$1\" --strip-components=1 -C \"$0\"", Network.tarball());
 
     assertThat(root.resolve("README.md")).isRegularFile();
     assertThat(root.resolve("docs/internals/tour.md")).content().contains(".java)");
@@ -38,7 +38,7 @@ final class PackagedManualTest {
 
   @Test
   void thePackageHasNoDeadLinkWhereItsUnitsNameTheManual() throws Exception {
-    unpack("dpkg-deb --extract incumbent_*_all.deb \"$0\"");
+    unpack("dpkg-deb --extract \"$1\" \"$0\"", Network.debianPackage());
 
     assertThat(root.resolve("usr/share/doc/incumbent/docs/SUMMARY.md")).isRegularFile();
     assertThat(deadLinks(root)).isEmpty();
@@ -65,10 +65,9 @@ final class PackagedManualTest {
             "a.md: gone.md#");
   }
 
-  private void unpack(String command) throws Exception {
+  private void unpack(String command, Path archive) throws Exception {
     Process process =
-        new ProcessBuilder("sh", "-c", command, root.toString())
-            .directory(Network.ROOT.resolve("target").toFile())
+        new ProcessBuilder("sh", "-c", command, root.toString(), archive.toString())
             .redirectErrorStream(true)
             .start();
     String output = new String(process.getInputStream().readAllBytes());
