@@ -106,7 +106,7 @@ final class ManualTest {
             .filter(file -> file.startsWith("examples/"))
             .map(ProjectFiles::read)
             .filter(source -> source.contains("// docs begin"))
-            .map(source -> source.replaceAll("(?s)^.*// docs begin\n|\n *// docs end.*", ""))
+            .map(source -> source.replaceAll("(?s)^.*// docs begin\n|\n+ *// docs end.*", ""))
             .map(String::stripIndent)
             .toList();
     String manual = String.join("\n", PAGES.values());
