@@ -20,13 +20,14 @@ import org.junit.jupiter.api.Test;
 @Tag("long")
 final class StoreExplorationTest {
   private static final List<Fate> FATES = List.of(Fate.values());
-  private static final int SEEDS = 40;
+  private static final long FROM = Long.getLong("seeds.from", 1);
+  private static final long SEEDS = Long.getLong("seeds.count", 40);
   private static final long STEPS = 120;
   private static final long STEP_MILLIS = 100;
 
   @Test
   void s2_leasesDoNotOverlapWhateverTheStorageAnswers() {
-    for (long seed = 1; seed <= SEEDS; seed++) {
+    for (long seed = FROM; seed < FROM + SEEDS; seed++) {
       explore(seed);
     }
   }

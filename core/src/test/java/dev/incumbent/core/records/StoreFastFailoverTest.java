@@ -384,7 +384,8 @@ final class StoreFastFailoverTest {
   }
 
   static LongStream seeds() {
-    return LongStream.range(0, 40);
+    long from = Long.getLong("seeds.from", 0);
+    return LongStream.range(from, from + Long.getLong("seeds.count", 40));
   }
 
   /** Resets that are noticed, short silent ones and lost calls, in any order: never a crash. */

@@ -25,7 +25,8 @@ import org.junit.jupiter.api.Test;
 
 /** Whatever happens in whatever order, the rules that hang on order hold; and it happens again. */
 class ExplorationTest {
-  private static final int SEEDS = 300;
+  private static final long FROM = Long.getLong("seeds.from", 0);
+  private static final long SEEDS = Long.getLong("seeds.count", 300);
   private static final int STEPS = 300;
 
   /** Everything that a candidacy may do by itself, often enough to meet everything else. */
@@ -42,7 +43,7 @@ class ExplorationTest {
 
   @Test
   void keepsTheRulesOfOrderForEverySeed() {
-    for (long seed = 0; seed < SEEDS; seed++) {
+    for (long seed = FROM; seed < FROM + SEEDS; seed++) {
       List<ClientAction> actions = explore(seed);
       try {
         checkLeaderships(actions);

@@ -28,6 +28,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 /** Runs {@link JobSimulation}, on the real code and on code with one defect. */
 class JobSimulationTest {
   private static final Path SOURCES = Path.of("src/main/java/dev/incumbent/jobs");
+  private static final int SEEDS = 300;
   private static final int SEEDS_PER_DEFECT = 200;
 
   @Test
@@ -39,13 +40,18 @@ class JobSimulationTest {
   @Test
   @Tag("simulation")
   void manySeedsKeepTheRules() throws SQLException {
-    Map<String, Coverage> coverage = simulate(1, Long.getLong("jobs.seeds", 300));
+    long from = Long.getLong("seeds.from", 1);
+    long count = Long.getLong("seeds.count", SEEDS);
+    Map<String, Coverage> coverage = simulate(from, from + count - 1);
 
     coverage.forEach(
         (seeds, it) ->
             System.out.printf(
                 "%s: %.1f %% of the %d instants during faults had to be run or recorded; %d leaders were elected ahead%n",
                 seeds, it.percent(), it.instants(), it.ahead()));
+    if (count < SEEDS) {
+      return; // too few for statistics
+    }
     assertThat(coverage.values()).allMatch(it -> it.ahead() > it.instants() / 10);
     assertThat(coverage.get(JobSimulation.PLAIN_SEEDS).percent()).isGreaterThanOrEqualTo(90);
   }

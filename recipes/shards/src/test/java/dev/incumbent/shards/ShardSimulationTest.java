@@ -25,7 +25,8 @@ class ShardSimulationTest {
   @Test
   @Tag("simulation")
   void h1ToH4_holdInManySeeds() {
-    LongStream.range(15, Long.getLong("shards.seeds", 500))
+    long from = Long.getLong("seeds.from", 15);
+    LongStream.range(from, from + Long.getLong("seeds.count", 485))
         .forEach(it -> new ShardSimulation(it).run());
   }
 

@@ -8,6 +8,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 class SimulationTest {
+  private static final long FROM = Long.getLong("seeds.from", 1);
   private static final long SEEDS = 1_000;
   private static final long FIRST_SEEDS = 100;
 
@@ -20,7 +21,10 @@ class SimulationTest {
   @Tag("simulation")
   @Tag("ci")
   void violatesNothingInAThousandSeedsThatExerciseEverything() {
-    SimSoak soak = assertNoViolationIn(SEEDS);
+    SimSoak soak = assertNoViolationIn(Long.getLong("seeds.count", SEEDS));
+    if (FROM != 1) {
+      return; // other seeds need not reach the rarest faults
+    }
 
     for (Exercised kind : Exercised.values()) {
       assertThat(kind == Exercised.CLAIM_REFUSED || soak.tally().of(kind) > 0)
@@ -30,7 +34,7 @@ class SimulationTest {
   }
 
   private static SimSoak assertNoViolationIn(long seeds) {
-    SimSoak soak = new SimSoak(1, seeds);
+    SimSoak soak = new SimSoak(FROM, seeds);
 
     soak.run(() -> true);
 

@@ -163,10 +163,12 @@ class RaftLeaderLossTest {
   @Test
   @Tag("simulation")
   void violatesNothingUnderRandomFaults() {
-    List<SimRun> runs =
-        LongStream.rangeClosed(1, 100).mapToObj(seed -> Simulation.run(withFaults(seed))).toList();
+    long from = Long.getLong("seeds.from", 1);
+    for (long seed = from; seed < from + Long.getLong("seeds.count", 100); seed++) {
+      SimRun run = Simulation.run(withFaults(seed));
 
-    assertThat(runs).allSatisfy(it -> assertThat(it.violation()).as("" + it.scenario()).isEmpty());
+      assertThat(run.violation()).as("%s", run.scenario()).isEmpty();
+    }
   }
 
   @Test

@@ -22,7 +22,8 @@ import org.junit.jupiter.params.provider.EnumSource;
 
 /** The outcomes that the lab exists to show, over many seeds. */
 class LabRunTest {
-  private static final int MODEL_SEEDS = Integer.getInteger("lab.seeds", 30);
+  private static final long FROM = Long.getLong("seeds.from", 0);
+  private static final int MODEL_SEEDS = Integer.getInteger("seeds.count", 30);
   private static final int PRODUCTION_SEEDS = Math.max(1, MODEL_SEEDS / 6);
 
   private record Played(Algorithm algorithm, boolean fenced, FailureMode failure, long seed) {}
@@ -206,7 +207,7 @@ class LabRunTest {
   private static void forAllSeeds(
       Algorithm algorithm, boolean fenced, FailureMode failure, Consumer<Findings> check) {
     int seeds = algorithm.isProduction() ? PRODUCTION_SEEDS : MODEL_SEEDS;
-    for (long seed = 0; seed < seeds; seed++) {
+    for (long seed = FROM; seed < FROM + seeds; seed++) {
       Played played = new Played(algorithm, fenced, failure, seed);
       Findings findings =
           PLAYED.computeIfAbsent(
