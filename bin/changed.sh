@@ -23,6 +23,7 @@ affected_modules() {
     }
     /\.md$/ || /^(docs|\.github|\.ci)\// || $0 == "bin/site" { next }
     $0 == "incumbent" { tests["rules"]; tests["lab/app"]; next }
+    /^examples\/adapter\// { tests["testing/faulty"]; next }
     /^languages\// { tests["lab/app"]; next }
     {
       owner = ""
@@ -52,5 +53,10 @@ affected_modules() {
 affected_suites() {
   affected_modules | sed 's#^spring/boot4$#spring/boot3#' | while IFS= read -r module; do
     grep -rsohE --include='*.java' '@Tag\("[a-z0-9]+"\)' "$module/src/test"
-  done | cut -d '"' -f 2 | sort -u | grep -vx -e long -e bench -e ci | paste -sd ' ' -
+  done | suite_names
+}
+
+# suite_names: reads @Tag annotations, and prints those that name a suite on one line.
+suite_names() {
+  cut -d '"' -f 2 | sort -u | grep -vx -e long -e bench -e ci | paste -sd ' ' -
 }

@@ -31,6 +31,15 @@ class ChangedSuitesTest {
   }
 
   @Test
+  void modulesWithoutASuiteAffectTheSuitesThatUseThem() throws Exception {
+    assertThat(suites("apps/agent/src/main/java/A.java")).contains("cli", "languages");
+    assertThat(suites("apps/monitor/src/main/java/A.java")).contains("cli", "browser");
+    assertThat(suites("apps/output/src/main/java/A.java")).contains("cli", "lab");
+    assertThat(suites("lab/servers/src/main/java/A.java")).contains("postgresql", "etcd");
+    assertThat(suites("examples/adapter/ExampleStore.java")).containsExactly("kits");
+  }
+
+  @Test
   void aPageAffectsNoSuiteAndTheBuildAffectsAll() throws Exception {
     assertThat(suites("docs/spec.md", "README.md")).isEmpty();
     assertThat(suites("pom.xml")).contains("kafka", "kits", "packages", "browser");

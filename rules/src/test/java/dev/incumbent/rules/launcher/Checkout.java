@@ -87,7 +87,8 @@ final class Checkout {
     machine = Files.createDirectories(folder.resolve("machine"));
     Files.createDirectories(root.resolve("bin"));
     for (String script :
-        List.of("bin/setup.sh", "bin/java.sh", "bin/servers.sh", "bin/changed.sh")) {
+        List.of(
+            "bin/setup.sh", "bin/java.sh", "bin/servers.sh", "bin/changed.sh", "bin/steps.sh")) {
       Files.copy(REAL_ROOT.resolve(script), root.resolve(script));
     }
     for (String script : List.of("incumbent", "verify")) {

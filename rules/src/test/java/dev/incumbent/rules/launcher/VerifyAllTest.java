@@ -1,0 +1,204 @@
+package dev.incumbent.rules.launcher;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Map;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The steps of {@code ./verify --all}, in a checkout without git unless a test adds it. */
+@Tag("cli")
+class VerifyAllTest {
+  private static final String PASSES =
+      """
+      mkdir -p api/target/surefire-reports; echo '[INFO] BUILD SUCCESS'
+      echo '<testsuite name="A" tests="3" errors="0" skipped="0" failures="'${failures:-0}'">' \\
+        >api/target/surefire-reports/TEST-A.xml
+      """;
+
+  private Checkout checkout;
+
+  @BeforeEach
+  void layOutCheckout(@TempDir Path folder) throws IOException {
+    checkout = new Checkout(folder);
+    Files.writeString(checkout.write("api/src/test/A.java"), "@Tag(\"h2\") @Tag(\"long\")");
+    Files.writeString(checkout.write("core/src/test/B.java"), "@Tag(\"sqlite\")");
+    Files.writeString(checkout.write("client/src/test/C.java"), "@Tag(\"long\")");
+    Files.writeString(checkout.write("bin/servers.sh"), "need_servers() { :; }");
+    Files.writeString(checkout.write(".gitignore"), "target/\n*.swp\n/report.html\n");
+    checkout.environment.putAll(Map.of("INCUMBENT_NEWEST_JVM", "/jdk", "CI", ""));
+    commandLineThat("true");
+    checkout.mavenThat(PASSES);
+  }
+
+  @Test
+  void runsEveryStepOnceAndEndsWithTheTable() throws Exception {
+    Checkout.Run first = all();
+    List<String> builds = checkout.builds();
+    Checkout.Run second = all();
+
+    assertThat(List.of(first.exitCode(), second.exitCode())).containsOnly(0);
+    assertThat(checkout.builds()).isEqualTo(builds);
+    assertThat(first.out()).endsWith(second.out());
+    assertThat(second.out()).isEqualTo(verify("--table").out());
+    assertThat(second.out()).endsWith("17 of 17 steps have passed on these sources.\n");
+    assertThat(row(second, "h2.long"))
+        .matches("passed 0:00:\\d\\d - 3 passed, 0 failed, 0 skipped");
+    assertThat(builds.get(1)).contains("-pl api ", "only=h2 ", "left.out=long,bench");
+    assertThat(builds.get(3)).contains("-pl api ", "only=h2&long ", "left.out=bench");
+    assertThat(builds.get(4)).contains("-pl api,client ", "only=long ", "left.out=bench,h2");
+    assertThat(builds.get(5)).contains("-Dnewest.jvm=/jdk/bin/java");
+    assertThat(builds.get(6)).contains("-Daws.version=");
+  }
+
+  @Test
+  void aKillLosesOnlyTheCurrentStep() throws Exception {
+    Path pid = checkout.root.resolveSibling("pid");
+    Path killing = checkout.root.resolveSibling("killing");
+    Files.writeString(killing, "echo $$ >'%s'; exec \"$@\"".formatted(pid));
+    checkout.mavenThat(
+        "case $* in *only=sqlite*) kill -KILL $(cat '%s'); exit; esac\n".formatted(pid) + PASSES);
+    String script = checkout.root.resolve("verify").toString();
+    Checkout.Run killed =
+        checkout.runAs(Path.of("/bin/sh"), killing.toString(), script, "--all", "short");
+    checkout.mavenThat(PASSES);
+
+    assertThat(killed.exitCode()).isEqualTo(137);
+    assertThat(all("short").exitCode()).isZero();
+    assertThat(checkout.builds()).hasSize(3).last().asString().contains("only=sqlite");
+  }
+
+  @Test
+  void repeatsOnlyAFailedStep() throws Exception {
+    checkout.mavenThat("case $* in *only=h2*long\\ *left.out=bench*) failures=1; esac\n" + PASSES);
+    Checkout.Run failed = all("h2", "sqlite");
+    checkout.mavenThat(PASSES);
+    Checkout.Run repeated = all("h2", "sqlite");
+
+    assertThat(failed.exitCode()).isOne();
+    assertThat(row(failed, "h2.long")).startsWith("failed").endsWith("1 failed, 0 skipped");
+    assertThat(row(failed, "sqlite.short")).startsWith("passed");
+    assertThat(row(failed, "fast")).isEqualTo("not run");
+    assertThat(repeated.exitCode()).isZero();
+    assertThat(checkout.builds()).hasSize(4).last().asString().contains("only=h2&long");
+  }
+
+  @Test
+  void aChangedSourceInvalidatesAPassAndAnIgnoredFileDoesNot() throws Exception {
+    all("fast", "h2.short");
+    for (String ignored : List.of("core/target/A.class", "core/.A.swp", "report.html")) {
+      checkout.write(ignored);
+    }
+    all("fast");
+    assertThat(checkout.builds()).hasSize(2);
+
+    Files.writeString(checkout.root.resolve("api/pom.xml"), "api/pom.xmL");
+    Checkout.Run run = all("fast");
+
+    assertThat(checkout.builds()).hasSize(3);
+    assertThat(row(run, "h2.short")).startsWith("not run (passed on other sources: - in 0:00:");
+    assertThat(run.out()).endsWith("1 of 17 steps have passed on these sources.\n");
+  }
+
+  @Test
+  void aStepDuringWhichTheSourcesChangeHasNotPassed() throws Exception {
+    checkout.mavenThat("echo >>pom.xml\n" + PASSES);
+
+    assertThat(row(all("fast"), "fast")).matches("partial .* the sources changed while it ran");
+  }
+
+  @Test
+  void namesTheCommitAndMarksUncommittedChanges() throws Exception {
+    checkout.write("README.md");
+    String commit = "git add . && git -c user.name=a -c user.email=a@example.org commit -qm a";
+    String first = shell("git init -q && " + commit + " && git rev-parse --short=8 HEAD");
+    all("fast");
+    checkout.write("new");
+    Checkout.Run changed = all("demo");
+    String second = shell(commit + " && git rev-parse --short=8 HEAD");
+
+    assertThat(row(changed, "fast")).contains("other sources: " + first + " in");
+    assertThat(row(changed, "demo")).endsWith(" " + first + "+");
+    assertThat(row(verify("--table"), "demo")).startsWith("passed").endsWith(" " + second);
+  }
+
+  @Test
+  void aRunWithMavenArgumentsIsNoPass() throws Exception {
+    assertThat(row(all("fast", "-pl", "api"), "fast")).matches("partial .* with -pl api");
+
+    assertThat(row(verify("--table"), "fast")).isEqualTo("not run");
+  }
+
+  @Test
+  void whatThisMachineCannotRunIsNoPass() throws Exception {
+    checkout.environment.put("INCUMBENT_NEWEST_JVM", "none");
+    assertThat(row(all("newest-jdk"), "newest-jdk")).startsWith("left out");
+    commandLineThat("echo 'NO LAB: not root'; exit 2");
+    assertThat(row(all("faults"), "faults")).startsWith("left out");
+    commandLineThat("[ \"$2\" = --check ] || echo 'SKIPPED clock: no libfaketime'");
+    assertThat(row(all("faults"), "faults")).startsWith("partial");
+    commandLineThat("printf violated; exit 1");
+    assertThat(row(all("faults"), "faults")).startsWith("failed");
+  }
+
+  @Test
+  void seedsAreFreshOnlyAfterAFullPass() throws Exception {
+    checkout.mavenThat("failures=1\n" + PASSES);
+    all("seeds.jobs");
+    checkout.mavenThat(PASSES);
+    checkout.environment.put("INCUMBENT_SEEDS", "10");
+    assertThat(row(all("seeds.jobs"), "seeds.jobs")).matches("partial .* 10 seeds from \\d+.*");
+    checkout.environment.put("INCUMBENT_SEEDS", "5000");
+    assertThat(row(all("seeds.jobs"), "seeds.jobs")).startsWith("passed");
+    all("seeds.jobs");
+
+    List<String> starts =
+        checkout.builds().stream().map(it -> it.replaceAll(".*from=(\\d+) .*", "$1")).toList();
+    assertThat(starts.subList(0, 3)).containsOnly(starts.get(0)).doesNotContain(starts.get(3));
+    assertThat(checkout.builds().get(3)).contains("-pl recipes/jobs ", "-Dseeds.count=5000 ");
+  }
+
+  @Test
+  void rejectsAnUnknownStep() throws Exception {
+    Checkout.Run run = all("fast", "sqlite.long");
+
+    assertThat(run.exitCode()).isEqualTo(2);
+    assertThat(run.err()).contains("no suite or step 'sqlite.long'");
+    assertThat(checkout.builds()).isEmpty();
+  }
+
+  private void commandLineThat(String work) throws IOException {
+    Files.writeString(checkout.root.resolve("incumbent"), "#!/bin/sh\n" + work + "\n");
+  }
+
+  private String shell(String command) throws Exception {
+    Checkout.Run run =
+        checkout.runAs(Path.of("/bin/sh"), "-c", "cd \"$0\" && " + command, "" + checkout.root);
+    assertThat(run.exitCode()).as(run.err()).isZero();
+    return run.out().strip();
+  }
+
+  private Checkout.Run all(String... arguments) throws Exception {
+    return verify(("--all " + String.join(" ", arguments)).strip().split(" ", -1));
+  }
+
+  private Checkout.Run verify(String... arguments) throws Exception {
+    return checkout.runAs(checkout.root.resolve("verify"), arguments);
+  }
+
+  /** The step's row of the table, without its name, and with single spaces. */
+  private static String row(Checkout.Run run, String step) {
+    return run.out()
+        .lines()
+        .filter(line -> line.startsWith(step + " "))
+        .map(line -> line.substring(step.length()).strip().replaceAll(" +", " "))
+        .findFirst()
+        .orElseThrow(() -> new AssertionError(run));
+  }
+}
