@@ -92,6 +92,9 @@
     <format.check.phase>verify</format.check.phase>
     <lint.sources>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-sources/.* -XepOpt:NullAway:OnlyNullMarked=true -Xep:NullAway:ERROR</lint.sources>
     <lint.tests>-Xplugin:ErrorProne -XepExcludedPaths:.*/generated-test-sources/.* -XepDisableAllWarnings</lint.tests>
+    <!-- Off, because javac cannot exempt our own deprecated internals; DeprecationRules checks the other libraries. The
+         examples, and the modules whose libraries that rule cannot see, turn it on. -->
+    <lint.deprecation>-deprecation</lint.deprecation>
     <!-- Automatic-Module-Name; each module overrides it. -->
     <module.name>${project.artifactId}</module.name>
     <!-- Flags that JDK 17 accepts and that spare JDK 25 its warnings; and no assertions of H2's own, one of which fails
@@ -608,7 +611,7 @@
               <arg>-XDcompilePolicy=simple</arg>
               <arg>--should-stop=ifError=FLOW</arg>
               <!-- A list, not `all`: `this-escape` fails on newer JDKs what is clean on 17. -->
-              <arg>-Xlint:auxiliaryclass,cast,deprecation,dep-ann,divzero,empty,fallthrough,finally,options,overrides,path,rawtypes,removal,serial,static,synchronization,text-blocks,try,unchecked,varargs,preview</arg>
+              <arg>-Xlint:auxiliaryclass,cast,${lint.deprecation},dep-ann,divzero,empty,fallthrough,finally,options,overrides,path,rawtypes,removal,serial,static,synchronization,text-blocks,try,unchecked,varargs,preview</arg>
             </compilerArgs>
             <annotationProcessorPaths>
               <path>

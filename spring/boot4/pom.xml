@@ -17,6 +17,7 @@
 
   <properties>
     <module.name>dev.incumbent.spring.boot4</module.name>
+    <lint.deprecation>deprecation</lint.deprecation>
     <!-- Its tests start applications: on one JDK. -->
     <newest.jvm.skip>true</newest.jvm.skip>
     <!-- What the applications log goes to target/surefire-reports: it would bury the build's own words. -->
