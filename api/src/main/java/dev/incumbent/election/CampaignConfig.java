@@ -11,7 +11,8 @@ import java.util.Set;
 import java.util.TreeSet;
 
 /**
- * The settings of one candidate in one election. Immutable, and validated on construction.
+ * The settings of one candidate in one election. Immutable, and validated on construction. Use it
+ * with {@link Coordinator#campaign}; {@code Incumbent.lead} takes {@code LeadOptions} instead.
  *
  * @param priority candidates with a higher priority are elected first; −1,000 to 1,000, default 0
  * @param fences the fences to claim before the work starts; at most 64, with distinct names

@@ -9,7 +9,7 @@ import java.util.function.Supplier;
 /**
  * A client's connection to the service that holds the elections. Its session is opened on first
  * use, and shared by all of the client's changes and candidacies, except those that ask for a
- * longer lease.
+ * longer lease. Applications normally use {@code Incumbent}, which wraps it.
  *
  * <p>Guarantees: S-1 to S-10 and C-1 to C-4, to the extent that the underlying coordinator declares
  * them.

@@ -4,7 +4,8 @@ import java.util.List;
 
 /**
  * Receives the events of the observed elections, in order and without gaps. Whenever events were
- * missed, it receives a {@link #resync} instead.
+ * missed, it receives a {@link #resync} instead. For only this replica's leaderships, use a {@code
+ * LeadershipListener}.
  *
  * <p>Threading: called by one thread at a time, with no lock held. While a call is running, events
  * are queued up to a limit. If the limit is exceeded, the next call is a {@link #resync}.

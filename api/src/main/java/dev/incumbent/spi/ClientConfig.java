@@ -68,7 +68,8 @@ public record ClientConfig(
   /**
    * Returns a copy with the given time to live and the default timings for it. After a crash,
    * another candidate takes over when the TTL expires, at the latest. A shorter TTL fails over
-   * sooner, but tolerates only shorter pauses.
+   * sooner, but tolerates only shorter pauses. Applications use this method, and not {@link
+   * #withDefaultTtl}. The TTL applies to every election, including those of jobs.
    *
    * @param ttl 500 ms to 1 h, and at least the coordinator's minimum
    */
@@ -77,8 +78,9 @@ public record ClientConfig(
   }
 
   /**
-   * Returns a copy like {@link #withTtl}, for a time to live that the application did not choose,
-   * such as {@link Coordinators#defaultTtl}.
+   * Returns a copy with a time to live that the user did not choose, such as {@link
+   * Coordinators#defaultTtl}, so jobs keep their longer lease. For a TTL that was chosen, use
+   * {@link #withTtl}.
    */
   public ClientConfig withDefaultTtl(Duration ttl) {
     return new ClientConfig(LeaseTimings.ofTtl(ttl), label, timeout, false, createsTables);

@@ -14,7 +14,10 @@ import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 
-/** Connects to a coordinator by URI, using the providers on the class path. */
+/**
+ * Connects to a coordinator by URI, using the providers on the class path. Use it for a bare {@link
+ * Coordinator}; applications normally use {@code Incumbent.connect}.
+ */
 public final class Coordinators {
   private static final Pattern ADDRESS =
       Pattern.compile("(?:https?://)?(?<hosts>[^/]+:(?<port>\\d+))/?");

@@ -14,7 +14,10 @@ import java.time.Duration;
  * #stopSignal} and {@link #call}.
  *
  * <p>Threads: thread-safe.
+ *
+ * @deprecated Internal, but keeps working.
  */
+@Deprecated(since = "0.5")
 public abstract class ForwardingLeadership implements Leadership {
   protected final Leadership granted;
 

@@ -16,7 +16,10 @@ import java.util.function.Supplier;
  * A pipe is read only once.
  *
  * <p>Thread-safe. Each call reads the files.
+ *
+ * @deprecated Internal, but keeps working. Use {@link Secrets#reloading} for a secret.
  */
+@Deprecated(since = "0.5")
 public final class Reloading<T> implements Supplier<T> {
   private static final System.Logger LOG = System.getLogger(Reloading.class.getName());
   private static final int MAX_FILE_BYTES = 1 << 20;

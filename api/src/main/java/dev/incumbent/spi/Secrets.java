@@ -81,7 +81,7 @@ public final class Secrets {
 
   /**
    * Like {@link #fromEnvironment}, but the result follows a file that is rotated. Call it for each
-   * login. See {@link Reloading}.
+   * login. While the file is missing or empty, the last value stays in use.
    */
   public static Supplier<Optional<String>> reloading(
       String variable, Map<String, String> environment) {

@@ -6,7 +6,12 @@ import java.net.UnknownHostException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 
-/** The machine that this process runs on. */
+/**
+ * The machine that this process runs on.
+ *
+ * @deprecated Internal, but keeps working.
+ */
+@Deprecated(since = "0.5")
 public final class ThisHost {
   private static final Path KERNELS = Path.of("/proc/sys/kernel/hostname");
 

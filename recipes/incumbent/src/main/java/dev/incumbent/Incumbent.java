@@ -22,7 +22,8 @@ import javax.sql.DataSource;
 
 /**
  * The entry point for applications: runs work in one replica at a time. Each replica calls {@link
- * #lead} with the same election name, and the elected replica runs the work.
+ * #lead} with the same election name, and the elected replica runs the work. Use the underlying
+ * {@link #coordinator} only to read, observe and operate elections, or to build a recipe.
  *
  * <pre>{@code
  * try (Incumbent incumbent = Incumbent.connect("jdbc:postgresql://db/app")) {

@@ -16,7 +16,8 @@ import java.util.function.UnaryOperator;
 /**
  * Options for {@link Incumbent#lead}: the candidate's name and priority, its fences, and when its
  * work runs. Start with {@link #defaults} for work that runs whenever the replica leads, or with
- * {@link #every} for a periodic job.
+ * {@link #every} for a periodic job. Use {@link #campaign} for the other settings of {@link
+ * CampaignConfig}, and that class itself only with a bare coordinator.
  *
  * <pre>{@code
  * LeadOptions.defaults().candidate("blue").priority(10).fencedBy(fence)

@@ -8,7 +8,7 @@ import dev.incumbent.error.StaleTokenException;
 
 /**
  * Receives the leadership events of an {@link Incumbent}, for example to record metrics or write
- * logs.
+ * logs. To follow other replicas' leaderships too, use an {@code ElectionObserver}.
  *
  * <pre>{@code
  * incumbent.observe(new LeadershipListener() {

@@ -2,7 +2,6 @@ package dev.incumbent.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import dev.incumbent.spring.CandidateProperties;
 import dev.incumbent.spring.ClusterJobProperties;
 import dev.incumbent.spring.IncumbentProperties;
 import dev.incumbent.spring.ShardGroupProperties;
@@ -35,7 +34,7 @@ class SpringApiTest {
   @Test
   void everyConfigurationWrittenForAReleasedVersionIsUnderstood() throws Exception {
     Promises actual = bound(IncumbentProperties.class);
-    SpringApi.addBound(actual, CandidateProperties.class);
+    SpringApi.addBound(actual, Class.forName("dev.incumbent.spring.CandidateProperties"));
     SpringApi.addBound(actual, ClusterJobProperties.class);
     SpringApi.addBound(actual, "incumbent.shards.*", ShardGroupProperties.class);
     // This default depends on the coordinator, so no annotation has it.

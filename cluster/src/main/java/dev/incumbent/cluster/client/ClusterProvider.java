@@ -47,7 +47,10 @@ public final class ClusterProvider implements CoordinatorProvider {
     }
   }
 
-  /** Connects a node's own client, which uses that node's credential. */
+  /**
+   * @deprecated Internal, for a node's own client, but keeps working. Use {@code Node.connect}.
+   */
+  @Deprecated(since = "0.5")
   public static Coordinator connect(
       List<String> addresses, ClientConfig config, TransportSecurity security) {
     return connect(addresses, true, config, security);

@@ -94,7 +94,10 @@ public final class ClusterMembers {
     }
   }
 
-  /** The members of a node's own cluster, reached with that node's credential. */
+  /**
+   * @deprecated Internal, for a node's own cluster, but keeps working. Use {@code Node.members}.
+   */
+  @Deprecated(since = "0.5")
   public static ClusterMembers of(List<Address> nodes, TransportSecurity security) {
     return new ClusterMembers(nodes, security::retain, ThisHost.process(), DEFAULT_TIMEOUT, false);
   }

@@ -14,7 +14,10 @@ import java.lang.System.Logger.Level;
  * <p>Not guaranteed: that the label is true. Only the field {@code credential} is authenticated.
  *
  * <p>Threads: an instance is immutable, and any thread may log it.
+ *
+ * @deprecated Internal, but keeps working. Read the logger {@code dev.incumbent.audit}.
  */
+@Deprecated(since = "0.5")
 public final class AuditLog {
   /** The name of the logger. */
   public static final String LOGGER = "dev.incumbent.audit";

@@ -34,7 +34,9 @@ import java.nio.file.Path;
  *
  * @param term the Raft term of the node's last log entry
  * @param index the Raft index of that entry
+ * @deprecated Internal, but keeps working. Use {@code incumbent backup}.
  */
+@Deprecated(since = "0.5")
 public record OfflineBackup(Bytes bytes, long term, long index) {
 
   /**

@@ -45,7 +45,10 @@ import java.util.Optional;
  * one id, and only fences separate their leaders.
  *
  * <p>Methods block on disk I/O.
+ *
+ * @deprecated Internal, but keeps working. Use {@code incumbent restore}.
  */
+@Deprecated(since = "0.5")
 public final class Restore {
   private Restore() {}
 

@@ -26,7 +26,10 @@ import javax.net.ssl.SSLException;
  * socket's.
  *
  * <p>Threads: one reader at a time, and any number of writers.
+ *
+ * @deprecated Internal, but keeps working.
  */
+@Deprecated(since = "0.5")
 public final class TlsChannel implements WritableByteChannel {
   /** The room that {@link #read} requires: two records of the largest size. */
   public static final int READ_BYTES = 34 << 10;

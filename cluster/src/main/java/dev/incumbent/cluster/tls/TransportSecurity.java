@@ -42,7 +42,10 @@ import javax.net.ssl.SSLException;
  * retry fails too until a credential is changed.
  *
  * <p>Thread-safe. Its threads stop when its last user has closed it.
+ *
+ * @deprecated Internal, but keeps working. Use a URI or {@code NodeConfig} to set up TLS.
  */
+@Deprecated(since = "0.5")
 public final class TransportSecurity implements AutoCloseable {
   /** No TLS. */
   public static final TransportSecurity NONE = new TransportSecurity(Optional.empty(), true);
@@ -80,15 +83,6 @@ public final class TransportSecurity implements AutoCloseable {
   private static final Duration WARNING_PERIOD = Duration.ofDays(28);
 
   private static final int MAX_NAMED_CLIENTS = 10;
-
-  /** The peer has no TLS, and a plain connection may be tried instead. */
-  public static final class PlainPeerException extends IOException {
-    private static final long serialVersionUID = 1L;
-
-    private PlainPeerException(IOException cause) {
-      super("the remote side does not use TLS", cause);
-    }
-  }
 
   /**
    * The other side of an open connection.

@@ -1,5 +1,6 @@
 package dev.incumbent.cluster.wire;
 
+import dev.incumbent.cluster.tls.PlainPeerException;
 import dev.incumbent.cluster.tls.TlsChannel;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import java.io.IOException;
@@ -102,7 +103,7 @@ public final class WireClient implements AutoCloseable {
       InetSocketAddress address = address(host, port);
       try {
         connect(running, stream, owner, address, security.hasTls());
-      } catch (TransportSecurity.PlainPeerException e) {
+      } catch (PlainPeerException e) {
         connect(running, stream, owner, address, false);
       }
     } catch (SSLException e) {

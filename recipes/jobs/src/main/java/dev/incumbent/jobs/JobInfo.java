@@ -5,7 +5,8 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * A job as the table shows it at one moment.
+ * A job as the table shows it at one moment. Use it to inspect and control the jobs of {@link
+ * Jobs}. To monitor them as the dashboard does, convert it with {@link JobSummary#of}.
  *
  * @param schedule empty if the job runs only on request
  * @param runRequested whether a request to run now is waiting for a replica

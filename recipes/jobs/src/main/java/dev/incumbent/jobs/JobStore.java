@@ -24,8 +24,9 @@ import javax.sql.DataSource;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Reads and controls the jobs in a database. It needs no coordinator and none of the jobs' code.
- * Replicas see a change at their next poll.
+ * Reads and controls the jobs in a database. Use it in tools, because it needs no coordinator and
+ * none of the jobs' code. Replicas see a change at their next poll. In a replica, use the same
+ * methods of {@link Jobs}, which do not wait for that poll.
  *
  * <p>Each write is one statement in autocommit mode, so a caller that dies holds no lock.
  *

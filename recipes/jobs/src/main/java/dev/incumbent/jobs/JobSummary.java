@@ -5,8 +5,9 @@ import java.time.Instant;
 import java.util.Optional;
 
 /**
- * The status of a job, in the same terms for every kind of job. The meters, the command line, the
- * exporter and the dashboard all report it. Advisory: it compares the clocks of different hosts.
+ * The status of a job, in the same terms for every kind of job. Use it for monitoring, as the
+ * meters and the dashboard do; for a job's exact schedule and last run, use {@link JobInfo}.
+ * Advisory: it compares the clocks of different hosts.
  *
  * @param schedule for people to read, such as {@code cron '0 2 * * *' UTC} or {@code on request}
  * @param nextRun the next scheduled start in the future, if it is known

@@ -25,7 +25,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Runs each scheduled instant of a job on one of the replicas that have the job.
+ * Runs each scheduled instant of a job on one of the replicas that have the job. To inspect and
+ * control jobs from a process that runs none, use {@link JobStore}.
  *
  * <pre>{@code
  * Jobs jobs = Jobs.builder(incumbent, database).build();

@@ -23,13 +23,13 @@ import org.springframework.boot.context.properties.bind.DefaultValue;
  * @param revocation when a silent leader of fenced work is replaced
  */
 @ConfigurationProperties("incumbent")
-public record CandidateProperties(
+record CandidateProperties(
     @DefaultValue("0") int priority,
     @Nullable Duration preferAfter,
     @Nullable Duration preferInterval,
     @DefaultValue("on-suspicion") Revocation revocation) {
 
-  public CandidateProperties {
+  CandidateProperties {
     if (priority < -CampaignConfig.MAX_PRIORITY || priority > CampaignConfig.MAX_PRIORITY) {
       throw new IllegalArgumentException(
           "incumbent.priority is " + priority + ": expected -1000 to 1000");

@@ -14,7 +14,7 @@ import org.springframework.boot.actuate.endpoint.web.WebEndpointResponse;
  * {@code management.endpoint.incumbent.access} is {@code unrestricted}.
  */
 @Endpoint(id = "incumbent", defaultAccess = Access.READ_ONLY)
-public class IncumbentEndpoint {
+class IncumbentEndpoint {
   private final CampaignSwitch campaignSwitch;
 
   IncumbentEndpoint(CampaignSwitch campaignSwitch) {

@@ -1,6 +1,7 @@
 package dev.incumbent.cluster.engine.rpc;
 
 import dev.incumbent.client.Daemon;
+import dev.incumbent.cluster.tls.PlainPeerException;
 import dev.incumbent.cluster.tls.TlsChannel;
 import dev.incumbent.cluster.tls.TransportSecurity;
 import dev.incumbent.cluster.wire.RefusalLog;
@@ -168,7 +169,7 @@ final class PeerLine implements Closeable {
         try {
           try {
             converse(endpoint.security().hasTls());
-          } catch (TransportSecurity.PlainPeerException e) {
+          } catch (PlainPeerException e) {
             converse(false);
           }
         } catch (IOException | RuntimeException | Error e) {

@@ -36,7 +36,8 @@ public final class JdbcProvider implements CoordinatorProvider {
   }
 
   /**
-   * Connects to elections in the application's own database.
+   * Connects to elections in the application's own database. Applications normally use {@code
+   * Incumbent.connect}, which calls this method.
    *
    * <p>While it is open, the coordinator keeps up to two connections from the data source, plus a
    * listener connection on PostgreSQL, so that renewals never wait for an exhausted pool. On MySQL

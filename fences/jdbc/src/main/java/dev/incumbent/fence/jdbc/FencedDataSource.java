@@ -19,7 +19,8 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * A data source that fences every transaction of a leader. Code that writes through it
- * (JdbcTemplate, JPA, jOOQ, {@code @Transactional}) needs no changes.
+ * (JdbcTemplate, JPA, jOOQ, {@code @Transactional}) needs no changes. To fence only some
+ * transactions explicitly, use {@link JdbcFence}.
  *
  * <pre>{@code
  * FencedDataSource dataSource = FencedDataSource.of(pool); // use it everywhere instead of the pool

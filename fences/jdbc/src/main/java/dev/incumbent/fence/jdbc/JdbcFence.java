@@ -17,7 +17,8 @@ import javax.sql.DataSource;
 
 /**
  * A fence in a SQL database. Each transaction of a leader first locks a fence row and compares the
- * row's token with its own.
+ * row's token with its own. Use it for explicit fenced transactions, and {@link FencedDataSource}
+ * to fence existing code.
  *
  * <p>Guarantees: S-3 for writes in {@link #transaction} or after {@link #check}. The lock is held
  * outside any savepoint from the check to the commit, so a claim waits for, or terminates, every

@@ -27,7 +27,10 @@ import org.jspecify.annotations.Nullable;
  *
  * <p>Threads: thread-safe. {@link #cancelStatements} and {@link #abort} wait at most two seconds
  * for each connection, because the server may have vanished.
+ *
+ * @deprecated Internal, but keeps working.
  */
+@Deprecated(since = "0.5")
 public final class LeaderConnections {
   private static final Logger LOG = System.getLogger(FencedConnection.class.getName());
 

@@ -13,7 +13,10 @@ import org.junit.jupiter.api.parallel.ResourceLocksProvider;
 /**
  * Runs the checks of one test class concurrently, except for those marked {@link Alone}, which get
  * exclusive use of the backend.
+ *
+ * @deprecated Internal, but keeps working. Use {@link SideBySide}.
  */
+@Deprecated(since = "0.5")
 public final class BackendUse implements ResourceLocksProvider {
   /**
    * Marks a check that needs exclusive use of the backend. Such a check either stops or restarts

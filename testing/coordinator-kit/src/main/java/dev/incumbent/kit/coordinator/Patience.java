@@ -20,7 +20,10 @@ import java.util.function.LongSupplier;
  * the waiting thread has also been scheduled often enough.
  *
  * <p>Threads: waits on the calling thread. Unpark that thread to make it check immediately.
+ *
+ * @deprecated Internal, but keeps working.
  */
+@Deprecated(since = "0.5")
 public final class Patience {
   private static final long FIRST_POLL_NANOS = 1_000_000;
   private static final long POLL_INTERVAL_NANOS = 10_000_000;

@@ -9,7 +9,12 @@ import java.util.Objects;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.BiFunction;
 
-/** Clients that share the same in-memory records and can be cut off from them individually. */
+/**
+ * Clients that share the same in-memory records and can be cut off from them individually.
+ *
+ * @deprecated Internal, but keeps working. Test an application with {@code TestCoordinator}.
+ */
+@Deprecated(since = "0.5")
 public final class CuttableStores {
   private final MemoryRecords records;
   private final boolean pushes;

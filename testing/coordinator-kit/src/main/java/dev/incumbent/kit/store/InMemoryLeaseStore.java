@@ -24,7 +24,10 @@ import java.util.function.Supplier;
  * <p>Not guaranteed: persistence. All state is lost when the process exits.
  *
  * <p>Threads: thread-safe. A call blocks only while the store is slowed down or cut off.
+ *
+ * @deprecated Internal, but keeps working. Test an application with {@code TestCoordinator}.
  */
+@Deprecated(since = "0.5")
 public final class InMemoryLeaseStore implements LeaseStore {
   /** A scripted reply to one call. */
   public enum Reply {

@@ -16,7 +16,10 @@ import java.util.function.Consumer;
  * test can inspect the records, roll them back, or make them unavailable.
  *
  * <p>Threads: thread-safe.
+ *
+ * @deprecated Internal, but keeps working. Test an application with {@code TestCoordinator}.
  */
+@Deprecated(since = "0.5")
 public final class MemoryRecords {
   private static final long REFUSAL_TIMEOUT_NANOS = 10_000_000_000L;
 
