@@ -37,17 +37,21 @@ final class ArtifactsTest {
   }
 
   private static Set<String> installed() {
-    List<String> poms =
-        ProjectFiles.list().stream()
-            .filter(file -> file.endsWith("/pom.xml") && !file.contains("src/"))
-            .filter(file -> !file.startsWith(".ci/"))
-            .map(ProjectFiles::read)
-            .filter(pom -> !pom.contains("<maven.install.skip>true<"))
-            .toList();
     return new TreeSet<>(
-        poms.stream()
+        publishedModules().stream()
+            .map(module -> ProjectFiles.read(module + "/pom.xml"))
             .flatMap(pom -> MODULE.matcher(pom).results())
             .map((MatchResult found) -> found.group(1))
             .toList());
+  }
+
+  /** The directories of the installed modules. */
+  static List<String> publishedModules() {
+    return ProjectFiles.list().stream()
+        .filter(file -> file.endsWith("/pom.xml") && !file.contains("src/"))
+        .filter(file -> !file.startsWith(".ci/"))
+        .filter(file -> !ProjectFiles.read(file).contains("<maven.install.skip>true<"))
+        .map(file -> file.substring(0, file.lastIndexOf('/')))
+        .toList();
   }
 }

@@ -267,7 +267,7 @@ final class JavaApi {
     return isPublic(member.getModifiers()) || isProtected(member.getModifiers());
   }
 
-  private static boolean isVisible(Class<?> type) {
+  static boolean isVisible(Class<?> type) {
     return isPublic(type.getModifiers())
         && (type.getEnclosingClass() == null || isVisible(type.getEnclosingClass()));
   }

@@ -1,23 +1,29 @@
 package dev.incumbent.rules;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.tngtech.archunit.core.domain.JavaClass;
 import com.tngtech.archunit.core.domain.JavaModifier;
-import dev.incumbent.rules.Layout.Module;
 import java.net.URL;
 import java.net.URLClassLoader;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
-import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.tools.ToolProvider;
 import org.assertj.core.api.SoftAssertions;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
+import seeded.api.Accident;
+import seeded.api.Chosen;
+import seeded.api.internal.Exposed;
+import seeded.api.internal.Shared;
 
 class JavaApiTest {
   /** What changes, the type before and after, and what the gate says of it. */
@@ -73,75 +79,54 @@ class JavaApiTest {
       class made a record | final class A { public A() {} } | record A() {} | nothing
       """;
 
-  private static final Set<Module> LIBRARIES =
-      EnumSet.of(
-          Module.API,
-          Module.CORE,
-          Module.CLIENT,
-          Module.CLUSTER,
-          Module.COORDINATORS,
-          Module.RECIPES,
-          Module.PERIODIC,
-          Module.JOBS,
-          Module.SHARDS,
-          Module.TEST,
-          Module.MICROMETER,
-          Module.SPRING,
-          Module.FENCES,
-          Module.KITS);
+  private static final String LIST = "rules/src/test/resources/api/java.txt";
 
-  /** Packages with those below them, and single types; what they mention is promised with them. */
-  private static final List<String> PROMISED =
-      List.of(
-          "Incumbent",
-          "LeadOptions",
-          "LeadershipListener",
-          "jobs.",
-          "shards.",
-          "test.",
-          "micrometer.",
-          "spring.ClusterJob",
-          "spring.LeaderOnly",
-          "spring.LeadershipEnded",
-          "spring.LeadershipStarted",
-          "spring.NotLeadingException",
-          "spring.PerShard",
-          "spring.ReplicaStatus",
-          "spring.Unfenced",
-          "election.",
-          "fencing.",
-          "error.",
-          "lease.",
-          "spi.",
-          "time.",
-          "cluster.client.",
-          "cluster.node.",
-          "client.store.",
-          "fence.",
-          "coordinators.",
-          "kit.",
-          "codec.Bytes",
-          "session.SessionId",
-          "session.NodeView",
-          "store.LeaseStore",
-          "store.StoredRecord",
-          "store.StoreCapabilities");
+  private static final String UNLISTED =
+      """
+      These types are not listed as API:
+      %s
+      Make each one package-private, or move it to a package named internal and out of the API's signatures.
+      If users need it and it can stay forever, add its name to %s, with the indented line "unreleased" below it.""";
 
-  /** Public only so that our modules can share code, as their Javadoc states. */
-  private static final List<String> NOT_STABLE =
-      List.of(
-          "client.store.AwsCredentialLookups",
-          "client.store.PrivateKeys",
-          "coordinators.etcd.EtcdTransactions",
-          "coordinators.mongodb.MongoConnection",
-          "coordinators.redis.LuaScript",
-          "coordinators.redis.RedisAddress",
-          "coordinators.redis.RedisConnections",
-          "coordinators.s3.S3Address",
-          "coordinators.s3.S3Bucket",
-          "coordinators.s3.S3Conditions",
-          "coordinators.s3.S3Document",
-          "coordinators.zookeeper.ZooKeeperSessions");
+  private static final List<String> FILES = ProjectFiles.list();
+
+  /** Documented as internal in docs/reference/artifacts.md, apart from their listed types. */
+  private static final Set<String> INTERNAL_MODULES = Set.of("core", "client", "cluster");
+
+  /**
+   * Neither API nor in an internal package: Spring's infrastructure, and code that our modules
+   * share. Put a new shared type in an internal package instead.
+   */
+  private static final Set<String> NOT_STABLE =
+      Stream.of(
+              "coordinators.etcd.EtcdTransactions",
+              "coordinators.mongodb.MongoConnection",
+              "coordinators.redis.LuaScript",
+              "coordinators.redis.RedisAddress",
+              "coordinators.redis.RedisConnections",
+              "coordinators.s3.S3Address",
+              "coordinators.s3.S3Bucket",
+              "coordinators.s3.S3Conditions",
+              "coordinators.s3.S3Document",
+              "coordinators.zookeeper.ZooKeeperSessions",
+              "periodic.JobRecord",
+              "periodic.JobSchedule",
+              "periodic.JobStatus",
+              "periodic.OverdueWatch",
+              "periodic.PeriodicRun",
+              "spring.ClusterJobAutoConfiguration",
+              "spring.ClusterJobProperties",
+              "spring.ClusterJobsEndpoint",
+              "spring.IncumbentAutoConfiguration",
+              "spring.IncumbentInfoAutoConfiguration",
+              "spring.IncumbentMetricsAutoConfiguration",
+              "spring.IncumbentProperties",
+              "spring.IncumbentShardsAutoConfiguration",
+              "spring.ShardGroupProperties",
+              "spring.boot3.Boot3HealthAutoConfiguration",
+              "spring.boot4.Boot4HealthAutoConfiguration")
+          .map(name -> "dev.incumbent." + name)
+          .collect(Collectors.toSet());
 
   /** What users name in their builds; the types may move, if these bring them along. */
   private static final List<String> ARTIFACTS =
@@ -188,23 +173,114 @@ class JavaApiTest {
       Pattern.compile("(?m)^ {2}<artifactId>(.*?)</artifactId>");
 
   @Test
-  void everyProgramWrittenAgainstAnEarlierVersionWorks() {
+  void everyPublicTypeIsChosenAndEveryReleasedOneKeepsWorking() {
+    List<Class<?>> types = new ArrayList<>();
+    Set<String> internal = new HashSet<>(NOT_STABLE);
+    for (String module : ArtifactsTest.publishedModules()) {
+      List<Class<?>> own = publicTypes(module);
+      types.addAll(own);
+      if (INTERNAL_MODULES.contains(module)) {
+        own.forEach(type -> internal.add(type.getName()));
+      }
+    }
+    assertThat(types.stream().map(Class::getName)).containsAll(NOT_STABLE);
+    check(types, internal, ProjectFiles.ROOT.resolve(LIST), Boolean.getBoolean("api.write"));
+  }
+
+  /** Fails if the module is not on the class path, where no gate would see it. */
+  private static List<Class<?>> publicTypes(String module) {
+    String sources = module + "/src/main/java/";
+    Set<String> names =
+        FILES.stream()
+            .filter(file -> file.startsWith(sources) && !file.endsWith("-info.java"))
+            .map(file -> file.substring(sources.length()).replace(".java", "").replace('/', '.'))
+            .collect(Collectors.toSet());
+    assertThat(names)
+        .as("the classes of %s, which rules/pom.xml must depend on", module)
+        .allMatch(Classes.PROJECT::contain);
+    return Classes.PROJECT.stream()
+        .filter(type -> names.contains(outermost(type.getName())))
+        .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
+        .<Class<?>>map(JavaClass::reflect)
+        .toList();
+  }
+
+  /**
+   * Checks that each type is listed or internal, and then that the listed ones keep their promises.
+   * In this order, recording never adds a type to the list.
+   */
+  private static void check(List<Class<?>> types, Set<String> internal, Path list, boolean write) {
+    Promises listed = Promises.parse(ProjectFiles.read(list.toString()));
+    Promises api = JavaApi.of(types, type -> listed.has(type.getName()));
+    List<String> faults = new ArrayList<>();
+    for (Class<?> type : types) {
+      String name = type.getName();
+      if (!JavaApi.isVisible(type) || listed.has(name)) {
+        continue;
+      }
+      if (api.has(name) || listed.has(outermost(name))) {
+        faults.add(name + " is exposed by a listed type");
+      } else if (!name.contains(".internal.") && !internal.contains(outermost(name))) {
+        faults.add(name + " is public");
+      }
+    }
+    if (!faults.isEmpty()) {
+      throw new AssertionError(UNLISTED.formatted(String.join("\n", faults), LIST));
+    }
+    api.check(list, write);
+  }
+
+  private static String outermost(String name) {
+    return name.split("\\$", 2)[0];
+  }
+
+  @Test
+  void rejectsAnUnlistedPublicTypeEvenWhileRecording(@TempDir Path directory) throws Exception {
+    Path list = Files.writeString(directory.resolve("list"), unreleased(Chosen.class));
     List<Class<?>> types =
-        Classes.PROJECT.stream()
-            .filter(type -> LIBRARIES.contains(Layout.PROJECT.moduleOf(type)))
-            .filter(type -> type.getModifiers().contains(JavaModifier.PUBLIC))
-            .<Class<?>>map(JavaClass::reflect)
-            .toList();
-    JavaApi.of(types, type -> isPromised(type.getName())).check("java.txt");
+        List.of(Chosen.class, Chosen.Nested.class, Accident.class, Exposed.class, Shared.class);
+
+    assertThatThrownBy(() -> check(types, Set.of(Exposed.class.getName()), list, true))
+        .hasMessageContaining("seeded.api.Accident is public")
+        .hasMessageContaining("seeded.api.Chosen$Nested is exposed by a listed type")
+        .hasMessageContaining("seeded.api.internal.Exposed is exposed by a listed type")
+        .hasMessageNotContaining("Shared")
+        .hasMessageContaining(LIST);
+    assertThat(list).hasContent(unreleased(Chosen.class));
+  }
+
+  @Test
+  void recordsOnlyTheListedTypes(@TempDir Path directory) throws Exception {
+    String chosen = unreleased(Chosen.class) + unreleased(Exposed.class);
+    Path list = Files.writeString(directory.resolve("list"), chosen);
+
+    check(
+        List.of(Chosen.class, Accident.class, Exposed.class, Shared.class),
+        Set.of(Accident.class.getName()),
+        list,
+        true);
+
+    assertThat(Files.readString(list))
+        .contains("must implement exposed()")
+        .doesNotContain("Accident", "Shared", Promises.UNRELEASED);
+  }
+
+  @Test
+  void rejectsAListedTypeThatDoesNotExist(@TempDir Path directory) throws Exception {
+    Path list = Files.writeString(directory.resolve("list"), unreleased(Accident.class));
+
+    assertThatThrownBy(() -> check(List.of(), Set.of(), list, false))
+        .hasMessageContaining("seeded.api.Accident is gone");
+  }
+
+  private static String unreleased(Class<?> type) {
+    return type.getName() + "\n  " + Promises.UNRELEASED + "\n";
   }
 
   @Test
   void everyArtifactThatAnEarlierVersionHadIsInstalled() {
     List<String> poms =
-        ProjectFiles.list().stream()
-            .filter(file -> file.endsWith("pom.xml"))
-            .map(ProjectFiles::read)
-            .toList();
+        FILES.stream().filter(file -> file.endsWith("pom.xml")).map(ProjectFiles::read).toList();
     assertThat(missingArtifacts(poms)).isEmpty();
     assertThat(missingArtifacts(poms.stream().map(p -> p.replace("-core<", "-api<")).toList()))
         .containsExactly("incumbent-core");
@@ -220,17 +296,6 @@ class JavaApiTest {
             .map(found -> found.group(1))
             .toList();
     return ARTIFACTS.stream().filter(artifact -> !built.contains(artifact)).toList();
-  }
-
-  private static boolean isPromised(String name) {
-    return isAmong(PROMISED, name) && !isAmong(NOT_STABLE, name) && !name.contains(".internal.");
-  }
-
-  private static boolean isAmong(List<String> names, String name) {
-    String own = name.substring(Layout.PROJECT.base().length() + 1);
-    return names.stream()
-        .anyMatch(
-            one -> one.endsWith(".") ? own.startsWith(one) : (own + "$").startsWith(one + "$"));
   }
 
   @Test

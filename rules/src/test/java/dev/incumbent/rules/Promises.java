@@ -8,6 +8,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Set;
 import java.util.SortedMap;
 import java.util.SortedSet;
 import java.util.TreeMap;
@@ -23,6 +24,9 @@ import java.util.TreeSet;
  */
 final class Promises {
   static final String DEMAND = "must ";
+
+  /** The only line of a subject that is chosen but not recorded yet, and so only has to exist. */
+  static final String UNRELEASED = "unreleased";
 
   private static final String INDENT = "  ";
 
@@ -50,6 +54,10 @@ final class Promises {
     return subjects.containsKey(subject);
   }
 
+  Set<String> subjects() {
+    return subjects.keySet();
+  }
+
   SortedSet<String> of(String subject) {
     return subjects.getOrDefault(subject, new TreeSet<>());
   }
@@ -61,6 +69,9 @@ final class Promises {
         (subject, lines) -> {
           if (!actual.has(subject)) {
             faults.add(subject + " is gone");
+            return;
+          }
+          if (lines.equals(Set.of(UNRELEASED))) {
             return;
           }
           lines.stream()

@@ -1,0 +1,4 @@
+package seeded.api;
+
+/** Public, and neither listed nor internal. */
+public interface Accident {}
