@@ -97,10 +97,10 @@
     <!-- Flags that JDK 17 accepts and that spare JDK 25 its warnings; and no assertions of H2's own, one of which fails
          where a server stops while its clients write. -->
     <test.jvm.options>-da:org.h2... -XX:+IgnoreUnrecognizedVMOptions --sun-misc-unsafe-memory-access=allow --enable-native-access=ALL-UNNAMED</test.jvm.options>
-    <!-- A module that is no dependency of an application's sets these to true: nobody finds it among what is
-         installed. -->
+    <!-- A module that is no dependency of an application's sets this to true, and is neither installed nor
+         released. -->
     <maven.install.skip>false</maven.install.skip>
-    <maven.deploy.skip>false</maven.deploy.skip>
+    <maven.deploy.skip>${maven.install.skip}</maven.deploy.skip>
     <!-- A module whose tests gain nothing on a second JDK sets this to true. -->
     <newest.jvm.skip>false</newest.jvm.skip>
     <!-- Tests are over before the optimizing compiler has paid off: without it they take half the processor time. On

@@ -32,6 +32,19 @@ find_maven() {
   is_maven mvn || is_maven "$root/mvnw"
 }
 
+# link_repository DIRECTORY: creates a local Maven repository with an empty dev/incumbent of its own. Third-party
+# artifacts come from the user's repository, through links.
+link_repository() (
+  own=$(cd "$root" && maven -B -X -N validate </dev/null | sed -n 's/.*Using local repository at //p')
+  [ -n "$own" ] && mkdir -p "$1/dev" || exit
+  for entry in "$own"/* "$own"/dev/*; do
+    case ${entry#"$own"/} in
+      dev | dev/incumbent) ;;
+      *) [ ! -d "$entry" ] || ln -s "$entry" "$1/${entry#"$own"/}" || exit ;;
+    esac
+  done
+)
+
 # as_root COMMAND…: succeeds only if this user can act as root without a password prompt.
 as_root() {
   if [ "$(id -u)" -eq 0 ]; then

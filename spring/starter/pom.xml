@@ -33,4 +33,29 @@
       <artifactId>incumbent-spring-boot4</artifactId>
     </dependency>
   </dependencies>
+
+  <profiles>
+    <!-- The starter has no classes to document, but Maven Central requires a Javadoc jar beside every jar. -->
+    <profile>
+      <id>release</id>
+      <build>
+        <plugins>
+          <plugin>
+            <artifactId>maven-jar-plugin</artifactId>
+            <executions>
+              <execution>
+                <id>empty-javadoc</id>
+                <goals>
+                  <goal>jar</goal>
+                </goals>
+                <configuration>
+                  <classifier>javadoc</classifier>
+                </configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
+  </profiles>
 </project>
