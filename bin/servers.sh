@@ -145,6 +145,14 @@ need_servers() {
         from_debian adduser adduser
         from_debian tini tini
         from_debian systemd-analyze systemd
+        need_node
+        for library in pip setuptools wheel; do
+          from_debian "/usr/lib/python3/dist-packages/$library" "python3-$library"
+        done
+        export INCUMBENT_TEST_PYTHON="${INCUMBENT_TEST_PYTHON:-/usr/bin/python3}"
+        from_debian go golang-go
+        from_debian npm npm
+        from_debian gpg gpg gpg-agent
         # The package depends on one, whichever JDK runs the build.
         from_debian '/usr/lib/jvm/java-*-openjdk-*/bin/java' default-jre-headless
         ;;

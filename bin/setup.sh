@@ -35,7 +35,7 @@ find_maven() {
 # link_repository DIRECTORY: creates a local Maven repository with an empty dev/incumbent of its own. Third-party
 # artifacts come from the user's repository, through links.
 link_repository() (
-  own=$(cd "$root" && maven -B -X -N validate </dev/null | sed -n 's/.*Using local repository at //p')
+  own=$(cd "$root" && maven -B -X -N validate 2>/dev/null </dev/null | sed -n 's/.*Using local repository at //p')
   [ -n "$own" ] && mkdir -p "$1/dev" || exit
   for entry in "$own"/* "$own"/dev/*; do
     case ${entry#"$own"/} in
