@@ -16,7 +16,9 @@ import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 
-/** When {@code bin/release} fails, it gives the reason, prints no secret and leaves no directory. */
+/**
+ * When {@code bin/release} fails, it gives the reason, prints no secret and leaves no directory.
+ */
 @Tag("packages")
 final class ReleaseFailureTest {
   private static final String RELEASE = "checkout/bin/release --out out ";
