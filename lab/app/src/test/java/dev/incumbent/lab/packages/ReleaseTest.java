@@ -121,7 +121,9 @@ final class ReleaseTest {
         for home in plain runtime deb/usr; do $home/bin/incumbent --version; done
         """;
 
-    assertThat(workspace.run(script).lines().filter(it -> it.contains(version))).hasSize(3);
+    assertThat(workspace.run(script).lines().filter(it -> it.contains(version)))
+        .hasSize(3)
+        .noneMatch(it -> it.contains("dirty"));
     assertThat(workspace.file("runtime/lib/runtime/bin/java")).isExecutable();
     assertThat(workspace.file("plain/sbom.cdx.json")).content().contains("ratis-server");
     assertThat(workspace.file("plain/docs/SUMMARY.md")).exists();
@@ -262,6 +264,7 @@ final class ReleaseTest {
         export MAVEN_OPTS="${MAVEN_OPTS:-} -XX:TieredStopAtLevel=1"
         maven -B --strict-checksums -Dmaven.repo.local="$PWD/repository" %s
         rm -r repository
+        echo # Maven's output can end without a line break
         "$java_home/bin/java" -XX:TieredStopAtLevel=1 %s
         """;
     return workspace.run(script.formatted(directory, goals, arguments)).lines().toList();
