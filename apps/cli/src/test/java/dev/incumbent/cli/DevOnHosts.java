@@ -46,7 +46,10 @@ public final class DevOnHosts {
                 "-Djava.io.tmpdir=" + temporary),
             List.of("dev.incumbent.cli.Main", "dev", "--hosts", "--json"),
             lines::add);
-    Await.until(() -> !lines.isEmpty());
+    Await.until(
+        () -> "dev prints its cluster: " + children.lastWords("dev"),
+        () -> !lines.isEmpty() || !process.isAlive());
+    assertThat(lines).as(() -> "dev has exited: " + children.lastWords("dev")).isNotEmpty();
     return new DevOnHosts(process, JsonParser.parseString(lines.get(0)).getAsJsonObject());
   }
 
