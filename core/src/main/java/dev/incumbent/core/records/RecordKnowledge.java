@@ -103,6 +103,10 @@ final class RecordKnowledge {
     return rollbacks.floor();
   }
 
+  void saw(long token) {
+    rollbacks.saw(token);
+  }
+
   /** Whether the record seems to have rolled back, and a write has to prove it. */
   boolean mustHeal() {
     return doubted.isPresent() || undone.isPresent();
@@ -145,6 +149,7 @@ final class RecordKnowledge {
   }
 
   void wasRead(KnownRecord read) {
+    saw(read.state().lastToken());
     Optional<RecordState> best = state();
     if (best.filter(it -> showsNothing(read.state(), it)).isPresent()) {
       known = known.map(it -> it.at(read.stamp()));

@@ -179,6 +179,10 @@ final class RecordSync {
         : OptionalLong.of(Math.max(0, step.nanos() - askedNanos.getAsLong()) / 1_000_000);
   }
 
+  void saw(long token) {
+    knowledge.saw(token);
+  }
+
   /** Returns the newer of this read and the known record. */
   RecordState newer(RecordState read) {
     return knowledge.newer(read);
@@ -401,7 +405,8 @@ final class RecordSync {
         participation.notApplied(write);
         polls.want();
         knowledge.wasNotWritten();
-        staleReads.refuted();
+        boolean leads = participation.binds(knowledge.known());
+        staleReads.refuted(leads ? participation.session().ttlMillis() : Long.MAX_VALUE);
       }
     }
 

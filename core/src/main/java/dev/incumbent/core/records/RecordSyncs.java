@@ -1,5 +1,6 @@
 package dev.incumbent.core.records;
 
+import dev.incumbent.core.machine.RecordState;
 import dev.incumbent.election.ElectionName;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,6 +37,9 @@ final class RecordSyncs implements RecordSync.Listener {
   private final TreeSet<Alarm> byTime = new TreeSet<>();
   private final TreeSet<ElectionName> touched = new TreeSet<>();
 
+  /** The tokens seen in elections without a sync. Kept apart, so that a listing evicts no sync. */
+  private final TreeMap<ElectionName, Long> seenTokens = new TreeMap<>();
+
   /** Raised after each scan, so that many active elections do not cause a scan per event. */
   private int forgetAbove = 2 * IDLE_KEPT;
 
@@ -51,7 +55,21 @@ final class RecordSyncs implements RecordSync.Listener {
    */
   RecordSync at(ElectionName name) {
     touched.add(name);
-    return byName.computeIfAbsent(name, it -> new RecordSync(step, calls, this, it));
+    RecordSync sync = byName.computeIfAbsent(name, it -> new RecordSync(step, calls, this, it));
+    Optional.ofNullable(seenTokens.remove(name)).ifPresent(sync::saw);
+    return sync;
+  }
+
+  /** Raises the election's floor to the token of a record that was read outside its sync (S-1). */
+  void saw(RecordState read) {
+    if (byName.containsKey(read.name())) {
+      byName.get(read.name()).saw(read.lastToken());
+    } else {
+      seenTokens.merge(read.name(), read.lastToken(), Math::max);
+      if (seenTokens.size() > IDLE_KEPT) {
+        seenTokens.pollFirstEntry();
+      }
+    }
   }
 
   List<RecordSync> all() {

@@ -16,6 +16,7 @@ import java.util.OptionalLong;
  */
 final class RollbackGuard {
   private long floor;
+  private long acceptedToken;
   private long guardNanos;
   private OptionalLong anotherSinceNanos = OptionalLong.empty();
 
@@ -37,14 +38,20 @@ final class RollbackGuard {
     return whole - guardNanos > 0 ? whole : guardNanos;
   }
 
+  /** Raises only the floor: a token that was never accepted may come from a lost history. */
+  void saw(long token) {
+    floor = Math.max(floor, token);
+  }
+
   void accepted(RecordState state) {
-    floor = Math.max(floor, state.lastToken());
+    saw(state.lastToken());
+    acceptedToken = Math.max(acceptedToken, state.lastToken());
   }
 
   /** Whether the read cannot be a successor of the best known record. */
   boolean isRolledBack(RecordState read, RecordState best) {
     return read.index() < best.index()
-        || read.lastToken() < floor
+        || read.lastToken() < acceptedToken
         || best.lastMark().flatMap(read::has).filter(has -> !has).isPresent();
   }
 

@@ -19,7 +19,8 @@ import java.util.Optional;
 final class StaleReadGuard {
   private static final long PATIENCE_NANOS = RecordState.LONGEST_TTL.toNanos();
 
-  private static final long READ_NANOS = 50_000_000;
+  private static final long READ_MILLIS = 50;
+  private static final long READS_A_LEASE = 50;
 
   /** The known record and its timers from before an older record was tested. */
   record Before(KnownRecord known, ObservedDeadlines deadlines) {}
@@ -28,6 +29,7 @@ final class StaleReadGuard {
   private final StoreRetryTimer retryTimer;
   private Optional<Before> before = Optional.empty();
   private boolean refuted;
+  private long readNanos;
   private long readAtNanos;
   private long version;
   private long acceptedNanos;
@@ -86,9 +88,10 @@ final class StaleReadGuard {
     return ended;
   }
 
-  /** Handles a conflict: the store has a different version than the write expected. */
-  void refuted() {
+  /** Handles a conflict. A short lease that is at stake must outlast many outdated reads. */
+  void refuted(long leaseMillis) {
     if (step.capabilities().staleReads()) {
+      readNanos = Math.min(READ_MILLIS, leaseMillis / READS_A_LEASE) * 1_000_000;
       refuted = true;
       retryTimer.failed();
       readLater();
@@ -96,7 +99,7 @@ final class StaleReadGuard {
   }
 
   private void readLater() {
-    readAtNanos = step.nanos() + READ_NANOS / 2 + step.random().nextLong(READ_NANOS);
+    readAtNanos = step.nanos() + readNanos / 2 + step.random().nextLong(readNanos);
   }
 
   /**

@@ -290,6 +290,7 @@ final class StoreReads {
           stored
               .map(it -> RecordState.decode(name, it.body()))
               .orElseGet(() -> RecordState.none(name));
+      syncs.saw(state);
       read.put(name, syncs.find(name).map(it -> it.newer(state)).orElse(state));
       if (read.size() == names.size() && !failed) {
         finish();

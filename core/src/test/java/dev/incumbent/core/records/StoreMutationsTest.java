@@ -206,12 +206,8 @@ class StoreMutationsTest {
         arguments(
             "S-1: forgets the largest token that it saw",
             tests,
-            mutation(
-                tests,
-                "RollbackGuard",
-                "floor = Math.max(floor, state.lastToken());",
-                "floor = 0;"),
-            "s2_waitsForTheLeaseThatItSawToRun"),
+            mutation(tests, "RollbackGuard", "floor = Math.max(floor, token);", "floor = 0;"),
+            "s1_grantsAboveATokenThatOnlyAQueryHasSeen"),
         arguments(
             "S-2: grants while a lease that it saw may run",
             tests,

@@ -97,6 +97,35 @@ final class StoreStaleReadsTest {
     assertThat(one.logged).isEmpty();
   }
 
+  /** The ignored read raises the floor, but does not make the current record look rolled back. */
+  @Test
+  void s1_grantsAboveATokenThatAnIgnoredReadShowedFromALostHistory() {
+    lead();
+    two.stop();
+    Optional<StoredRecord> replicated = world.stored();
+    one.stop();
+    StoreClient three = world.client("three");
+    three.open();
+    three.campaign("c");
+    world.run(2 * StoreWorld.TTL_MILLIS);
+    assertThat(three.token()).isEqualTo(new FencingToken(2));
+    three.stop();
+    Optional<StoredRecord> lost = world.stored();
+    world.put(replicated);
+    one.resume();
+    two.resume();
+    world.run(StoreWorld.TTL_MILLIS);
+
+    two.readsOnly(lost);
+    world.run(100);
+    two.readsWhatIsThere();
+    one.release(one.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(200);
+
+    assertThat(two.token()).isEqualTo(new FencingToken(3));
+    assertThat(two.logged).isEmpty();
+  }
+
   @Test
   void s2_takesNothingFromAHolderWhoseRenewalsItDoesNotRead() {
     lead();
@@ -110,6 +139,31 @@ final class StoreStaleReadsTest {
     assertThat(two.holds()).as("before a whole lease was watched").isEmpty();
     world.run(StoreWorld.TTL_MILLIS + 1_500);
     assertThat(two.token()).isEqualTo(new FencingToken(2));
+  }
+
+  /** After another client's write, a renewal fails until a read is current. */
+  @Test
+  void leaderWithAShortLeaseReadsOftenAfterAConflict() {
+    one.greet();
+    one.send(new ClientMessage.Attach(one.session(), 1, 0));
+    one.send(new ClientMessage.Open(one.session(), 1, 500, "one"));
+    world.run(10);
+    one.campaign("a");
+    world.run(10);
+    one.readsOnlyWhatIsThereNow();
+    two.open();
+    two.campaign("b");
+    world.run(10);
+    long reads = one.wire().reads();
+
+    long renewal = one.renew();
+    world.run(300);
+
+    assertThat(one.wire().reads() - reads).isBetween(15L, 40L);
+    assertThat(one.renewed()).isLessThan(renewal);
+    one.readsWhatIsThere();
+    world.run(20);
+    assertThat(one.renewed()).isEqualTo(renewal);
   }
 
   /** The holder's next write shows that its record is gone. */

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import dev.incumbent.core.protocol.ClientMessage;
 import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.OperationResult;
+import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.protocol.SessionEvent;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionView;
@@ -34,6 +35,38 @@ final class StoreWentBackTest {
   private void operate(StoreClient operator, OperatorAct act) {
     operator.request(new Operation.Operate(StoreWorld.ELECTION, act));
     world.run(50);
+  }
+
+  /** Client two queries a leadership, which is then rolled back, and campaigns. */
+  private void campaignAfterQueryAndRollback() {
+    Optional<StoredRecord> before = world.stored();
+    one.open();
+    one.campaign("a");
+    world.run(10);
+    two.send(new ClientMessage.Read(1, new Query.Election(StoreWorld.ELECTION), false));
+    world.run(10);
+    one.stop();
+    world.put(before);
+    two.campaign("b");
+    world.run(100);
+  }
+
+  @Test
+  void s1_grantsAboveATokenThatOnlyAQueryHasSeen() {
+    two.open();
+    campaignAfterQueryAndRollback();
+    assertThat(two.token()).isEqualTo(new FencingToken(2));
+  }
+
+  @Test
+  void s1_grantsAboveATokenThatAQueryHasSeenSinceItsOwnLeadership() {
+    two.open();
+    two.campaign("b");
+    world.run(10);
+    two.release(two.token(), EndReason.RESIGNED, Optional.empty());
+    world.run(10);
+    campaignAfterQueryAndRollback();
+    assertThat(two.token()).isEqualTo(new FencingToken(3));
   }
 
   @Test

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
+import java.util.List;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
@@ -31,6 +32,23 @@ class SimulationTest {
           .as(kind + " was exercised")
           .isTrue();
     }
+  }
+
+  /** In each seed, a stale read shows a token that the store has lost (I3). */
+  @Test
+  void grantsAboveATokenFromALostHistory() {
+    for (long seed : List.of(1_025_574_376L, 1_025_577_279L, 1_025_577_803L)) {
+      assertThat(Simulation.run(seed).violation()).as("seed %d", seed).isEmpty();
+    }
+  }
+
+  /** The standby's writes and stale reads make several renewals in a row fail. */
+  @Test
+  void holderSurvivesACrashLoopOnAStoreWithStaleReads() {
+    SimScenario scenario = SimScenario.of(1_025_574_376).without(5).without(4).without(3);
+
+    assertThat(Simulation.run(scenario).violation()).isEmpty();
+    assertThat(Simulation.run(1_025_576_968).violation()).isEmpty();
   }
 
   private static SimSoak assertNoViolationIn(long seeds) {
