@@ -51,6 +51,11 @@ class SimulationTest {
     assertThat(Simulation.run(1_025_576_968).violation()).isEmpty();
   }
 
+  @Test
+  void operatorRepeatsARevocationAfterAStaleReadShowedNoRecord() {
+    assertThat(Simulation.run(2_000_057_099).violation()).isEmpty();
+  }
+
   private static SimSoak assertNoViolationIn(long seeds) {
     SimSoak soak = new SimSoak(FROM, seeds);
 

@@ -137,12 +137,27 @@ public final class DeadProcessScenario {
         });
   }
 
+  /** A stale read that shows no record rejects the request (S-10), so the operator retries it. */
   private void operatorRevokes() {
     world.tally.count(Exercised.OPERATOR_ALONE);
     FencingToken deadToken = crashHolder();
     other.start(Role.OPERATOR);
     request(new Operation.Revoke(election, deadToken));
-    await("the end of a revoked leadership", takeoverBoundMillis(), () -> token().isEmpty());
+    await(
+        "the end of a revoked leadership",
+        takeoverBoundMillis(),
+        () -> {
+          boolean rejected =
+              !client(other).application().calls().hasPendingChange()
+                  && view()
+                      .flatMap(ElectionView::holder)
+                      .filter(it -> it.withdrawn().isEmpty())
+                      .isPresent();
+          if (rejected && store.staleReads()) {
+            request(new Operation.Revoke(election, deadToken));
+          }
+          return token().isEmpty();
+        });
   }
 
   /** A removal is rejected during a lock delay, so the operator retries it. */
