@@ -12,6 +12,7 @@ import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.election.Revocation;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.fencing.FencingToken;
 import dev.incumbent.session.SessionId;
 import dev.incumbent.store.StoredRecord;
@@ -46,6 +47,7 @@ final class StoreClient {
   private final TreeSet<FencingToken> released = new TreeSet<>();
   private final TreeMap<Long, Operation> asked = new TreeMap<>();
   private final TreeSet<Long> refused = new TreeSet<>();
+  private final List<Operation> unconfirmedReleases = new ArrayList<>();
   private boolean asksAgain;
   private long deadlineNanos;
   private long wallAheadMillis;
@@ -164,6 +166,11 @@ final class StoreClient {
       refused.add(it.sequence());
     } else if (message instanceof ServerMessage.Opened opened) {
       acknowledged(opened.renewal(), opened.change());
+    } else if (message instanceof ServerMessage.Response response
+        && asked.get(response.sequence()) instanceof Operation.Release release
+        && response.result() instanceof OperationResult.Failed failed
+        && failed.failure().code() == FailureCode.OUTCOME_UNKNOWN) {
+      unconfirmedReleases.add(release);
     }
   }
 
@@ -259,7 +266,7 @@ final class StoreClient {
     }
   }
 
-  /** From now on it asks again for what was refused, as a real client does. */
+  /** Resends rejected requests, and reissues releases of unknown outcome, like a real client. */
   void asksAgain() {
     asksAgain = true;
   }
@@ -269,6 +276,9 @@ final class StoreClient {
       List<Long> numbers = List.copyOf(refused);
       refused.clear();
       numbers.forEach(number -> again(number, Objects.requireNonNull(asked.get(number))));
+      List<Operation> releases = List.copyOf(unconfirmedReleases);
+      unconfirmedReleases.clear();
+      releases.forEach(this::request);
     }
   }
 

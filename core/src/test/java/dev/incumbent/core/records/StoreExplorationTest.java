@@ -33,6 +33,11 @@ final class StoreExplorationTest {
   }
 
   @Test
+  void electsALeaderAfterAReleaseOfUnknownOutcome() {
+    assertThat(explore(231_485_605)).contains("OUTCOME_UNKNOWN");
+  }
+
+  @Test
   void oneSeedIsOneRun() {
     assertThat(explore(3)).isEqualTo(explore(3));
   }
