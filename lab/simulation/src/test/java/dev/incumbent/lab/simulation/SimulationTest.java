@@ -56,6 +56,11 @@ class SimulationTest {
     assertThat(Simulation.run(2_000_057_099).violation()).isEmpty();
   }
 
+  @Test
+  void delayedReleaseOfTheWorkloadIsACause() {
+    assertThat(Simulation.run(2_000_005_942).violation()).isEmpty();
+  }
+
   private static SimSoak assertNoViolationIn(long seeds) {
     SimSoak soak = new SimSoak(FROM, seeds);
 

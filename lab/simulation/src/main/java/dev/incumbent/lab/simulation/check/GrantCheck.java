@@ -19,7 +19,7 @@ public final class GrantCheck {
   }
 
   private final TreeMap<String, ElectionTokens> elections = new TreeMap<>();
-  private final List<EndReason> endReasons = new ArrayList<>();
+  private final List<ElectionEvent> ends = new ArrayList<>();
   private long grantCount;
 
   void onEvents(List<ElectionEvent> events) {
@@ -56,7 +56,7 @@ public final class GrantCheck {
           "C-1", event + " ends what is not held: that is " + tokens.heldToken);
     }
     tokens.heldToken = 0;
-    event.reason().ifPresent(endReasons::add);
+    event.reason().ifPresent(reason -> ends.add(event));
   }
 
   /** The cluster was restored from a backup, whose open leaderships end without an event. */
@@ -90,6 +90,10 @@ public final class GrantCheck {
 
   /** Why leaderships ended, in order. */
   public List<EndReason> endReasons() {
-    return endReasons;
+    return ends.stream().map(it -> it.reason().orElseThrow()).toList();
+  }
+
+  List<ElectionEvent> ends() {
+    return ends;
   }
 }

@@ -1,9 +1,11 @@
 package dev.incumbent.lab.simulation.check;
 
+import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.EndReason;
 import dev.incumbent.lab.simulation.SimWorld;
 import dev.incumbent.lab.simulation.client.SimApplication;
 import dev.incumbent.lab.simulation.client.SimProcess;
+import dev.incumbent.lab.simulation.workload.AdminWorkload;
 import java.util.List;
 
 /**
@@ -36,15 +38,16 @@ public final class LivenessCheck {
     return text.toString();
   }
 
-  /** After the first {@code ends} ends, a leadership may have ended only by a handover. */
+  /**
+   * After the first {@code ends} ends, a leadership may have ended only by a handover, or by a
+   * release that the workload asked for. A rollback can delay that release until long after the
+   * heal.
+   */
   public static void checkNoEndsSince(SimWorld world, int ends) {
-    List<EndReason> all = world.invariants.grants().endReasons();
-    checkOnlyHandovers(all.subList(ends, all.size()));
-  }
-
-  static void checkOnlyHandovers(List<EndReason> ends) {
-    for (EndReason reason : ends) {
-      if (reason != EndReason.HANDED_OVER) {
+    List<ElectionEvent> all = world.invariants.grants().ends();
+    for (ElectionEvent end : all.subList(ends, all.size())) {
+      EndReason reason = end.reason().orElseThrow();
+      if (reason != EndReason.HANDED_OVER && !AdminWorkload.causes(end)) {
         throw new ViolationException("I12", "a leadership ended as " + reason + " without a cause");
       }
     }

@@ -5,8 +5,10 @@ import dev.incumbent.core.protocol.Operation;
 import dev.incumbent.core.protocol.Query;
 import dev.incumbent.core.session.ClientEvent;
 import dev.incumbent.election.CandidateName;
+import dev.incumbent.election.ElectionEvent;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.ElectionView;
+import dev.incumbent.election.EndReason;
 import dev.incumbent.election.OperatorAct;
 import dev.incumbent.election.Revocation;
 import dev.incumbent.fencing.FencingToken;
@@ -39,6 +41,11 @@ public final class AdminWorkload {
     this.client = client;
     random = world.random("people " + client);
     cleanupRandom = world.random("tidying " + client);
+  }
+
+  /** Whether the event is this workload's release of the unused election. */
+  public static boolean causes(ElectionEvent end) {
+    return end.election().equals(SPARE) && end.reason().equals(Optional.of(EndReason.RESIGNED));
   }
 
   public void start() {
