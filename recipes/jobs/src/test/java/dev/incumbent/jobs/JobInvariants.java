@@ -228,9 +228,14 @@ final class JobInvariants {
           .map(it -> Instant.ofEpochSecond(Math.max(it.from(), time.getEpochSecond())))
           .forEach(from -> exempt.add(new Span(from, position)));
     }
-    if (position.isBefore(schedules.settledAt()) && wasShownWhileBehind(position)) {
-      // The job has run on a clock that is before the deployment, and takes that one for right.
-      exempt.add(new Span(position, schedules.settledAt()));
+    if (position.isBefore(schedules.settledAt())) {
+      // The job has run on a clock that is before the deployment, and takes that one for right. The
+      // new schedule has applied since the jump, so the replaced one's instants were passed over.
+      shownWhileBehind.stream()
+          .filter(it -> it.contains(position))
+          .map(Span::from)
+          .max(Instant::compareTo)
+          .ifPresent(from -> exempt.add(new Span(from, schedules.settledAt())));
     }
   }
 

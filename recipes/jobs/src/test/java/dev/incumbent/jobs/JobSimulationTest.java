@@ -37,6 +37,12 @@ class JobSimulationTest {
     simulate(only == null ? 1 : only, only == null ? 5 : only);
   }
 
+  /** The clock goes back to before two deployments, and the job runs a later instant meanwhile. */
+  @Test
+  void allowsTheDocumentedLossOfAReplacedSchedulesInstant() throws SQLException {
+    simulate(422_468_983, 422_468_983);
+  }
+
   @Test
   @Tag("simulation")
   void manySeedsKeepTheRules() throws SQLException {
