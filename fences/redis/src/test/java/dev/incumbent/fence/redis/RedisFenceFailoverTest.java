@@ -69,6 +69,8 @@ final class RedisFenceFailoverTest {
       replica.follow(server.port());
       fence.create(SPACE);
       FencedRedis five = claimed(fence, 5);
+      // The primary reaps the process of the full sync only after the replica has reported it.
+      Await.until("the sync ends", () -> server.text("INFO").contains("rdb_bgsave_in_progress:0"));
       server.call("SAVE");
       FencedRedis six = claimed(fence, 6);
       server.restart();
