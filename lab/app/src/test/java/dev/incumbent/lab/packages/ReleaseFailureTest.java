@@ -60,7 +60,7 @@ final class ReleaseFailureTest {
           --maintainer "$(printf 'A\\nB <a@b.c>')"   | contains a line break
           --out missing/out                          | is not a writable directory
           --key planted                              | gpg cannot sign
-          --key $KEY --passphrase-file wrong         | Bad passphrase
+          --key $KEY --passphrase-file wrong         | rejects the key's passphrase
           --key $KEY --passphrase-file planted       | cannot be read
           --passphrase-file passphrase               | no effect without --key
           """)

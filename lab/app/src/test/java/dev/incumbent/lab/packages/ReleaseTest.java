@@ -195,6 +195,8 @@ final class ReleaseTest {
         """;
 
     assertThat(workspace.run(script).lines()).endsWith(version, version, URL, SCM, NAME, "false");
+    assertThat(workspace.run("tar -xzOf out/node/*.tgz package/package.json"))
+        .doesNotContain("\"scripts\"", "devDependencies");
   }
 
   @Test
