@@ -92,7 +92,7 @@ class PostgresShardsTest {
     int orphans = crashed.shards.owned().size();
     Shard lost = crashed.shards.call(crashed.shards.owned().get(0), Shard::current);
     long before = claims();
-    crashed.proxy.cut();
+    crashed.crash();
     Balance.await(shards(0, 2, 3, 4));
     before = assertMoves(before, orphans);
     assertThatThrownBy(
@@ -131,7 +131,7 @@ class PostgresShardsTest {
                 .stream()
                 .allMatch(it -> it.view().queue().size() == 2));
 
-    members.get(1).proxy.cut();
+    members.get(1).crash();
     Balance.await(shards(0, 2));
     assertThat(
             Await.answer(elections.list("tenants/", "", 100, Freshness.LINEARIZABLE))
@@ -228,6 +228,15 @@ class PostgresShardsTest {
         insert.setString(3, name);
         return insert.executeUpdate();
       }
+    }
+
+    /**
+     * A cut resets one connection after another. Unless all are silent first, the member can notice
+     * the loss of its liveness lock and withdraw it, which a dead process cannot.
+     */
+    void crash() {
+      proxy.fallSilent();
+      proxy.cut();
     }
 
     void close() {
