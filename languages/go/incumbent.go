@@ -27,7 +27,7 @@ import (
 )
 
 // Version is the version of this library.
-const Version = "0.5.0"
+const Version = "0.6.0"
 
 // ErrStopped means that the lease has ended, or that the run can no longer complete.
 var ErrStopped = errors.New("incumbent: the work must stop")

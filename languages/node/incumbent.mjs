@@ -3,7 +3,7 @@
 // This file needs only Node.js 20.3 or later, so you can copy it instead of installing the package.
 // See docs/guides/other-languages.md.
 
-export const VERSION = "0.5.0";
+export const VERSION = "0.6.0";
 
 const RETRY_MILLIS = 250;
 const MIN_BACKOFF_MILLIS = 1000;

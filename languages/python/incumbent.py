@@ -29,7 +29,7 @@ from functools import partial
 from http.client import HTTPException
 from typing import Any, Literal, Protocol, TypeVar
 
-__version__ = "0.5.0"
+__version__ = "0.6.0"
 __all__ = ["Agent", "AgentError", "FakeLeadership", "FakeRun", "Leadership", "Run", "StoppedError"]
 
 _LOG = logging.getLogger("incumbent")
