@@ -1,12 +1,19 @@
 package dev.incumbent.election;
 
+import dev.incumbent.election.internal.LeadershipFrame;
+import java.lang.System.Logger;
+import java.lang.System.Logger.Level;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.WeakHashMap;
 import java.util.concurrent.AbstractExecutorService;
 import java.util.concurrent.Callable;
 import java.util.concurrent.Executor;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.jspecify.annotations.Nullable;
 
@@ -14,20 +21,27 @@ import org.jspecify.annotations.Nullable;
  * Gives access to the leadership that the current thread is working under, so that code deep in the
  * call stack, such as a fenced data source, can find the token.
  *
- * <p>A thread has a current leadership while it runs {@link LeaderTask#lead}, {@link
+ * <p>A thread has <em>entered</em> a leadership while it runs {@link LeaderTask#lead}, {@link
  * AsyncLeaderTask#begin} or the work passed to {@link Leadership#call}. Other threads have none,
- * unless they run a task wrapped by this class.
+ * unless it is <em>propagated</em> to them, by {@link Leadership#executor} or by this class.
+ *
+ * <p>Leaderships can nest, and the innermost is the current one. A fenced data source also checks
+ * those that the thread has entered further up its stack, but none that was propagated (S-3).
  *
  * <p>Not guaranteed: that the leadership is still valid. Only a fence can decide that (S-3).
  */
 public final class CurrentLeadership {
-  private static final ThreadLocal<@Nullable Leadership> HELD = new ThreadLocal<>();
+  private static final Logger LOG = System.getLogger(CurrentLeadership.class.getName());
+
+  /** An executor is often wrapped again for each task. */
+  private static final Set<Executor> WARNED_OF =
+      Collections.synchronizedSet(Collections.newSetFromMap(new WeakHashMap<>()));
 
   private CurrentLeadership() {}
 
-  /** Returns the calling thread's leadership, or empty if it has none. */
+  /** Returns the calling thread's innermost leadership, or empty if it has none. */
   public static Optional<Leadership> find() {
-    return Optional.ofNullable(HELD.get());
+    return Optional.ofNullable(LeadershipFrame.innermost()).map(LeadershipFrame::leadership);
   }
 
   /**
@@ -37,13 +51,36 @@ public final class CurrentLeadership {
    */
   public static <T extends @Nullable Object> T call(Leadership leadership, Callable<T> work)
       throws Exception {
-    Leadership before = HELD.get();
-    HELD.set(leadership);
+    LeadershipFrame before = LeadershipFrame.innermost();
+    LeadershipFrame.set(new LeadershipFrame(leadership, false, before));
     try {
       return work.call();
     } finally {
-      restore(before);
+      LeadershipFrame.set(before);
     }
+  }
+
+  /**
+   * Propagates a leadership to the calling thread until the result is closed. This is for
+   * frameworks that set and restore a context in separate calls; otherwise use {@link
+   * Leadership#executor}. Close each result on the same thread, in reverse order.
+   *
+   * <p>A thread can run another leadership's task in the middle of its own work, as with a
+   * caller-runs executor. The thread's own leaderships are then hidden from the task, except those
+   * inside which it had entered the task's leadership.
+   *
+   * @param leadership null to hide the thread's leaderships
+   */
+  public static Propagation propagate(@Nullable Leadership leadership) {
+    LeadershipFrame before = LeadershipFrame.innermost();
+    LeadershipFrame same = before;
+    while (leadership != null
+        && same != null
+        && !same.leadership().grant().equals(leadership.grant())) {
+      same = same.outer();
+    }
+    LeadershipFrame.set(leadership == null ? null : new LeadershipFrame(leadership, true, same));
+    return new Propagation(before);
   }
 
   /**
@@ -51,21 +88,38 @@ public final class CurrentLeadership {
    * whichever thread executes it.
    */
   public static Runnable wrap(Runnable work) {
-    Leadership leadership = HELD.get();
-    return leadership == null ? work : () -> run(leadership, work);
-  }
-
-  /** Returns an executor that runs each task under the leadership of the thread that submits it. */
-  public static Executor wrap(Executor executor) {
-    return work -> executor.execute(wrap(work));
+    return find().map(leadership -> bind(leadership, work)).orElse(work);
   }
 
   /**
-   * Returns an executor service that runs each task under the leadership of the thread that submits
-   * it. Shutting it down also shuts down {@code executor}.
+   * Returns an executor that runs each task under the leadership of the thread that submits it.
+   *
+   * <p>Not guaranteed: a leadership for a continuation, such as that of {@code thenRunAsync}, which
+   * a timer or I/O thread may submit. Use {@link Leadership#executor} for those. If the executor
+   * was wrapped under a leadership, the first task that has none logs a warning.
+   */
+  public static Executor wrap(Executor executor) {
+    Optional<ElectionName> creator = find().map(Leadership::election);
+    AtomicBoolean mayWarn = new AtomicBoolean(creator.isPresent());
+    return work -> {
+      if (find().isEmpty() && mayWarn.getAndSet(false) && WARNED_OF.add(executor)) {
+        LOG.log(
+            Level.WARNING,
+            ("A task is not fenced: the leader of '%s' wrapped its executor with"
+                    + " CurrentLeadership.wrap, but thread '%s', which submitted it, has no"
+                    + " leadership. Use leadership.executor(pool) instead.")
+                .formatted(creator.orElseThrow().value(), Thread.currentThread().getName()));
+      }
+      executor.execute(wrap(work));
+    };
+  }
+
+  /**
+   * Like {@link #wrap(Executor)}, for an executor service. Shutting the result down also shuts down
+   * {@code executor}.
    */
   public static ExecutorService wrap(ExecutorService executor) {
-    return new WrappedExecutorService(executor);
+    return new WrappedExecutorService(executor, wrap((Executor) executor));
   }
 
   /**
@@ -73,55 +127,83 @@ public final class CurrentLeadership {
    * overload would make lambdas ambiguous.
    */
   public static <T extends @Nullable Object> Callable<T> wrapCallable(Callable<T> work) {
-    Leadership leadership = HELD.get();
-    return leadership == null ? work : () -> call(leadership, work);
+    Leadership leadership = find().orElse(null);
+    if (leadership == null) {
+      return work;
+    }
+    return () -> {
+      Propagation propagation = propagate(leadership);
+      try (propagation) {
+        return work.call();
+      }
+    };
   }
 
   /** Like {@link #wrapCallable}, for methods such as {@code CompletableFuture.supplyAsync}. */
   public static <T extends @Nullable Object> Supplier<T> wrapSupplier(Supplier<T> work) {
-    Leadership leadership = HELD.get();
-    return leadership == null ? work : () -> get(leadership, work);
-  }
-
-  private static void run(Leadership leadership, Runnable work) {
-    var unused =
-        get(
-            leadership,
-            () -> {
-              work.run();
-              return leadership;
-            });
-  }
-
-  private static <T extends @Nullable Object> T get(Leadership leadership, Supplier<T> work) {
-    Leadership before = HELD.get();
-    HELD.set(leadership);
-    try {
-      return work.get();
-    } finally {
-      restore(before);
+    Leadership leadership = find().orElse(null);
+    if (leadership == null) {
+      return work;
     }
+    return () -> {
+      Propagation propagation = propagate(leadership);
+      try (propagation) {
+        return work.get();
+      }
+    };
   }
 
-  private static void restore(@Nullable Leadership before) {
-    if (before == null) {
-      HELD.remove();
-    } else {
-      HELD.set(before);
+  static Runnable bind(Leadership leadership, Runnable work) {
+    return () -> {
+      Propagation propagation = propagate(leadership);
+      try (propagation) {
+        work.run();
+      }
+    };
+  }
+
+  /** The result of {@link #propagate}. Only the thread that obtained it may close it. */
+  public static final class Propagation implements AutoCloseable {
+    private final Thread thread = Thread.currentThread();
+    private final @Nullable LeadershipFrame before;
+    private boolean closed;
+
+    private Propagation(@Nullable LeadershipFrame before) {
+      this.before = before;
+    }
+
+    /**
+     * Restores the leaderships that the thread had before. A second call does nothing.
+     *
+     * @throws IllegalStateException on another thread
+     */
+    @Override
+    public void close() {
+      if (!thread.equals(Thread.currentThread())) {
+        throw new IllegalStateException(
+            "The leadership was propagated to thread '%s'. Close it on that thread."
+                .formatted(thread.getName()));
+      }
+      if (!closed) {
+        closed = true;
+        LeadershipFrame.set(before);
+      }
     }
   }
 
   /** Every way to submit a task calls {@link #execute} on the submitting thread. */
-  private static final class WrappedExecutorService extends AbstractExecutorService {
+  static final class WrappedExecutorService extends AbstractExecutorService {
     private final ExecutorService executor;
+    private final Executor propagating;
 
-    WrappedExecutorService(ExecutorService executor) {
+    WrappedExecutorService(ExecutorService executor, Executor propagating) {
       this.executor = executor;
+      this.propagating = propagating;
     }
 
     @Override
     public void execute(Runnable work) {
-      executor.execute(wrap(work));
+      propagating.execute(work);
     }
 
     @Override

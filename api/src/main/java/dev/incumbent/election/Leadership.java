@@ -5,6 +5,8 @@ import dev.incumbent.fencing.GrantId;
 import dev.incumbent.fencing.TokenSpace;
 import java.time.Duration;
 import java.util.concurrent.Callable;
+import java.util.concurrent.Executor;
+import java.util.concurrent.ExecutorService;
 
 /**
  * One grant of an election to a candidate, together with its fencing token (S-6).
@@ -106,4 +108,23 @@ public interface Leadership {
    * @throws Exception if the work throws it
    */
   <T> T call(Callable<T> work) throws Exception;
+
+  /**
+   * Returns an executor that runs every task on {@code pool} under this leadership, whichever
+   * thread submits it. That also holds after the leadership has ended, so that the fence rejects
+   * the task's writes (S-3). Tasks that are submitted to the pool directly are not affected.
+   *
+   * <p>Not guaranteed: that the release waits for the tasks (S-5). Wait for them in your work.
+   */
+  default Executor executor(Executor pool) {
+    return work -> pool.execute(CurrentLeadership.bind(this, work));
+  }
+
+  /**
+   * Like {@link #executor(Executor)}, for an executor service. Shutting the result down also shuts
+   * down {@code pool}.
+   */
+  default ExecutorService executor(ExecutorService pool) {
+    return new CurrentLeadership.WrappedExecutorService(pool, executor((Executor) pool));
+  }
 }

@@ -1,0 +1,29 @@
+package dev.incumbent.election.internal;
+
+import dev.incumbent.election.Leadership;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * One entry of a thread's stack of leaderships. The innermost is the current leadership.
+ *
+ * @param isPropagated whether the leadership came with a task, instead of being entered
+ * @param outer the entry further up the thread's stack
+ */
+public record LeadershipFrame(
+    Leadership leadership, boolean isPropagated, @Nullable LeadershipFrame outer) {
+  private static final ThreadLocal<@Nullable LeadershipFrame> INNERMOST = new ThreadLocal<>();
+
+  /** Returns the calling thread's innermost frame, or null if it has no leadership. */
+  public static @Nullable LeadershipFrame innermost() {
+    return INNERMOST.get();
+  }
+
+  /** Replaces the calling thread's stack. */
+  public static void set(@Nullable LeadershipFrame innermost) {
+    if (innermost == null) {
+      INNERMOST.remove();
+    } else {
+      INNERMOST.set(innermost);
+    }
+  }
+}
