@@ -31,6 +31,10 @@
       <groupId>dev.incumbent</groupId>
       <artifactId>incumbent-api</artifactId>
     </dependency>
+    <dependency>
+      <groupId>dev.incumbent</groupId>
+      <artifactId>incumbent-coordinator-jdbc</artifactId>
+    </dependency>
     <!-- Who uses another database, or another driver, needs none of PostgreSQL's. -->
     <dependency>
       <groupId>org.postgresql</groupId>
@@ -81,18 +85,7 @@
         </exclusion>
       </exclusions>
     </dependency>
-    <!-- The migration files of the elections, and the tools that apply them. -->
-    <dependency>
-      <groupId>dev.incumbent</groupId>
-      <artifactId>incumbent-coordinator-jdbc</artifactId>
-      <scope>test</scope>
-      <exclusions>
-        <exclusion>
-          <groupId>*</groupId>
-          <artifactId>*</artifactId>
-        </exclusion>
-      </exclusions>
-    </dependency>
+    <!-- The tools that apply the migration files. -->
     <dependency>
       <groupId>org.flywaydb</groupId>
       <artifactId>flyway-database-postgresql</artifactId>

@@ -19,7 +19,8 @@ import java.util.function.Supplier;
 public interface Coordinator extends AutoCloseable {
   /**
    * Joins an election as a candidate. Each time the candidate is elected, {@code task} runs after
-   * the promotion has succeeded.
+   * the promotion has succeeded. If a closed candidacy of this candidate has not finished yet, for
+   * example during an outage, the new one campaigns after it.
    *
    * @throws dev.incumbent.error.RejectedException if this candidate is already campaigning in that
    *     election in this session

@@ -28,10 +28,11 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentSkipListMap;
-import java.util.concurrent.ConcurrentSkipListSet;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
 
 /**
  * The client's candidacies by number, and the leases that their leaderships depend on.
@@ -42,7 +43,10 @@ import java.util.function.Consumer;
 final class ClientCandidacies {
   private final ConcurrentSkipListMap<Long, ClientCandidacy> byId = new ConcurrentSkipListMap<>();
   private final ConcurrentSkipListMap<Long, HeldLeadership> held = new ConcurrentSkipListMap<>();
-  private final ConcurrentSkipListSet<String> places = new ConcurrentSkipListSet<>();
+
+  /** The unfinished candidacies of each place. All but the last are closed. */
+  private final ConcurrentHashMap<String, List<ClientCandidacy>> places = new ConcurrentHashMap<>();
+
   private final TreeMap<Long, SharedLease> leases = new TreeMap<>();
   private final AtomicLong lastId;
   private final TaskExecutor executor;
@@ -104,15 +108,21 @@ final class ClientCandidacies {
    */
   ClientCandidacy add(CampaignConfig config, LeaderTask task) {
     String place = place(config.election(), config.candidate());
-    if (!places.add(place)) {
-      throw new RejectedException(alreadyCampaigning(config));
-    }
     long id = lastId.incrementAndGet();
     String name = config.election() + "-" + config.candidate();
     LeadershipRun.CandidacyResources resources = resources(id, name, config, task);
     Optional<HealthChecks> checks =
         config.health().map(health -> new HealthChecks(name, health.check(), resources));
     ClientCandidacy candidacy = new ClientCandidacy(place, resources, checks, calls);
+    places.merge(
+        place,
+        List.of(candidacy),
+        (earlier, added) -> {
+          if (!earlier.stream().allMatch(ClientCandidacy::isClosed)) {
+            throw new RejectedException(alreadyCampaigning(config));
+          }
+          return Stream.concat(earlier.stream(), added.stream()).toList();
+        });
     byId.put(id, candidacy);
     tell.accept(requests.event(id, config));
     warmUp.later(config, candidacy);
@@ -143,7 +153,7 @@ final class ClientCandidacies {
 
   /** Whether that candidate campaigns in that election through this session. */
   boolean has(ElectionName election, CandidateName candidate) {
-    return places.contains(place(election, candidate));
+    return places.containsKey(place(election, candidate));
   }
 
   /** Whether a candidacy holds that leadership, and it is still valid. */
@@ -276,7 +286,10 @@ final class ClientCandidacies {
   boolean finished(ClientAction.Finished action) {
     ClientCandidacy candidacy = byId.remove(action.candidacy());
     if (candidacy != null) {
-      places.remove(candidacy.place());
+      places.computeIfPresent(
+          candidacy.place(),
+          (place, all) ->
+              all.size() == 1 ? null : all.stream().filter(it -> it != candidacy).toList());
       action
           .failure()
           .filter(Failure::isPermissionDenied)

@@ -33,6 +33,7 @@ final class ClientCandidacy implements Candidacy {
   private final CompletableFuture<Optional<EndReason>> finished = new CompletableFuture<>();
   private final CountDownLatch left = new CountDownLatch(1);
   private volatile Optional<LeadershipRun> newestRun = Optional.empty();
+  private volatile boolean closed;
 
   /**
    * @param place a key that is unique among the client's candidacies
@@ -106,6 +107,11 @@ final class ClientCandidacy implements Candidacy {
     return left.getCount() > 0 && findLeadership().isEmpty();
   }
 
+  /** Whether {@link #close} was called, after which its candidate may campaign again. */
+  boolean isClosed() {
+    return closed;
+  }
+
   /** Whether the calling thread is the one that runs its work. */
   boolean isOwnThread() {
     return resources.turns().isOwnThread();
@@ -165,6 +171,7 @@ final class ClientCandidacy implements Candidacy {
   @Override
   public void close() {
     resources.tell().accept(new ClientEvent.Leave(resources.id()));
+    closed = true;
     if (!isOwnThread()) {
       Uninterruptibles.quietly(left);
     }

@@ -4,12 +4,15 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import dev.incumbent.election.CampaignConfig;
+import dev.incumbent.election.Candidacy;
 import dev.incumbent.election.CandidateName;
 import dev.incumbent.election.Coordinator;
 import dev.incumbent.election.CoordinatorHealth;
 import dev.incumbent.election.ElectionName;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.election.OperatorAct;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
 import dev.incumbent.error.StoreDeniedException;
 import dev.incumbent.error.StoreThrottledException;
 import dev.incumbent.kit.store.InMemoryLeaseStore;
@@ -22,6 +25,7 @@ import java.util.List;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.LinkedBlockingQueue;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -43,6 +47,10 @@ final class StoreDenialTest {
   private volatile Consumer<String> beforeCall = method -> {};
 
   private Coordinator connect() {
+    return connect(ClientConfig.of("test").withTtl(Duration.ofSeconds(20)));
+  }
+
+  private Coordinator connect(ClientConfig config) {
     Object store =
         Proxy.newProxyInstance(
             LeaseStore.class.getClassLoader(),
@@ -51,7 +59,6 @@ final class StoreDenialTest {
               beforeCall.accept(method.getName());
               return method.invoke(honest, arguments);
             });
-    ClientConfig config = ClientConfig.of("test").withTtl(Duration.ofSeconds(20));
     Coordinator client = StoreCoordinators.connect((LeaseStore) store, config, "memory", false);
     client.observeHealth(healths::add);
     return client;
@@ -93,6 +100,30 @@ final class StoreDenialTest {
       beforeCall = method -> {};
       awaitHealth(CoordinatorHealth.State.AVAILABLE, "");
       led.get();
+    }
+  }
+
+  @Test
+  void candidateCampaignsAgainAfterClosingWhileTheStoreWasFull() throws Exception {
+    CountDownLatch refused = new CountDownLatch(1);
+    beforeCall =
+        method -> {
+          if (method.startsWith("compareAndSet")) {
+            refused.countDown();
+            throw Failure.of(FailureCode.OUTCOME_UNKNOWN, "No space left").toException();
+          }
+        };
+    try (Coordinator client = connect(ClientConfig.of("test").withTtl(Duration.ofSeconds(3)))) {
+      CampaignConfig config = CampaignConfig.of(ELECTION, new CandidateName("a")).build();
+      Candidacy first = client.campaign(config, leadership -> {});
+      refused.await();
+      first.close();
+
+      CompletableFuture<Leadership> led = lead(client);
+      assertThat(first.finished().toCompletableFuture()).isNotDone();
+      beforeCall = method -> {};
+
+      assertThat(led).succeedsWithin(Duration.ofSeconds(40));
     }
   }
 

@@ -93,6 +93,16 @@ final class CandidacyProtocol implements QueuePlace.Listener, LeadershipProtocol
     start();
   }
 
+  /** Begins in a step of its own, because the event that freed its place may still reach it. */
+  void beginSoon() {
+    context.step().after(timer(), 0, this::begin);
+  }
+
+  /** Whether it was closed, but still waits for the coordinator or for its work. */
+  boolean isClosing() {
+    return left && state != CandidacyState.FINISHED;
+  }
+
   void granted(SessionEvent.Granted grant) {
     leadership.filter(it -> it.isRaising(grant.token())).ifPresent(LeadershipProtocol::raised);
     earlier.granted(grant.token());

@@ -61,24 +61,43 @@ final class CandidacySet {
   private final TreeMap<Long, CandidacyProtocol> byId = new TreeMap<>();
   private final TreeMap<Place, CandidacyProtocol> byPlace = new TreeMap<>();
   private final TreeMap<Held, CandidacyProtocol> byHeld = new TreeMap<>();
+
+  /** New candidacies that wait until the closed one in their place has finished. */
+  private final TreeMap<Place, CandidacyProtocol> successors = new TreeMap<>();
+
   private final TreeSet<Long> left = new TreeSet<>();
   private int suspectable;
 
-  void add(CandidacyProtocol candidacy) {
+  /** Returns whether the candidacy can begin now. If not, it begins when its place is free. */
+  boolean add(CandidacyProtocol candidacy) {
     byId.put(candidacy.id(), candidacy);
-    CandidacyProtocol before = byPlace.put(Place.of(candidacy), candidacy);
+    suspectable += isSuspectable(candidacy) ? 1 : 0;
+    Place place = Place.of(candidacy);
+    CandidacyProtocol before = byPlace.get(place);
+    if (before != null && before.isClosing()) {
+      successors.put(place, candidacy);
+      return false;
+    }
+    byPlace.put(place, candidacy);
     if (before != null) {
       candidacy.follow(before);
     }
-    suspectable += isSuspectable(candidacy) ? 1 : 0;
+    return true;
   }
 
   void remove(long id) {
     CandidacyProtocol candidacy = byId.remove(id);
-    if (candidacy != null) {
-      left.remove(id);
-      byPlace.remove(Place.of(candidacy), candidacy);
-      suspectable -= isSuspectable(candidacy) ? 1 : 0;
+    if (candidacy == null) {
+      return;
+    }
+    left.remove(id);
+    suspectable -= isSuspectable(candidacy) ? 1 : 0;
+    Place place = Place.of(candidacy);
+    successors.remove(place, candidacy);
+    if (byPlace.remove(place, candidacy) && successors.containsKey(place)) {
+      CandidacyProtocol next = successors.remove(place);
+      byPlace.put(place, next);
+      next.beginSoon();
     }
   }
 
@@ -169,7 +188,9 @@ final class CandidacySet {
     forEach(
         candidacy -> {
           Place place = Place.of(candidacy);
-          candidacy.state(Optional.ofNullable(held.get(place)), queued.contains(place));
+          if (!candidacy.equals(successors.get(place))) {
+            candidacy.state(Optional.ofNullable(held.get(place)), queued.contains(place));
+          }
         });
     return releases;
   }

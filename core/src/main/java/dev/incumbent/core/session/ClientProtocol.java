@@ -169,9 +169,11 @@ public final class ClientProtocol {
       }
       session.require();
       CandidacyProtocol candidacy = new CandidacyProtocol(event, new Context());
-      candidacies.add(candidacy);
+      boolean isFree = candidacies.add(candidacy);
       session.setFast(candidacies.anySuspectable());
-      candidacy.begin();
+      if (isFree) {
+        candidacy.begin();
+      }
       return true;
     }
 

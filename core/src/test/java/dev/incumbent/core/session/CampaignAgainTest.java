@@ -44,6 +44,58 @@ final class CampaignAgainTest {
         .isGreaterThan(rig.lastRequest(Operation.Release.class).sequence());
   }
 
+  /** A candidate that was closed during an outage, and campaigns again before the reply. */
+  private static ClientRig againWhileLeaving() {
+    ClientRig rig = ClientRig.waiting(Revocation.AFTER_LEASE);
+    rig.tell(new ClientEvent.Leave(1));
+    rig.campaign(2, Revocation.AFTER_LEASE);
+    return rig;
+  }
+
+  @Test
+  void campaignsOnlyAfterItsClosedCandidacyHasLeftTheQueue() {
+    ClientRig rig = againWhileLeaving();
+    assertThat(rig.requests(Operation.Campaign.class)).hasSize(1);
+
+    rig.answer(A, rig.lastRequest(Operation.Cancel.class), new OperationResult.Done());
+    rig.advance(1);
+    rig.answer(A, rig.lastRequest(Operation.Campaign.class), new OperationResult.Done());
+    rig.grant(1);
+
+    assertThat(rig.acted(ClientAction.Promote.class))
+        .extracting(ClientAction.Promote::candidacy)
+        .containsExactly(2L);
+  }
+
+  @Test
+  void neverCampaignsIfItIsClosedWhileItWaitsForItsPlace() {
+    ClientRig rig = againWhileLeaving();
+    rig.tell(new ClientEvent.Leave(2));
+
+    rig.answer(A, rig.lastRequest(Operation.Cancel.class), new OperationResult.Done());
+    rig.advance(1);
+
+    assertThat(rig.requests(Operation.Campaign.class)).hasSize(1);
+    assertThat(rig.acted(ClientAction.Finished.class))
+        .extracting(ClientAction.Finished::candidacy)
+        .containsExactly(2L, 1L);
+  }
+
+  @Test
+  void s5_waitsForTheWorkOfItsClosedCandidacy() {
+    ClientRig rig = ClientRig.leading();
+    rig.tell(new ClientEvent.Leave(1));
+    rig.campaign(2, Revocation.AFTER_LEASE);
+    rig.keepAlive(1_000);
+    assertThat(rig.requests(Operation.Campaign.class)).hasSize(1);
+
+    rig.tell(new ClientEvent.WorkReturned(1, ONE));
+    rig.answer(A, rig.lastRequest(Operation.Release.class), new OperationResult.Done());
+    rig.advance(1);
+
+    assertThat(rig.requests(Operation.Campaign.class)).hasSize(2);
+  }
+
   @Test
   void s5_doesNotTakeWhatItHasReleasedForANewGrant() {
     ClientRig rig = again();

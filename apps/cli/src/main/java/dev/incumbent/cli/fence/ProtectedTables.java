@@ -4,6 +4,7 @@ import com.google.gson.Gson;
 import com.google.gson.JsonObject;
 import dev.incumbent.cli.CommandFailedException;
 import dev.incumbent.cli.GlobalOptions;
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
 import dev.incumbent.fence.jdbc.ProtectedTable;
@@ -132,7 +133,9 @@ public final class ProtectedTables {
     FailureCode code =
         state.matches("08.*|57P.*")
             ? ifLost
-            : state.matches("(40|53|57).*") ? FailureCode.UNAVAILABLE : FailureCode.REJECTED;
+            : SqlErrorKind.of(e) == SqlErrorKind.TEMPORARY
+                ? FailureCode.UNAVAILABLE
+                : FailureCode.REJECTED;
     return Failure.of(code, start + cause.replaceFirst("^ERROR: ", ""));
   }
 

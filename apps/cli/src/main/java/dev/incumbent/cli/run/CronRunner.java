@@ -8,12 +8,14 @@ import dev.incumbent.monitor.health.CronTimes;
 import dev.incumbent.output.Output;
 import dev.incumbent.periodic.JobSchedule;
 import dev.incumbent.periodic.OverdueWatch;
+import java.io.IOException;
 import java.time.Duration;
 import java.time.Instant;
 import java.time.InstantSource;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.concurrent.CompletionException;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.ScheduledExecutorService;
 import java.util.concurrent.TimeUnit;
@@ -119,7 +121,7 @@ public final class CronRunner {
     return turn.filter(LeaderCommandRunner::mustNotRelease).isPresent();
   }
 
-  /** Returns the turn's exit code; empty if the store or a fence failed, which is tried again. */
+  /** Returns the turn's exit code; empty if the store, a fence or this host failed. */
   private Optional<Integer> takeTurn() throws InterruptedException {
     boolean isFirst = turn.isEmpty();
     cursor.startTurn();
@@ -140,6 +142,13 @@ public final class CronRunner {
         throw e;
       }
       output.warn(e.failure().message());
+      return Optional.empty();
+    } catch (CompletionException e) {
+      if (!(e.getCause() instanceof IOException || e.getCause() instanceof OutOfMemoryError)) {
+        throw e;
+      }
+      // The host has no disk space, process or thread left for the command's watchdog.
+      output.warn("'%s' was not run: %s".formatted(config.election(), e.getCause().getMessage()));
       return Optional.empty();
     }
   }

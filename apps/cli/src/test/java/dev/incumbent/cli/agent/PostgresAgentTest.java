@@ -12,6 +12,9 @@ import dev.incumbent.testing.PostgresServer;
 import java.sql.Connection;
 import java.sql.SQLException;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.TimeoutException;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -70,6 +73,23 @@ final class PostgresAgentTest extends AgentDatabaseContract {
             query(
                 "SELECT started_at - requested_at FROM incumbent_job WHERE job = 'second' AND run = 1"))
         .satisfies(it -> assertThat(Long.parseLong(it)).isGreaterThanOrEqualTo(2_000));
+    own.child().signal("KILL");
+  }
+
+  @Test
+  void waitsWhileTheFencesDatabaseHasNoFreeConnection() throws Exception {
+    command("fence", "create", "--url", url, "--scope", "busy", "--election", "busy");
+    update("CREATE USER busy PASSWORD 'not-to-be-shown' CONNECTION LIMIT 0");
+    update("GRANT ALL ON incumbent_fence TO busy");
+    String fence = "--fence=db=" + url.replaceFirst("user=\\w+", "user=busy");
+    AgentProcess own = AgentProcess.start(children, Ports.free(), "--coordinator=" + url, fence);
+
+    String candidacy = own.campaign("{'election':'busy','fences':['db']}");
+    var leading = CompletableFuture.supplyAsync(() -> own.await(candidacy, "leading"));
+    assertThatThrownBy(() -> leading.get(4, TimeUnit.SECONDS)).isInstanceOf(TimeoutException.class);
+    update("ALTER USER busy CONNECTION LIMIT -1");
+
+    leading.get(60, TimeUnit.SECONDS);
     own.child().signal("KILL");
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
@@ -41,9 +42,6 @@ final class H2StoreDialect implements StoreDialect {
       new StoreCapabilities(false, Duration.ofMillis(100), Duration.ofSeconds(1));
 
   private static final Set<Integer> NO_TABLE = Set.of(42102, 42103, 42104);
-
-  /** A rejected login, a missing privilege, a read-only database. */
-  private static final Set<Integer> DENIED = Set.of(28000, 90096, 90097);
 
   private static final int DUPLICATE_KEY = 23505;
   private static final int TABLE_EXISTS = 42101;
@@ -174,7 +172,7 @@ final class H2StoreDialect implements StoreDialect {
 
   @Override
   public boolean isDenied(SQLException failure) {
-    return DENIED.contains(failure.getErrorCode());
+    return SqlErrorKind.ofH2(failure) == SqlErrorKind.DENIED;
   }
 
   @Override

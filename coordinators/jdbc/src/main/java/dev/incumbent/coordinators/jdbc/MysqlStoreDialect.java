@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
@@ -107,13 +108,6 @@ final class MysqlStoreDialect implements StoreDialect {
    */
   private static final Set<Integer> NOT_DONE =
       Set.of(1020, 1021, 1114, 1153, 1205, 1317, 1665, 1969, 3819);
-
-  /**
-   * A rejected login or host, no such database, a missing privilege, read-only transactions, an
-   * expired password, a locked account. Not a read-only server: that passes with a failover.
-   */
-  private static final Set<Integer> DENIED =
-      Set.of(1044, 1045, UNKNOWN_DATABASE, 1130, 1142, 1143, 1698, 1792, 1820, 1862, 3118, 4151);
 
   /** How long after its lock timeout the server's answer is still awaited. */
   private static final int ANSWER_MILLIS = 150;
@@ -337,7 +331,7 @@ final class MysqlStoreDialect implements StoreDialect {
 
   @Override
   public boolean isDenied(SQLException failure) {
-    return DENIED.contains(failure.getErrorCode());
+    return SqlErrorKind.ofMysql(failure) == SqlErrorKind.DENIED;
   }
 
   @Override

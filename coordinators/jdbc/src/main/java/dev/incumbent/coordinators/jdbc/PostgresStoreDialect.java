@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.lang.System.Logger;
@@ -87,13 +88,6 @@ final class PostgresStoreDialect implements StoreDialect {
   private static final String RAISED_BY_TRIGGER = "P0001";
   private static final String CHANGED_MEANWHILE = "40001";
   private static final String READ_ONLY = "25006";
-
-  /**
-   * No password or no TLS where one is required, a read-only user, a rejected login (two states),
-   * no such database, a missing privilege.
-   */
-  private static final Set<String> DENIED =
-      Set.of("08004", READ_ONLY, "28000", "28P01", "3D000", "42501");
 
   /** Not the server's own setting, which a switchover or a full disk turns on for a while. */
   private static final String READ_ONLY_LOGIN =
@@ -337,7 +331,7 @@ final class PostgresStoreDialect implements StoreDialect {
 
   @Override
   public boolean isDenied(SQLException failure) {
-    return DENIED.contains(SqlCodes.state(failure));
+    return SqlErrorKind.ofPostgres(failure) == SqlErrorKind.DENIED;
   }
 
   @Override

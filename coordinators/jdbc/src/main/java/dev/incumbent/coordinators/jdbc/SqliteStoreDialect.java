@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
 import java.nio.file.Files;
@@ -49,7 +50,6 @@ final class SqliteStoreDialect implements StoreDialect {
   private static final int ERROR = 1;
   private static final int BUSY = 5;
   private static final int LOCKED = 6;
-  private static final int READ_ONLY = 8;
   private static final int CANNOT_OPEN = 14;
   private static final int SCHEMA_CHANGED = 17;
   private static final int CONSTRAINT = 19;
@@ -205,7 +205,7 @@ final class SqliteStoreDialect implements StoreDialect {
 
   @Override
   public boolean isDenied(SQLException failure) {
-    return failure.getErrorCode() == READ_ONLY;
+    return SqlErrorKind.ofSqlite(failure) == SqlErrorKind.DENIED;
   }
 
   @Override

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import java.sql.Connection;
 import java.sql.PreparedStatement;
 import java.sql.ResultSet;
@@ -75,6 +76,9 @@ final class StoreSchema {
         ignoringDuplicates(dialect, () -> createTable(statement, one, dialect));
       }
     } catch (SQLException e) {
+      if (SqlErrorKind.of(e) == SqlErrorKind.TEMPORARY && !dialect.isReadOnly(e)) {
+        throw e;
+      }
       String why = String.valueOf(e.getMessage()).lines().findFirst().orElse("");
       throw new SQLException(
           "the election tables do not exist, and this database user cannot create them ("

@@ -1,5 +1,6 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.Leadership;
 import dev.incumbent.error.Failure;
 import dev.incumbent.error.FailureCode;
@@ -117,7 +118,7 @@ public final class JdbcFenceProvider implements FenceProvider {
 
     /** Omits the cause, whose message may repeat the URL. */
     private IncumbentException failed(String verb, SQLException e) {
-      boolean temporary = SqlStates.isConnectionLost(e) || SqlStates.isRetryable(e);
+      boolean temporary = SqlErrorKind.of(e) == SqlErrorKind.TEMPORARY;
       String message =
           "cannot %s fence scope '%s' in %s: %s"
               .formatted(verb, scope, uri, uri.redact(String.valueOf(e.getMessage())));
