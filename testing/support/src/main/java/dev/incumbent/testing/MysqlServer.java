@@ -36,14 +36,22 @@ public final class MysqlServer implements StoreServer {
   private final MysqlCommands commands;
   private final String scheme;
   private final int port;
+  private final Path initFile;
+  private final List<String> settings;
   private Process process;
 
   private MysqlServer(Path program, String scheme) throws Exception {
-    this.commands = new MysqlCommands(program, DIRECTORY.resolve("data-" + UUID.randomUUID()));
+    this(program, scheme, DIRECTORY.resolve("data-" + UUID.randomUUID()), List.of());
+  }
+
+  private MysqlServer(Path program, String scheme, Path data, List<String> settings)
+      throws Exception {
+    this.commands = new MysqlCommands(program, data);
+    this.settings = settings;
     this.scheme = scheme;
     this.port = Ports.free();
     Files.createDirectories(DIRECTORY);
-    Files.writeString(DIRECTORY.resolve("set-up.sql"), INIT_SQL);
+    this.initFile = Files.writeString(Files.createTempFile(DIRECTORY, "set-up", ".sql"), INIT_SQL);
     initializeData();
     this.process = serve();
   }
@@ -61,6 +69,13 @@ public final class MysqlServer implements StoreServer {
   /** Starts MySQL, with URLs for the MySQL driver. */
   public static MysqlServer realMysql() throws Exception {
     return new MysqlServer(ServerProgram.MYSQLD.path(), "mysql");
+  }
+
+  /** Starts MariaDB or MySQL in a new data directory, with options that apply to every start. */
+  public static MysqlServer begin(ServerProgram program, Path data, List<String> options)
+      throws Exception {
+    String scheme = program == ServerProgram.MARIADBD ? "mariadb" : "mysql";
+    return new MysqlServer(program.path(), scheme, data, options);
   }
 
   private void initializeData() throws Exception {
@@ -82,7 +97,8 @@ public final class MysqlServer implements StoreServer {
             "--innodb-buffer-pool-size=16M",
             "--loose-mysqlx=OFF",
             "--skip-log-bin",
-            "--init-file=" + DIRECTORY.resolve("set-up.sql")));
+            "--init-file=" + initFile));
+    command.addAll(settings);
     command.addAll(List.of(options));
     Process started = start(command);
     if (Readiness.await(started::isAlive, () -> Readiness.acceptsJdbc(url()), START_TIMEOUT)) {

@@ -72,6 +72,11 @@ public final class PostgresServer implements StoreServer {
     return new PostgresServer(copyOfTemplate(), settings);
   }
 
+  /** The same, in a data directory that does not exist yet. */
+  public static PostgresServer begin(Path data, List<String> settings) throws Exception {
+    return new PostgresServer(copyOfTemplate(data), settings);
+  }
+
   /** Starts a streaming standby with {@code name} as its {@code application_name}. */
   public PostgresServer standby(String name) throws Exception {
     Path copy = copyOfTemplate();
@@ -83,16 +88,20 @@ public final class PostgresServer implements StoreServer {
 
   /** Starts an independent server with this one's current data. It receives no later changes. */
   public PostgresServer lagging() throws Exception {
-    return baseBackup();
+    return baseBackup(newDataDirectory());
   }
 
   /** Starts a streaming standby from a base backup, which also works after a promotion. */
   public PostgresServer standbyFromBackup() throws Exception {
-    return baseBackup("--write-recovery-conf", "--no-sync");
+    return standbyFromBackup(newDataDirectory());
   }
 
-  private PostgresServer baseBackup(String... options) throws Exception {
-    Path copy = newDataDirectory();
+  /** The same, in a data directory that does not exist yet. */
+  public PostgresServer standbyFromBackup(Path data) throws Exception {
+    return baseBackup(data, "--write-recovery-conf", "--no-sync");
+  }
+
+  private PostgresServer baseBackup(Path copy, String... options) throws Exception {
     String source = "host=127.0.0.1 port=%d user=postgres".formatted(port);
     List<String> command =
         commands()
@@ -107,14 +116,17 @@ public final class PostgresServer implements StoreServer {
     return DIRECTORY.resolve("data-" + UUID.randomUUID());
   }
 
+  private static Path copyOfTemplate() throws Exception {
+    return copyOfTemplate(newDataDirectory());
+  }
+
   /** Copies a template data directory, which is faster than running {@code initdb} again. */
-  private static synchronized Path copyOfTemplate() throws Exception {
+  private static synchronized Path copyOfTemplate(Path copy) throws Exception {
     if (template.isEmpty()) {
       Path initialized = newDataDirectory();
       run(commands().initialize(initialized));
       template = Optional.of(initialized);
     }
-    Path copy = newDataDirectory();
     run(List.of("cp", "-a", template.orElseThrow().toString(), copy.toString()));
     return copy;
   }

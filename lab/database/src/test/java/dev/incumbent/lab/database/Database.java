@@ -1,6 +1,7 @@
 package dev.incumbent.lab.database;
 
 import dev.incumbent.kit.store.StoreServer;
+import dev.incumbent.lab.servers.Readiness;
 import java.lang.ProcessBuilder.Redirect;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
@@ -20,6 +21,12 @@ abstract class Database {
   static final String VIEWER = "viewer";
 
   private static final int TIMEOUT_SECONDS = 120;
+
+  final Disks disks;
+
+  Database(Disks disks) {
+    this.disks = disks;
+  }
 
   /** The server that is, or last was, the primary. */
   abstract StoreServer primary();
@@ -51,11 +58,27 @@ abstract class Database {
 
   abstract void crash() throws Exception;
 
-  /** Starts the next primary. */
+  /** Promotes the standby, whether or not the primary has stopped. */
   abstract void failOver() throws Exception;
 
-  /** Prepares for the next failover. */
-  void replicate() throws Exception {}
+  /** Promotes the standby of a read-only primary, which keeps running with its sessions. */
+  void switchOver() throws Exception {
+    failOver();
+  }
+
+  /** Removes the former primary, and gives the current one a synchronous standby. */
+  abstract void replicate() throws Exception;
+
+  /** Makes the primary commit without its standby, which receives nothing more. */
+  abstract void detachStandby() throws Exception;
+
+  /** Lets a detached standby be promoted, once the primary has stopped. */
+  void wakeStandby() throws Exception {}
+
+  /** A statement that adds more to the ledger than its files have room for. */
+  abstract String bulkInsert();
+
+  abstract boolean isDiskFull(SQLException failure);
 
   abstract void close() throws Exception;
 
@@ -90,6 +113,29 @@ abstract class Database {
     JdbcTemplate jdbc = new JdbcTemplate(new SingleConnectionDataSource(connection, true));
     jdbc.setQueryTimeout(TIMEOUT_SECONDS);
     return jdbc;
+  }
+
+  /** Fills the primary's disk, and requires that the server rejects a write for that reason. */
+  final void fillDisk() throws Exception {
+    disks.fill(primary());
+    try (Connection connection = connect()) {
+      connection.setAutoCommit(false);
+      execute(connection, bulkInsert());
+    } catch (SQLException e) {
+      if (isDiskFull(e)) {
+        return;
+      }
+      throw e;
+    }
+    throw new AssertionError("the server accepted a write on a full disk");
+  }
+
+  /** Frees the space, and restarts a server that has stopped because it could not write its log. */
+  final void freeDisk() throws Exception {
+    disks.free(primary());
+    if (!Readiness.acceptsJdbc(primary().url())) {
+      primary().restart();
+    }
   }
 
   final void dump(Path file) throws Exception {

@@ -30,7 +30,8 @@ class DatabaseFaultsTest {
         .flatMap(Step::faults)
         .allMatch(it -> it.appliesTo(setup), "applies to " + setup);
 
-    try (Deployment deployment = new Deployment(setup, "seed-" + seed)) {
+    boolean fillsDisk = steps.stream().anyMatch(it -> it.faults().contains(Fault.FULL_DISK));
+    try (Deployment deployment = new Deployment(setup, "seed-" + seed, fillsDisk)) {
       FaultRun run = new FaultRun(deployment);
       for (Step step : steps) {
         run.apply(step, random);

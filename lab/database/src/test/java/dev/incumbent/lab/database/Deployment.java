@@ -36,9 +36,15 @@ final class Deployment implements AutoCloseable {
   private int userVersion = 1;
 
   Deployment(Setup setup, String name) throws Exception {
+    this(setup, name, false);
+  }
+
+  /** Disks that can fill up require root. */
+  Deployment(Setup setup, String name, boolean disksCanFill) throws Exception {
     this.setup = setup;
     directory = Files.createTempDirectory(Files.createDirectories(Path.of("target")), name + "-");
-    database = setup.isPostgres() ? new Postgres() : new Mariadb();
+    Disks disks = new Disks(directory, disksCanFill);
+    database = setup.isPostgres() ? new Postgres(disks) : new Mariadb(disks);
     network = new Network(database.primary().port());
   }
 
@@ -123,8 +129,12 @@ final class Deployment implements AutoCloseable {
   private ChildProcess java(String name, String classPath, String main, String... arguments)
       throws IOException {
     List<String> command = new ArrayList<>();
+    if (main.equals(Shop.class.getName())) {
+      command.addAll(ThreadLimit.AS_LIMITED_USER);
+    }
     command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-Xmx192m"));
+    command.addAll(
+        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx192m"));
     command.addAll(
         List.of("-XX:MetaspaceSize=128m", "-Xmn64m", "-Xverify:none", "-cp", classPath, main));
     command.addAll(List.of(arguments));
@@ -184,6 +194,12 @@ final class Deployment implements AutoCloseable {
 
   void failOver() throws Exception {
     database.failOver();
+    network.moveTo(database.primary().port());
+  }
+
+  /** New connections reach the promoted standby, and open ones stay on the read-only server. */
+  void switchOver() throws Exception {
+    database.switchOver();
     network.moveTo(database.primary().port());
   }
 

@@ -1,5 +1,6 @@
 package dev.incumbent.lab.database;
 
+import dev.incumbent.hosts.ChildProcess;
 import dev.incumbent.lab.database.Deployment.Replica;
 import dev.incumbent.testing.Await;
 import java.nio.file.Path;
@@ -22,15 +23,18 @@ enum Fault {
   LOST_COMMITS,
   BLACK_HOLE,
   SPLIT_BRAIN,
+  DEMOTED_PRIMARY,
   PARTITION,
   RESTART,
   RESTORE,
   MAX_CONNECTIONS,
   READ_ONLY,
+  FULL_DISK,
   LOCKED_LEDGER,
   LOCKED_INCUMBENT_TABLE,
   ROTATED_USER,
   EXHAUSTED_POOL,
+  THREAD_SHORTAGE,
   KILLED_REPLICA,
   PAUSED_REPLICA,
   REDEPLOYED_REPLICA;
@@ -49,8 +53,7 @@ enum Fault {
   }
 
   boolean appliesTo(Setup setup) {
-    return setup.isPostgres()
-        || !Set.of(SWITCHOVER, LOST_COMMITS, SPLIT_BRAIN, RESTART).contains(this);
+    return setup.isPostgres() || !Set.of(SWITCHOVER, SPLIT_BRAIN).contains(this);
   }
 
   boolean losesCommits() {
@@ -67,17 +70,21 @@ enum Fault {
       case BLACK_HOLE -> blackHole(deployment);
       case SPLIT_BRAIN ->
           between(() -> deployment.split(victim), () -> deployment.endSplit(victim));
+      case DEMOTED_PRIMARY -> between(() -> database.setReadOnly(true), deployment::switchOver);
       case PARTITION -> between(victim.address()::fallSilent, victim.address()::mend);
       case RESTART -> between(database.primary()::stop, database.primary()::start);
       case RESTORE -> restore(deployment);
       case MAX_CONNECTIONS -> takeAllConnections(deployment);
       case READ_ONLY ->
           between(() -> database.setReadOnly(true), () -> database.setReadOnly(false));
+      case FULL_DISK -> between(database::fillDisk, database::freeDisk);
       case LOCKED_LEDGER -> lock(database, "ledger");
       case LOCKED_INCUMBENT_TABLE -> lock(database, incumbentTable(deployment.setup, random));
       case ROTATED_USER -> rotateUser(deployment);
       case EXHAUSTED_POOL ->
           exhaustPools(random.nextBoolean() ? deployment.replicas : List.of(victim));
+      case THREAD_SHORTAGE ->
+          denyThreads(deployment, random.nextBoolean() ? deployment.replicas : List.of(victim));
       case KILLED_REPLICA -> kill(deployment, victim);
       case PAUSED_REPLICA ->
           between(() -> victim.process().signal("STOP"), () -> victim.process().signal("CONT"));
@@ -91,12 +98,10 @@ enum Fault {
   }
 
   private static Repair loseCommits(Deployment deployment) throws Exception {
-    Postgres postgres = deployment.postgres();
-    postgres.setSynchronous(false);
-    postgres.standby().stop();
+    deployment.database.detachStandby();
     Thread.sleep(LOST_MILLIS);
-    postgres.crash();
-    postgres.standby().start();
+    deployment.database.crash();
+    deployment.database.wakeStandby();
     return deployment::failOver;
   }
 
@@ -182,6 +187,20 @@ enum Fault {
   private static Repair exhaustPools(List<Replica> replicas) {
     replicas.forEach(it -> it.process().say("exhaust"));
     return () -> replicas.forEach(it -> it.process().say("release"));
+  }
+
+  /** The kernel refuses new threads, as when a container has reached its limit of processes. */
+  private static Repair denyThreads(Deployment deployment, List<Replica> replicas) {
+    List<Runnable> repairs = new ArrayList<>();
+    for (Replica replica : replicas) {
+      ChildProcess process = replica.process();
+      repairs.add(ThreadLimit.impose(process.pid()));
+      process.say("thread");
+      Await.until(
+          process.name() + " cannot start a thread",
+          () -> deployment.monitor.takeThreadFailure(process.name()));
+    }
+    return () -> repairs.forEach(Runnable::run);
   }
 
   private static Repair kill(Deployment deployment, Replica victim) {

@@ -1,95 +1,61 @@
 package dev.incumbent.lab.database;
 
 import dev.incumbent.testing.MysqlServer;
+import dev.incumbent.testing.ServerProgram;
 import java.sql.SQLException;
 import java.util.List;
 
-/** One MariaDB server. It fails over as with replicated storage: a new process gets its disk. */
-final class Mariadb extends Database {
-  private final MysqlServer server = MysqlServer.mariadb();
-
-  Mariadb() throws Exception {
-    execute(Ledger.TABLE, grant("SELECT", VIEWER));
-  }
-
-  private static String grant(String privileges, String user) {
-    return "GRANT %s ON elections.* TO %s IDENTIFIED BY '%s'".formatted(privileges, user, PASSWORD);
+/** Replication in MariaDB's syntax. */
+final class Mariadb extends MysqlFamily {
+  Mariadb(Disks disks, String... options) throws Exception {
+    super(ServerProgram.MARIADBD, disks, options);
   }
 
   @Override
-  MysqlServer primary() {
-    return server;
-  }
-
-  @Override
-  String url(int port) {
-    return server.url(port, "elections");
-  }
-
-  @Override
-  String sleepFunction() {
-    return "sleep";
-  }
-
-  @Override
-  List<String> runningStatements() throws SQLException {
-    return query("SELECT info FROM information_schema.processlist WHERE info IS NOT NULL");
-  }
-
-  @Override
-  void createUser(String name) throws SQLException {
-    execute(grant("ALL", name), "GRANT PROCESS, CONNECTION ADMIN ON *.* TO " + name);
-  }
-
-  @Override
-  void dropUser(String name) throws SQLException {
-    execute("DROP USER " + name);
-  }
-
-  @Override
-  void setReadOnly(boolean readOnly) throws SQLException {
-    execute("SET GLOBAL read_only = " + readOnly);
-  }
-
-  @Override
-  String lockStatement(String table) {
-    return "LOCK TABLES " + table + " WRITE";
-  }
-
-  @Override
-  List<String> dumpCommand() {
-    return client("mariadb-dump", "--single-transaction");
-  }
-
-  @Override
-  List<String> restoreCommand() {
-    return client("mariadb", "--binary-mode");
-  }
-
-  private List<String> client(String program, String option) {
+  List<String> replicationOptions(int serverId) {
     return List.of(
-        program,
-        "--no-defaults",
-        option,
-        "--host=127.0.0.1",
-        "--port=" + server.port(),
-        "--user=" + MysqlServer.USER,
-        "--password=" + MysqlServer.PASSWORD,
-        "elections");
+        "--gtid-domain-id=" + serverId,
+        "--log-slave-updates",
+        "--binlog-format=ROW",
+        "--rpl-semi-sync-slave-enabled",
+        "--rpl-semi-sync-master-wait-point=AFTER_SYNC",
+        "--rpl-semi-sync-master-timeout=86400000");
   }
 
   @Override
-  void crash() {
-    server.stop();
+  String changeSource(int port) {
+    return ("CHANGE MASTER TO MASTER_HOST = '127.0.0.1', MASTER_PORT = %d, MASTER_USER = '%s',"
+            + " MASTER_PASSWORD = '%s', MASTER_USE_GTID = slave_pos")
+        .formatted(port, MysqlServer.USER, MysqlServer.PASSWORD);
   }
 
   @Override
-  void failOver() throws Exception {
-    server.start();
+  void keepPosition(MysqlServer server) throws SQLException {
+    execute(server, "SET GLOBAL gtid_slave_pos = @@gtid_binlog_pos");
   }
 
   @Override
-  void close() {
-    server.stop();
+  String sourceWord() {
+    return "master";
+  }
+
+  @Override
+  String writtenQuery() {
+    return "SELECT @@gtid_binlog_pos";
+  }
+
+  @Override
+  String receivedColumn() {
+    return "Gtid_IO_Pos";
+  }
+
+  @Override
+  String waitFunction() {
+    return "MASTER_GTID_WAIT";
+  }
+
+  @Override
+  List<String> evictionPrivileges() {
+    return List.of("PROCESS, CONNECTION ADMIN ON *.*");
   }
 }

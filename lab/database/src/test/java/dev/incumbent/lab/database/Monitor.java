@@ -52,6 +52,7 @@ final class Monitor {
   private final Queue<Entry> started = new ConcurrentLinkedQueue<>();
   private final Queue<Entry> committed = new ConcurrentLinkedQueue<>();
   private final Map<String, Health> health = new ConcurrentSkipListMap<>();
+  private final Queue<String> threadFailures = new ConcurrentLinkedQueue<>();
 
   Monitor() throws IOException {}
 
@@ -68,11 +69,17 @@ final class Monitor {
                 new Health(
                     System.currentTimeMillis(),
                     ShopControl.JSON.readTree(parts[1]).required("details")));
+        case "no-thread" -> threadFailures.add(process);
         default -> {}
       }
     } catch (IOException e) {
       throw new UncheckedIOException(e);
     }
+  }
+
+  /** Whether the replica has failed to start the thread that it was last asked for. */
+  boolean takeThreadFailure(String replica) {
+    return threadFailures.remove(replica);
   }
 
   boolean hasHealth(String replica) {

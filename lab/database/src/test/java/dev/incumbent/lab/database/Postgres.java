@@ -4,16 +4,21 @@ import dev.incumbent.testing.Await;
 import dev.incumbent.testing.PostgresServer;
 import dev.incumbent.testing.ServerProgram;
 import java.sql.SQLException;
+import java.util.ArrayList;
 import java.util.List;
 
 /** A PostgreSQL primary with a streaming standby, which is synchronous between faults. */
 final class Postgres extends Database {
-  private PostgresServer primary =
-      PostgresServer.begin(List.of("synchronous_commit=on", "max_connections=80"));
+  private PostgresServer primary;
   private PostgresServer standby;
   private PostgresServer former;
 
-  Postgres() throws Exception {
+  /** Each setting has the form {@code name=value}. */
+  Postgres(Disks disks, String... settings) throws Exception {
+    super(disks);
+    List<String> all = new ArrayList<>(List.of("synchronous_commit=on", "max_connections=80"));
+    all.addAll(List.of(settings));
+    primary = disks.start(data -> PostgresServer.begin(data, all));
     execute(
         "CREATE ROLE shop IN ROLE pg_signal_backend",
         "CREATE ROLE " + VIEWER + " LOGIN IN ROLE pg_read_all_data",
@@ -110,7 +115,28 @@ final class Postgres extends Database {
     primary.destroy();
   }
 
-  /** Promotes the standby, whether or not the primary has stopped. */
+  @Override
+  void detachStandby() throws Exception {
+    setSynchronous(false);
+    standby.stop();
+  }
+
+  @Override
+  void wakeStandby() throws Exception {
+    standby.start();
+  }
+
+  @Override
+  String bulkInsert() {
+    return "INSERT INTO ledger (work) SELECT 'import' FROM generate_series(1, 1000000)";
+  }
+
+  /** The server panics and closes all connections if the write needs a new WAL segment. */
+  @Override
+  boolean isDiskFull(SQLException failure) {
+    return "53100".equals(failure.getSQLState()) || "08006".equals(failure.getSQLState());
+  }
+
   @Override
   void failOver() throws SQLException {
     former = primary;
@@ -122,6 +148,7 @@ final class Postgres extends Database {
   void destroyFormerPrimary() throws Exception {
     if (former != null) {
       former.destroy();
+      disks.remove(former);
       former = null;
     }
   }
@@ -130,7 +157,7 @@ final class Postgres extends Database {
   void replicate() throws Exception {
     destroyFormerPrimary();
     if (standby == null) {
-      standby = primary.standbyFromBackup();
+      standby = disks.start(primary::standbyFromBackup);
       setSynchronous(true);
     }
   }
@@ -142,5 +169,6 @@ final class Postgres extends Database {
     if (standby != null) {
       standby.destroy();
     }
+    disks.close();
   }
 }

@@ -50,8 +50,17 @@ final class ShopControl {
           new Thread(() -> holdConnection(end), "slow-request").start();
         }
       }
+      case "thread" -> startThread();
       case "release" -> released.countDown();
       default -> throw StdinCommands.unknown(command[0]);
+    }
+  }
+
+  private static void startThread() {
+    try {
+      new Thread(() -> {}).start();
+    } catch (OutOfMemoryError e) {
+      print("no-thread", e.getMessage());
     }
   }
 
