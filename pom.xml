@@ -121,10 +121,13 @@
     <tests.jar.phase>none</tests.jar.phase>
 
     <!-- Dependencies -->
+    <agroal.version>3.2.1</agroal.version>
+    <agroal-2.version>2.8</agroal-2.version>
     <alloy.version>6.2.0</alloy.version>
     <archunit.version>1.5.0</archunit.version>
     <assertj.version>3.27.7</assertj.version>
     <aws.version>2.59.7</aws.version>
+    <aws-wrapper.version>4.3.0</aws-wrapper.version>
     <bouncycastle.version>1.87</bouncycastle.version>
     <clients.grpc.version>1.82.4</clients.grpc.version>
     <clients.jackson.version>2.21.10</clients.jackson.version>
@@ -153,6 +156,7 @@
     <micrometer.version>1.15.12</micrometer.version>
     <mongodb-crypt.version>5.5.2</mongodb-crypt.version>
     <mongodb.version>5.15.0</mongodb.version>
+    <p6spy.version>3.9.1</p6spy.version>
     <picocli.version>4.7.7</picocli.version>
     <playwright.version>1.62.0</playwright.version>
     <postgresql.version>42.7.15</postgresql.version>

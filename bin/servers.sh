@@ -82,6 +82,10 @@ need_servers() {
         from_debian mariadb mariadb-client-core
         ;;
       mysql) from_conda MYSQLD mysqld mysql-server ;;
+      pools)
+        need_servers postgresql mariadb mysql
+        from_debian openssl openssl
+        ;;
       etcd)
         from_debian etcd etcd-server
         from_debian etcdctl etcd-client

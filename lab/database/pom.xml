@@ -13,7 +13,7 @@
   <artifactId>incumbent-database-faults</artifactId>
 
   <name>Incumbent database faults</name>
-  <description>Fault runs against a Spring Boot application and its replicated database</description>
+  <description>Faults of a replicated database, under a Spring Boot application and each pool and driver</description>
 
   <properties>
     <module.name>dev.incumbent.lab.database</module.name>
@@ -96,6 +96,47 @@
       <version>${mariadb.driver.version}</version>
       <scope>test</scope>
     </dependency>
+    <dependency>
+      <groupId>com.mysql</groupId>
+      <artifactId>mysql-connector-j</artifactId>
+      <version>${mysql.driver.version}</version>
+      <scope>test</scope>
+      <exclusions>
+        <!-- For MySQL's X protocol only. -->
+        <exclusion>
+          <groupId>com.google.protobuf</groupId>
+          <artifactId>protobuf-java</artifactId>
+        </exclusion>
+      </exclusions>
+    </dependency>
+    <dependency>
+      <groupId>io.agroal</groupId>
+      <artifactId>agroal-pool</artifactId>
+      <version>${agroal.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.commons</groupId>
+      <artifactId>commons-dbcp2</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>org.apache.tomcat</groupId>
+      <artifactId>tomcat-jdbc</artifactId>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>p6spy</groupId>
+      <artifactId>p6spy</artifactId>
+      <version>${p6spy.version}</version>
+      <scope>test</scope>
+    </dependency>
+    <dependency>
+      <groupId>software.amazon.jdbc</groupId>
+      <artifactId>aws-advanced-jdbc-wrapper</artifactId>
+      <version>${aws-wrapper.version}</version>
+      <scope>test</scope>
+    </dependency>
   </dependencies>
 
   <build>
@@ -105,6 +146,34 @@
         <configuration>
           <skipIfEmpty>true</skipIfEmpty>
         </configuration>
+      </plugin>
+      <plugin>
+        <artifactId>maven-dependency-plugin</artifactId>
+        <executions>
+          <!-- CellGroup puts these before Agroal 3 on a cell's class path. -->
+          <execution>
+            <id>agroal-2</id>
+            <phase>process-test-resources</phase>
+            <goals>
+              <goal>copy</goal>
+            </goals>
+            <configuration>
+              <artifactItems>
+                <artifactItem>
+                  <groupId>io.agroal</groupId>
+                  <artifactId>agroal-api</artifactId>
+                  <version>${agroal-2.version}</version>
+                </artifactItem>
+                <artifactItem>
+                  <groupId>io.agroal</groupId>
+                  <artifactId>agroal-pool</artifactId>
+                  <version>${agroal-2.version}</version>
+                </artifactItem>
+              </artifactItems>
+              <outputDirectory>${project.build.directory}/agroal-2</outputDirectory>
+            </configuration>
+          </execution>
+        </executions>
       </plugin>
     </plugins>
   </build>

@@ -42,6 +42,9 @@ abstract class Database {
 
   abstract void createUser(String name) throws SQLException;
 
+  /** Creates an empty schema in which the user can create tables. */
+  abstract void createSchema(String name, String user) throws SQLException;
+
   /** Gives the tables that a user has created to all users of the application. */
   void shareTables(String owner) throws SQLException {}
 

@@ -132,11 +132,8 @@ final class Deployment implements AutoCloseable {
     if (main.equals(Shop.class.getName())) {
       command.addAll(ThreadLimit.AS_LIMITED_USER);
     }
-    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
-    command.addAll(
-        List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData", "-Xmx192m"));
-    command.addAll(
-        List.of("-XX:MetaspaceSize=128m", "-Xmn64m", "-Xverify:none", "-cp", classPath, main));
+    command.addAll(javaCommand(classPath));
+    command.add(main);
     command.addAll(List.of(arguments));
     var log =
         new PrintStream(
@@ -155,6 +152,16 @@ final class Deployment implements AutoCloseable {
     var unused = process.onSilence().thenRun(log::close);
     processes.add(process);
     return process;
+  }
+
+  /** Starts a small JVM quickly. The list is mutable. */
+  static List<String> javaCommand(String classPath) {
+    List<String> command = new ArrayList<>();
+    command.add(Path.of(System.getProperty("java.home"), "bin", "java").toString());
+    command.addAll(List.of("-XX:TieredStopAtLevel=1", "-XX:+UseSerialGC", "-XX:-UsePerfData"));
+    command.addAll(List.of("-Xmx192m", "-XX:MetaspaceSize=128m", "-Xmn64m", "-Xverify:none"));
+    command.addAll(List.of("-cp", classPath));
+    return command;
   }
 
   private Path log(String process) {

@@ -103,6 +103,11 @@ abstract class MysqlFamily extends Database {
   }
 
   @Override
+  void createSchema(String name, String user) throws SQLException {
+    execute("CREATE SCHEMA " + name, "GRANT ALL ON " + name + ".* TO " + user);
+  }
+
+  @Override
   void dropUser(String name) throws SQLException {
     execute("DROP USER " + name);
   }

@@ -57,6 +57,11 @@ final class Postgres extends Database {
   }
 
   @Override
+  void createSchema(String name, String user) throws SQLException {
+    execute("CREATE SCHEMA " + name + " AUTHORIZATION " + user);
+  }
+
+  @Override
   void dropUser(String name) throws SQLException {
     execute("DROP ROLE " + name);
   }

@@ -1,0 +1,63 @@
+package dev.incumbent.lab.database;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.junit.jupiter.api.DynamicTest.dynamicTest;
+
+import dev.incumbent.lab.database.Cell.Driver;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.EnumMap;
+import java.util.List;
+import java.util.Map;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
+import java.util.concurrent.TimeUnit;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.Timeout;
+
+/**
+ * Runs the contract on all cells together, or on those whose name the property {@code cells} finds.
+ */
+@Tag("pools")
+class CompatibilityTest {
+  @TestFactory
+  @Timeout(value = 30, unit = TimeUnit.MINUTES)
+  Stream<DynamicTest> everyStackKeepsTheContract() throws Exception {
+    Pattern wanted = Pattern.compile(System.getProperty("cells", ""));
+    List<Cell> cells = Cell.all().stream().filter(it -> wanted.matcher(it.name()).find()).toList();
+    assertThat(cells).as("the cells that match '%s'", wanted).isNotEmpty();
+    Path directory =
+        Files.createTempDirectory(Files.createDirectories(Path.of("target")), "pools-");
+
+    Map<Driver, Future<Map<Cell, String>>> failures = new EnumMap<>(Driver.class);
+    ExecutorService threads = Executors.newCachedThreadPool();
+    try {
+      cells.stream()
+          .collect(Collectors.groupingBy(Cell::driver))
+          .forEach(
+              (driver, group) ->
+                  failures.put(
+                      driver, threads.submit(() -> StackContract.run(driver, group, directory))));
+      threads.shutdown();
+      assertThat(threads.awaitTermination(1, TimeUnit.HOURS)).isTrue();
+    } finally {
+      threads.shutdownNow();
+    }
+
+    return cells.stream()
+        .map(
+            cell ->
+                dynamicTest(
+                    cell.name(),
+                    () ->
+                        assertThat(failures.get(cell.driver()).get().get(cell))
+                            .as(cell.name())
+                            .isNull()));
+  }
+}
