@@ -30,7 +30,8 @@ public enum Released {
   FIRST("35dde1e"),
   SECOND("7e80856c"),
   THIRD("d789940a"),
-  FOURTH("65062365");
+  FOURTH("65062365"),
+  FIFTH("2f0aa298");
 
   private final String commit;
 
@@ -81,9 +82,9 @@ public enum Released {
     return Objects.requireNonNull(Released.class.getResourceAsStream(resource), resource);
   }
 
-  /** A client whose sessions fit every stored cluster. */
+  /** A client whose sessions fit every stored cluster. A database has no maximum TTL. */
   static Coordinator connect(String uri) {
-    LeaseTimings timings = LeaseTimings.ofTtl(Duration.ofSeconds(1));
+    LeaseTimings timings = LeaseTimings.ofTtl(Duration.ofSeconds(uri.startsWith("jdbc:") ? 20 : 1));
     return Coordinators.connect(
         uri, new ClientConfig(timings, "test", Optional.of(Duration.ofSeconds(30))));
   }

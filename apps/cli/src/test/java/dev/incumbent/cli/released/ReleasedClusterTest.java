@@ -94,7 +94,12 @@ final class ReleasedClusterTest {
   @EnumSource
   void opensTheFolderOfANodeThatWasRestored(Released release) throws Exception {
     release.unpack("restored.tgz", directory);
-    long offset = release == Released.FOURTH ? 7_787_126_322_994L : 1L << 32;
+    long offset =
+        switch (release) {
+          case FIRST, SECOND, THIRD -> 1L << 32;
+          case FOURTH -> 7_787_126_322_994L;
+          case FIFTH -> 7_825_738_888_244L;
+        };
     try (MovedNodes node = MovedNodes.start(directory.resolve("restored"))) {
       assertNextTokenIsAbove(lastTokenOfNode(release) + offset, node.uri());
       for (EarlierAnswer answer : answersOfNode(release)) {
@@ -114,7 +119,8 @@ final class ReleasedClusterTest {
       for (EarlierAnswer answer : release.answers("cluster.jsonl")) {
         answer.assertStillGivenBy(nodes.uri());
       }
-      assertNextTokenIsAbove(release == Released.THIRD ? 9_002 : 9_003, nodes.uri());
+      boolean endsAt9002 = release == Released.THIRD || release == Released.FIFTH;
+      assertNextTokenIsAbove(endsAt9002 ? 9_002 : 9_003, nodes.uri());
     }
   }
 

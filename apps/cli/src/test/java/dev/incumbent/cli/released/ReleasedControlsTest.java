@@ -17,25 +17,32 @@ import java.sql.Statement;
 import java.time.Instant;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
-import org.junit.jupiter.api.AfterAll;
-import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.AfterParameterizedClassInvocation;
+import org.junit.jupiter.params.BeforeParameterizedClassInvocation;
+import org.junit.jupiter.params.Parameter;
+import org.junit.jupiter.params.ParameterizedClass;
+import org.junit.jupiter.params.provider.EnumSource;
 import org.postgresql.PGConnection;
 
 /** S-14, J-5: a released version's protected table, cancellation and skip remain in force. */
 @Tag("postgresql")
 @Tag("ci")
+@ParameterizedClass
+@EnumSource(value = Released.class, from = "FOURTH")
 final class ReleasedControlsTest {
   private static final Pattern COPY = Pattern.compile("(?ms)^(COPY .*? stdin);\n(.*?)^\\\\\\.$");
   private static final String INSERT = "INSERT INTO shipment VALUES (2)";
 
   private static PostgresServer server;
 
-  @BeforeAll
-  static void restoreDump() throws Exception {
+  @Parameter Released release;
+
+  @BeforeParameterizedClassInvocation
+  static void restoreDump(Released release) throws Exception {
     server = PostgresServer.begin();
-    String dump = Released.FOURTH.text("postgres.sql");
+    String dump = release.text("postgres.sql");
     try (Connection connection = DriverManager.getConnection(server.url())) {
       int from = 0;
       for (Matcher copy = COPY.matcher(dump); copy.find(); from = copy.end()) {
@@ -49,7 +56,7 @@ final class ReleasedControlsTest {
     }
   }
 
-  @AfterAll
+  @AfterParameterizedClassInvocation
   static void stop() throws Exception {
     server.stop();
   }
@@ -74,7 +81,7 @@ final class ReleasedControlsTest {
         CommandLineRun.of("jobs", "history", "leap", "--json", "--url", server.url()).out();
     String list = CommandLineRun.of("jobs", "list", "--json", "--url", server.url()).out();
 
-    Released.FOURTH.answers("leap.json").get(0).assertContainedIn(JsonParser.parseString(history));
+    release.answers("leap.json").get(0).assertContainedIn(JsonParser.parseString(history));
     assertThat(list)
         .contains(
             "adjusted for DST",

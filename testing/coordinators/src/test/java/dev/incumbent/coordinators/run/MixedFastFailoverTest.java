@@ -27,7 +27,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** On MariaDB, the released version has no liveness lock, so the lease applies beside it (L-1). */
+/** L-1 on MariaDB beside a release: 0.5.0 has the same liveness lock, and 0.4 has none. */
 @Tag("mariadb")
 final class MixedFastFailoverTest {
   private static final String REPLICA =
@@ -55,8 +55,9 @@ final class MixedFastFailoverTest {
   private MysqlServer server;
 
   @BeforeAll
-  static void buildReleasedJar() throws Exception {
+  static void buildReleasedJars() throws Exception {
     ReleasedJar.FOURTH.path();
+    ReleasedJar.FIFTH.path();
   }
 
   @BeforeEach
@@ -85,6 +86,17 @@ final class MixedFastFailoverTest {
     Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
     assertThat(killForSuccessor(3, ReleasedJar.FOURTH.path())).contains(EndReason.EXPIRED);
     assertThat(record().holderHint("lock")).as("of the old version's leader").isEmpty();
+  }
+
+  @Test
+  void l1_thisVersionAndTheLastReplaceEachOtherEarly() throws Exception {
+    start(ReleasedJar.FIFTH.path());
+    awaitLeader(1);
+    Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
+    assertThat(killForSuccessor(1, RunnableJar.JAR)).contains(EndReason.CRASHED);
+
+    Await.until("the lock is advertised", () -> record().holderHint("lock").isPresent());
+    assertThat(killForSuccessor(2, ReleasedJar.FIFTH.path())).contains(EndReason.CRASHED);
   }
 
   /** Returns why the leadership with that token has ended. */

@@ -15,7 +15,8 @@ import java.util.concurrent.TimeUnit;
 enum ReleasedJar {
   SECOND("7e80856c"),
   THIRD("d789940a"),
-  FOURTH("65062365");
+  FOURTH("65062365"),
+  FIFTH("2f0aa298");
 
   private static final Path ROOT = Path.of("../..").toAbsolutePath().normalize();
   private static final long BUILD_MINUTES = 15;
