@@ -80,6 +80,8 @@ need_servers() {
       mariadb)
         from_debian mariadbd mariadb-server-core
         from_debian mariadb mariadb-client-core
+        from_debian /usr/lib/galera/libgalera_smm.so galera-4
+        from_debian garbd galera-arbitrator-4
         ;;
       mysql) from_conda MYSQLD mysqld mysql-server ;;
       pools)

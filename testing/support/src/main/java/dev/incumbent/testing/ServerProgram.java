@@ -10,6 +10,7 @@ public enum ServerProgram {
   INITDB("initdb", "INCUMBENT_TEST_INITDB", "postgresql"),
   PGBOUNCER("pgbouncer", "INCUMBENT_TEST_PGBOUNCER", "postgresql"),
   MARIADBD("mariadbd", "INCUMBENT_TEST_MARIADBD", "mariadb"),
+  GARBD("garbd", "INCUMBENT_TEST_GARBD", "mariadb"),
   MYSQLD("mysqld", "MYSQLD", "mysql"),
   ETCD("etcd", "INCUMBENT_TEST_ETCD", "etcd"),
   ETCDCTL("etcdctl", "INCUMBENT_TEST_ETCDCTL", "etcd"),

@@ -1,5 +1,6 @@
 package dev.incumbent.coordinators.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
 import dev.incumbent.coordinators.jdbc.internal.SqlErrorKind;
 import dev.incumbent.election.BackendReport;
 import dev.incumbent.store.StoreCapabilities;
@@ -12,10 +13,7 @@ import java.sql.SQLException;
 import java.sql.Statement;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Properties;
 import java.util.Set;
@@ -57,11 +55,6 @@ final class MysqlStoreDialect implements StoreDialect {
 
   /** A body of the largest size, each byte of it escaped, and the rest of the statement. */
   private static final long LEAST_PACKET_BYTES = 3 << 20;
-
-  private static final String SETTINGS =
-      "SHOW GLOBAL VARIABLES WHERE Variable_name IN ('version', 'read_only', 'max_allowed_packet',"
-          + " 'innodb_flush_log_at_trx_commit', 'log_bin', 'sync_binlog', 'wsrep_on',"
-          + " 'group_replication_single_primary_mode', 'innodb_read_only')";
 
   /** Which server this is, and since when it runs: a later start may lack what was answered. */
   private static final String REMEMBER_SERVER =
@@ -164,7 +157,7 @@ final class MysqlStoreDialect implements StoreDialect {
             ? Math.max(untilLockError, timeouts.networkMillis())
             : timeouts.networkMillis());
     try (Statement statement = connection.createStatement()) {
-      Map<String, String> settings = settings(statement);
+      MysqlSettings settings = MysqlSettings.read(statement);
       Optional<String> unfit = whyUnfit(settings);
       if (unfit.isPresent()) {
         throw new SQLException(unfit.get(), "0A000");
@@ -174,35 +167,21 @@ final class MysqlStoreDialect implements StoreDialect {
       statement.execute(
           "SET autocommit = 1, innodb_lock_wait_timeout = %1$d, lock_wait_timeout = %1$d"
               .formatted(lockSeconds));
-      boolean maria = settings.getOrDefault("version", "").contains("MariaDB");
+      boolean maria = settings.values().getOrDefault("version", "").contains("MariaDB");
       statement.execute(
           REMEMBER_SERVER.formatted(maria ? "information_schema" : "performance_schema"));
     }
   }
 
-  private static Map<String, String> settings(Statement statement) throws SQLException {
-    Map<String, String> found = new HashMap<>();
-    try (ResultSet rows = statement.executeQuery(SETTINGS)) {
-      while (rows.next()) {
-        found.put(rows.getString(1).toLowerCase(Locale.ROOT), rows.getString(2));
-      }
-    }
-    return found;
-  }
-
   /** Why a server with these settings can hold no elections; empty if it can. */
-  static Optional<String> whyUnfit(Map<String, String> settings) {
-    if (isOn(settings, "read_only") || isOn(settings, "innodb_read_only")) {
+  static Optional<String> whyUnfit(MysqlSettings settings) {
+    if (settings.isOn("read_only") || settings.isOn("innodb_read_only")) {
       return Optional.of("the server is read-only, and elections need the primary");
     }
-    String single = settings.getOrDefault("group_replication_single_primary_mode", "ON");
-    if (isOn(settings, "wsrep_on") || single.equals("OFF")) {
-      return Optional.of(
-          "the server is part of a multi-primary cluster (Galera or multi-primary group"
-              + " replication), in which each primary could elect a leader. Use a cluster with a"
-              + " single primary");
+    if (settings.isMultiPrimary()) {
+      return Optional.of(MysqlSettings.MULTI_PRIMARY);
     }
-    String packet = settings.getOrDefault("max_allowed_packet", "");
+    String packet = settings.values().getOrDefault("max_allowed_packet", "");
     if (!packet.isEmpty() && Long.parseLong(packet) < LEAST_PACKET_BYTES) {
       return Optional.of(
           "max_allowed_packet is "
@@ -214,14 +193,10 @@ final class MysqlStoreDialect implements StoreDialect {
     return Optional.empty();
   }
 
-  private static boolean isOn(Map<String, String> settings, String name) {
-    return !settings.getOrDefault(name, "OFF").equals("OFF");
-  }
-
   @Override
   public BackendReport inspect(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      String lossy = lossySettings(settings(statement));
+      String lossy = lossySettings(MysqlSettings.read(statement));
       BackendReport report =
           lossy.isEmpty()
               ? BackendReport.durable("every commit is flushed to disk; replicas are not checked")
@@ -237,7 +212,7 @@ final class MysqlStoreDialect implements StoreDialect {
     }
   }
 
-  private void warnOfDurability(Map<String, String> settings) {
+  private void warnOfDurability(MysqlSettings settings) {
     String lossy = lossySettings(settings);
     if (!lossy.isEmpty() && warnedOfDurability.compareAndSet(false, true)) {
       LOG.log(
@@ -249,14 +224,14 @@ final class MysqlStoreDialect implements StoreDialect {
   }
 
   /** Those with which a commit is answered before it is on disk; empty if there are none. */
-  static String lossySettings(Map<String, String> settings) {
-    String flush = settings.getOrDefault("innodb_flush_log_at_trx_commit", "1");
+  static String lossySettings(MysqlSettings settings) {
+    String flush = settings.values().getOrDefault("innodb_flush_log_at_trx_commit", "1");
     if (flush.equals("0") || flush.equals("2")) {
       return "innodb_flush_log_at_trx_commit = " + flush;
     }
     // After a crash the binary log says which of the last transactions are kept.
-    String sync = settings.getOrDefault("sync_binlog", "1");
-    return isOn(settings, "log_bin") && !sync.equals("1") ? "sync_binlog = " + sync : "";
+    String sync = settings.values().getOrDefault("sync_binlog", "1");
+    return settings.isOn("log_bin") && !sync.equals("1") ? "sync_binlog = " + sync : "";
   }
 
   @Override

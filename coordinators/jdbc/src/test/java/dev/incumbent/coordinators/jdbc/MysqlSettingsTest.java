@@ -2,6 +2,7 @@ package dev.incumbent.coordinators.jdbc;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
 import dev.incumbent.spi.internal.JdbcHosts;
 import java.util.HashMap;
 import java.util.List;
@@ -21,10 +22,12 @@ final class MysqlSettingsTest {
           "log_bin", "ON",
           "sync_binlog", "1");
 
-  private static Map<String, String> with(String name, String value) {
+  private static MysqlSettings with(String... namesAndValues) {
     Map<String, String> settings = new HashMap<>(USUAL);
-    settings.put(name, value);
-    return settings;
+    for (int i = 0; i < namesAndValues.length; i += 2) {
+      settings.put(namesAndValues[i], namesAndValues[i + 1]);
+    }
+    return new MysqlSettings(settings);
   }
 
   @ParameterizedTest
@@ -53,12 +56,26 @@ final class MysqlSettingsTest {
     assertThat(MysqlStoreDialect.lossySettings(with(name, value))).isEqualTo(lossy);
   }
 
+  @ParameterizedTest
+  @CsvSource({
+    "none, 0, false",
+    "libgalera_smm.so, 0, false",
+    "libgalera_smm.so, 1, false",
+    "libgalera_smm.so, 2, true",
+    "libgalera_smm.so, 10, true",
+    "libgalera_smm.so, '', true",
+  })
+  void judgesAReplicationProviderByTheSizeOfItsCluster(
+      String provider, String size, boolean rejected) {
+    MysqlSettings settings = with("wsrep_provider", provider, "wsrep_cluster_size", size);
+    assertThat(MysqlStoreDialect.whyUnfit(settings).isPresent()).isEqualTo(rejected);
+  }
+
   @Test
   void takesAServerAsItIsInstalled() {
-    assertThat(MysqlStoreDialect.whyUnfit(USUAL)).isEmpty();
-    assertThat(MysqlStoreDialect.lossySettings(USUAL)).isEmpty();
-    Map<String, String> unlogged = with("sync_binlog", "0");
-    unlogged.put("log_bin", "OFF");
+    assertThat(MysqlStoreDialect.whyUnfit(with())).isEmpty();
+    assertThat(MysqlStoreDialect.lossySettings(with())).isEmpty();
+    MysqlSettings unlogged = with("sync_binlog", "0", "log_bin", "OFF");
     assertThat(MysqlStoreDialect.lossySettings(unlogged)).isEmpty();
   }
 

@@ -1,5 +1,9 @@
 package dev.incumbent.fence.jdbc;
 
+import dev.incumbent.coordinators.jdbc.internal.MysqlSettings;
+import dev.incumbent.error.Failure;
+import dev.incumbent.error.FailureCode;
+import dev.incumbent.error.RejectedException;
 import dev.incumbent.fence.jdbc.FenceDialect.BlockingSession;
 import dev.incumbent.fence.jdbc.FenceDialect.ClaimStart;
 import dev.incumbent.fence.jdbc.FenceDialect.LockedFence;
@@ -132,13 +136,6 @@ final class MysqlFenceDialect implements FenceDialect {
           + ", CONNECTION_ID(), @@GLOBAL.innodb_flush_log_at_trx_commit IN (1, 3)"
           + " AND (@@GLOBAL.log_bin = 0 OR @@GLOBAL.sync_binlog = 1) FROM {table} WHERE scope = ?";
 
-  /** The primaries of a multi-primary cluster do not see each other's row locks. */
-  private static final String SEVERAL =
-      "SHOW GLOBAL VARIABLES WHERE (Variable_name = 'wsrep_on' AND Value = 'ON')"
-          + " OR (Variable_name = 'group_replication_single_primary_mode' AND Value = 'OFF')";
-
-  private static final String OF_SEVERAL = ", in a multi-primary cluster";
-
   /** They speak the protocol; their row locks are others. */
   private static final List<String> OTHERS =
       List.of("TiDB", "OceanBase", "Vitess", "SingleStore", "MemSQL", "StarRocks", "Doris");
@@ -146,7 +143,9 @@ final class MysqlFenceDialect implements FenceDialect {
   /** For so long MariaDB tells the same to everybody who asks for locks. */
   private static final long SAME_ANSWER_MILLIS = 110;
 
-  private static final int DEADLOCK = 1213;
+  /** A deadlock, and a write conflict under MariaDB's {@code innodb_snapshot_isolation}. */
+  private static final Set<Integer> ROLLS_BACK = Set.of(1213, 1020);
+
   private static final int ERROR_AT_COMMIT = 1180;
   private static final int IN_TRANSACTION = 1568;
   private static final int NO_SAVEPOINT = 1305;
@@ -170,6 +169,9 @@ final class MysqlFenceDialect implements FenceDialect {
 
   /** The privileges for that query, and for ending another user's session. */
   private final String right;
+
+  /** False once a claim has found a server that no other primary can join. */
+  private volatile boolean canJoinCluster = true;
 
   MysqlFenceDialect(Optional<String> schema, boolean isMariadb) {
     this.table = new FenceTable(schema, '`');
@@ -199,15 +201,22 @@ final class MysqlFenceDialect implements FenceDialect {
   @Override
   public String version(Connection connection) throws SQLException {
     try (Statement statement = connection.createStatement()) {
-      String version;
+      requireSinglePrimary(statement);
       try (ResultSet rows = statement.executeQuery("SELECT VERSION()")) {
         rows.next();
-        version = rows.getString(1);
-      }
-      try (ResultSet rows = statement.executeQuery(SEVERAL)) {
-        return rows.next() ? version + OF_SEVERAL : version;
+        return rows.getString(1);
       }
     }
+  }
+
+  private static MysqlSettings requireSinglePrimary(Statement statement) throws SQLException {
+    MysqlSettings settings = MysqlSettings.read(statement);
+    if (settings.isMultiPrimary()) {
+      throw new RejectedException(
+          Failure.of(
+              FailureCode.REJECTED, "the fence cannot work: " + MysqlSettings.MULTI_PRIMARY));
+    }
+    return settings;
   }
 
   @Override
@@ -233,7 +242,7 @@ final class MysqlFenceDialect implements FenceDialect {
 
   @Override
   public boolean isGenuine(String version) {
-    return !version.endsWith(OF_SEVERAL) && OTHERS.stream().noneMatch(version::contains);
+    return OTHERS.stream().noneMatch(version::contains);
   }
 
   @Override
@@ -341,12 +350,12 @@ final class MysqlFenceDialect implements FenceDialect {
 
   /**
    * Whether other errors roll back depends on settings such as {@code innodb_rollback_on_timeout}.
-   * A batch can continue after a deadlock, in a new transaction.
+   * A batch can continue after a rollback, in a new transaction.
    */
   @Override
   public boolean survives(Connection connection, LockedFence held, SQLException error)
       throws SQLException {
-    if (error.getErrorCode() == DEADLOCK) {
+    if (ROLLS_BACK.contains(error.getErrorCode())) {
       return false;
     }
     return isMariadb
@@ -390,6 +399,11 @@ final class MysqlFenceDialect implements FenceDialect {
   /** A cancellation ends a wait immediately. */
   @Override
   public ClaimStart startClaim(Connection connection, String scope) throws SQLException {
+    if (canJoinCluster) {
+      try (Statement statement = connection.createStatement()) {
+        canJoinCluster = requireSinglePrimary(statement).canJoinCluster();
+      }
+    }
     try (PreparedStatement statement = connection.prepareStatement(table.sql(START_CLAIM))) {
       statement.setString(1, scope);
       try (ResultSet rows = statement.executeQuery()) {

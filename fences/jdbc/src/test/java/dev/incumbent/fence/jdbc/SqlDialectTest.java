@@ -63,7 +63,7 @@ final class SqlDialectTest {
   }
 
   @ParameterizedTest
-  @ValueSource(strings = {"8.0.11-TiDB-v8.5.1", "10.11.6-MariaDB, in a multi-primary cluster"})
+  @ValueSource(strings = {"8.0.11-TiDB-v8.5.1", "8.0.30-Vitess"})
   void refusesWhatHasOtherRowLocksThanMysql(String version) {
     assertThat(SqlDialect.MYSQL.dialect().isGenuine(version)).isFalse();
     assertThat(SqlDialect.MARIADB.dialect().isGenuine("10.11.6-MariaDB")).isTrue();
